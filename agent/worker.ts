@@ -14,7 +14,7 @@ import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import { getImageDigest } from '../model/image/reference.js';
-import { isRunningForPeers } from '../model/task/readiness.js';
+import { isRunningOrWaitingForPort } from '../model/task/readiness.js';
 import { makeTask, isSameMessage } from '../proto/objects.js';
 import { formatContainerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
@@ -79,7 +79,7 @@ interface TaskEntry {
 }
 
 const hasEndpoints = ({ task, status }: TaskEntry): boolean =>
-  isRunningForPeers({ status }) && task.networks.length > 0;
+  isRunningOrWaitingForPort({ status }) && task.networks.length > 0;
 
 const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 

@@ -1,5 +1,5 @@
 import type { Cancel } from './clock.js';
-import type { Pieces } from './pieces.js';
+import type { BufferList } from './pieces.js';
 
 /**
  * Encrypts ("seals") and decrypts ("opens") the records of the stored raft log. Several keys can be in use at the same
@@ -19,10 +19,9 @@ export interface Cipher {
   open(recordId: string, sealed: Uint8Array): Uint8Array;
   /**
    * Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop.
-   * `Pieces` is its bytes, split into chunks.
    */
-  sealPieces(recordId: string, plain: Pieces): Promise<Pieces>;
-  openPieces(recordId: string, sealed: Uint8Array): Promise<Pieces>;
+  sealPieces(recordId: string, plain: BufferList): Promise<BufferList>;
+  openPieces(recordId: string, sealed: Uint8Array): Promise<BufferList>;
   /** Returns the id of the key that sealed the data, or undefined if the data is too short to contain one. */
   readKeyId(sealed: Uint8Array): string | undefined;
   /** Creates a new key for `seal`. It is stored durably when this resolves. */

@@ -5,15 +5,15 @@
 import { nextTurn } from './clock.js';
 
 /** The concatenation of all pieces. The boundaries between them have no meaning. */
-export type Pieces = readonly Uint8Array[];
+export type BufferList = readonly Uint8Array[];
 
 /** Copying, checksums and encryption take a few milliseconds for this much. */
 const BULK_BYTES = 4 * 1024 * 1024;
 
-export const countPiecesBytes = (pieces: Pieces): number => pieces.reduce((sum, { length }) => sum + length, 0);
+export const countPiecesBytes = (pieces: BufferList): number => pieces.reduce((sum, { length }) => sum + length, 0);
 
 /** Returns the bytes from `start` up to `end`, or as many as there are, without copying. */
-export function slicePieces(pieces: Pieces, start: number, end = Infinity): Pieces {
+export function slicePieces(pieces: BufferList, start: number, end = Infinity): BufferList {
   const slices: Uint8Array[] = [];
   let offset = 0;
   for (const piece of pieces) {
@@ -25,7 +25,7 @@ export function slicePieces(pieces: Pieces, start: number, end = Infinity): Piec
 }
 
 /** Like `slicePieces`, but copies the bytes into one buffer. For short ranges. */
-export const copyPiecesRange = (pieces: Pieces, start: number, end: number): Buffer =>
+export const copyPiecesRange = (pieces: BufferList, start: number, end: number): Buffer =>
   Buffer.concat(slicePieces(pieces, start, end));
 
 /**
@@ -54,14 +54,14 @@ export async function processInTurns(
 export const CODING_BYTES = 128 * 1024;
 
 /** Collects the pieces from a source that encodes them lazily, and yields to the event loop in between. */
-export async function collectPieces(source: Iterable<Uint8Array>): Promise<Pieces> {
+export async function collectPieces(source: Iterable<Uint8Array>): Promise<BufferList> {
   const pieces: Uint8Array[] = [];
   await processInTurns(source, (part) => pieces.push(part), CODING_BYTES);
   return pieces;
 }
 
 /** Copies the pieces into one buffer, for a receiver that accepts nothing else. */
-export async function concatPieces(pieces: Pieces): Promise<Buffer> {
+export async function concatPieces(pieces: BufferList): Promise<Buffer> {
   const whole = Buffer.allocUnsafe(countPiecesBytes(pieces)); // every byte is written below
   let offset = 0;
   await processInTurns(pieces, (part) => {

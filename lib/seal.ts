@@ -3,7 +3,7 @@
  * bytes), the ciphertext, and the tag (16 bytes).
  */
 import { createCipheriv, createDecipheriv, randomBytes, type CipherGCM, type DecipherGCM } from 'node:crypto';
-import { processInTurns, type Pieces } from './pieces.js';
+import { processInTurns, type BufferList } from './pieces.js';
 
 export const SEAL_KEY_BYTES = 32;
 const NONCE_BYTES = 12;
@@ -45,10 +45,9 @@ export function openSealed(key: Uint8Array, context: string, sealed: Uint8Array)
 }
 
 /**
- * Like `seal`, with the same format, for data that is too large for one turn of the event loop. `Pieces` is a list of
- * byte arrays.
+ * Like `seal`, with the same format, for data that is too large for one turn of the event loop.
  */
-export async function sealPieces(key: Uint8Array, context: string, plain: Pieces): Promise<Pieces> {
+export async function sealPieces(key: Uint8Array, context: string, plain: BufferList): Promise<BufferList> {
   const nonce = generateNonce();
   const cipher = createGcmCipher(key, context, nonce);
   const sealed = [nonce];
@@ -57,7 +56,11 @@ export async function sealPieces(key: Uint8Array, context: string, plain: Pieces
 }
 
 /** Like `openSealed`, for data that is too large for one turn of the event loop. */
-export async function openPieces(key: Uint8Array, context: string, sealed: Uint8Array): Promise<Pieces | undefined> {
+export async function openPieces(
+  key: Uint8Array,
+  context: string,
+  sealed: Uint8Array,
+): Promise<BufferList | undefined> {
   if (sealed.length < SEAL_OVERHEAD_BYTES) return undefined;
   const decipher = createGcmDecipher(key, context, sealed);
   const plain: Uint8Array[] = [];

@@ -1,5 +1,5 @@
 /** Wires up the reconciliation loops (controllers) that run only on the raft leader. */
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { RootRotationLoop } from './access/ca/root-rotation.js';
 import type { CallNode } from './access/tunnels/node-calls.js';
@@ -8,7 +8,7 @@ import { OtherSwarmDetector } from './cluster/dispatcher/other-swarm-detector.js
 import { MembersLoop } from './cluster/members/members-loop.js';
 import type { FilesetReplicator } from './data/filesets/fileset-replicator.js';
 import { HostPathSurveyor } from './data/host-paths/surveyor.js';
-import { createDecidingLoops } from './deciding-loops.js';
+import { createCoreLoops } from './core-loops.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';
 import type { LeaderTerm } from './loops/leadership.js';
@@ -68,7 +68,7 @@ interface LeaderLoopDependencies {
   /** Tracks for how long the leader has seen each health problem. */
   seen: ProblemTracker;
   /** Creates a backup of the managers' state. */
-  backup: () => Promise<Pieces>;
+  backup: () => Promise<BufferList>;
 }
 
 /**
@@ -76,7 +76,7 @@ interface LeaderLoopDependencies {
  * recent resource usage and request counts), `dial` (opens a connection to a node) and `lines` (reads task logs).
  *
  * The loops whose names need explaining:
- * - `createDecidingLoops`: the core loops, such as the orchestrator, the allocator and the scheduler.
+ * - `createCoreLoops`: the core loops, such as the orchestrator, the allocator and the scheduler.
  * - `PullRecorder`: records that a service may use an image, so that nodes may copy it from each other.
  * - `PullRelay`, `ProxyImageRelay`: copy an image to a node that cannot pull it.
  * - `SpareImageKeeper`: keeps each private image on two nodes.
@@ -97,7 +97,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
   const pullOrCopy = sources.pullOrCopy.bind(sources);
   return [
     recentUse,
-    ...createDecidingLoops({
+    ...createCoreLoops({
       ...asLeader,
       callNode,
       answers: recentUse.requests,

@@ -8,7 +8,7 @@
  */
 import type { Cancel, Millis } from '../lib/clock.js';
 import { getErrorMessage } from '../lib/errors.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import type { SignInService } from '../model/access/sign-ins.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
@@ -81,10 +81,13 @@ export class Manager {
   readonly recentUse: RecentUsage;
   /** The history of resource usage in the last weeks. */
   readonly usage: UsageHistory;
-  /** The sources of this manager's Prometheus metrics. This is no health probe. */
+  /**
+   * The components from which this manager's Prometheus metrics are read. Unrelated to liveness or readiness probes.
+   */
   readonly probe: ManagerMetricsSource;
-  /** What the web UI needs besides the control API: sign-ins and its certificates. Both work without a quorum. */
+  /** The users' sign-ins to the web UI. Works without a quorum. */
   readonly signIns: SignInService;
+  /** Issues the certificates of the web UI (the "page"). Works without a quorum. */
   readonly pageCertificates: WebUiCertificateIssuer;
   readonly #options: ManagerOptions;
   /**
@@ -107,11 +110,10 @@ export class Manager {
   #stopOutageLog: Cancel = () => undefined;
 
   /**
-   * Starts a manager, and resolves when it serves. If it has a raft log, or creates a new cluster (`start.kind` is
-   * `found`, as in "to found"), it does not wait for other managers. Otherwise the leader must admit it first. If that
-   * takes more than a few seconds, the call rejects and may be retried. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED,
-   * ROLE_REFUSED, NODE_REMOVED, LIMIT_REACHED, UNREACHABLE, RAFT_*, ADDRESS_IN_USE; and CANCELLED if `signal` is
-   * aborted.
+   * Starts a manager, and resolves when it serves. If it has a raft log, or bootstraps a new cluster, it does not wait
+   * for other managers. Otherwise the leader must admit it first. If that takes more than a few seconds, the call
+   * rejects and may be retried. Throws MANAGER_UNREACHABLE, MANAGER_EXPELLED, ROLE_REFUSED, NODE_REMOVED,
+   * LIMIT_REACHED, UNREACHABLE, RAFT_*, ADDRESS_IN_USE; and CANCELLED if `signal` is aborted.
    */
   static async open(options: ManagerOptions): Promise<Manager> {
     const { clock, start } = options;
@@ -120,6 +122,7 @@ export class Manager {
     const manager = new Manager(options, foundation);
     try {
       store.attach(withProposalTiming(createRetryingProposer(raft, clock), manager.probe, clock));
+      // `found` means that this manager founds (bootstraps) a new cluster. `seed` has that cluster's first objects.
       if (start.kind === 'found') await store.update(() => start.seed);
       await foundation.listen();
       checkStateReadable(store.view.cluster());
@@ -165,16 +168,19 @@ export class Manager {
       onFatal,
     });
     const problemTracker = new ProblemTracker();
-    const backup = (): Promise<Pieces> => this.backup();
+    const backup = (): Promise<BufferList> => this.backup();
     const { nodeId } = identity.current;
     const nodeAccess = { dial, callNode: baseCallNode, pacer };
     const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
-    const engines = createPullEngines(images.cache.supply, (load) => visits.recordImageLoad(load));
+    // `layerSupply` moves image layers between nodes and this manager's on-disk cache. `engines` uses it to copy an
+    // image that one node's container engine has pulled to another node.
+    const layerSupply = images.cache.supply;
+    const engines = createPullEngines(layerSupply, (load) => visits.recordImageLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
-    // `callNode` sends a request to a node's agent. `withPasswordGuard` keeps the password of the managers' own backups
-    // from workers. `withResticImage` puts the node's own name for the image of restic (the backup tool) into requests.
-    // A simulation supplies `options.callNode` and skips that step, since it has no connections to nodes through which
-    // images could be inspected.
+    // `callNode` sends a request to a node's agent. `withPasswordGuard` refuses a request that would send a worker the
+    // password which protects the backups of the managers' state. `withResticImage` puts the node's own name for the
+    // image of restic (the backup tool) into requests. A simulation supplies `options.callNode` and skips that step,
+    // since it has no connections to nodes through which images could be inspected.
     const callNode = withPasswordGuard(store, options.callNode ?? withResticImage(pulls.sources, baseCallNode));
     const filesets = new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const loopDependencies = {
@@ -215,7 +221,8 @@ export class Manager {
     this.api = createClusterApi({
       ...{ ...ca, registry: images.registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
-      uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock, random }),
+      // `holders` checks the access of users (the holders of a certificate or sign-in) who are limited to some stacks.
+      uploads: new LayerUploads({ supply: layerSupply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.createStreamHandler(barrier),
@@ -235,6 +242,7 @@ export class Manager {
 
     const closeConnections = (nodeId: string): void => raftTransport.disconnect(nodeId);
     server.addService(Control.service, this.control);
+    // `recentUse.clocks` tracks the nodes' wall clocks. The CA's handlers record there the times that nodes report.
     server.addService(NodeCa.service, createNodeCaHandlers(ca, recentUse.clocks));
     server.addService(
       Membership.service,
@@ -247,7 +255,7 @@ export class Manager {
     server.addService(Raft.service, raftTransport.handlers);
   }
 
-  /** This manager's role in the raft group, as far as it knows. */
+  /** This manager's raft status, as far as it knows: whether it leads, knows a leader (`quorum`), and may vote. */
   get standing(): ManagerRaftStatus {
     const { id, role, leader, membership } = this.#foundation.raft.status();
     return {
@@ -272,7 +280,7 @@ export class Manager {
    * Returns all committed state as a backup file (proto/backup-file.ts). Throws the errors of `barrier` (a raft read
    * barrier), and LIMIT_REACHED.
    */
-  async backup(): Promise<Pieces> {
+  async backup(): Promise<BufferList> {
     const { transport, clock } = this.#options;
     await this.#foundation.barrier();
     return createManagerBackup(this.#foundation.store, transport.identity.current.nodeId, clock);

@@ -53,8 +53,8 @@ export async function startTrialManager({
   const barrier = (): Promise<void> => Promise.resolve();
   const dialer = createTlsDialer(identity, clock);
   /**
-   * Everything that needs nodes or registries throws: the event history (`timeline`), uploads of the local files that
-   * stacks mount (`filesets`), audit events (`visits`) and network diagnostics (`questions`).
+   * Everything that needs nodes or registries throws, such as the event history (`timeline`) and uploads of the local
+   * files that stacks mount (`filesets`).
    */
   const api = createClusterApi({
     ...options,
@@ -64,12 +64,14 @@ export async function startTrialManager({
     leaderLink: new LeaderLink(dialer),
     barrier,
     leaderAddr: () => undefined,
-    measured: NO_SAMPLES,
+    measured: NO_SAMPLES, // the nodes' resource usage, of which a trial has no measurements
+    // A stub of the raft group, in which this manager is the only member and the leader.
     group: {
       status: () => ({ id, role: 'leader', leader: id, commit, membership: { members: [id] } }),
       readBarrier: barrier,
     },
     registry: { distribution: throwUnavailable },
+    // `lines` would read the log lines of tasks from their nodes.
     logs: new LogBroker({ store, clock, lines: { read: throwUnavailable }, callNode: throwUnavailable }),
     dial: throwUnavailable,
     timeline: throwUnavailable,
@@ -82,7 +84,9 @@ export async function startTrialManager({
       load: throwUnavailable,
     },
     filesets: throwUnavailable,
+    // The audit events for users' access to containers.
     visits: { publishAuditEvent: throwUnavailable, onAuditEvent: throwUnavailable, recordImageLoad: throwUnavailable },
+    // The network diagnostics that a manager asks nodes to run.
     questions: { verifyNetworks: throwUnavailable, testPaths: throwUnavailable, findListeners: throwUnavailable },
   });
   return { control: createControlHandlers(api), stop: () => allocator.stop() };

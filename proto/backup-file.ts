@@ -10,7 +10,7 @@
 import { createHash } from 'node:crypto';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { processInTurns, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import { processInTurns, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import { openSealed, sealPieces } from '../lib/seal.js';
 
 const FORMAT = 1;
@@ -52,14 +52,13 @@ export interface ClusterBackupFile {
 }
 
 /**
- * Returns the bytes of a backup. `Pieces` are bytes held as a list of buffers. `unlockKey` (32 bytes) seals (encrypts)
- * the objects. Throws LIMIT_REACHED.
+ * Returns the bytes of a backup. `unlockKey` (32 bytes) seals (encrypts) the objects. Throws LIMIT_REACHED.
  */
 export async function encodeBackup(
   facts: Omit<BackupHeader, 'sealed'>,
-  objects: Pieces,
+  objects: BufferList,
   unlockKey?: Uint8Array,
-): Promise<Pieces> {
+): Promise<BufferList> {
   const payload = unlockKey ? await sealPieces(unlockKey, getSealContext(facts), objects) : objects;
   const body = [Buffer.from(`${JSON.stringify({ ...facts, sealed: unlockKey !== undefined })}\n`), ...payload];
   const hash = createHash('sha256');

@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs/minimal.js';
-import { copyPiecesRange, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import { copyPiecesRange, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import { readValueEnd, LENGTH_DELIMITED } from './codec.js';
 
 /** The longest possible start of a field: its tag, and a varint or a length. */
@@ -10,7 +10,7 @@ const FIELD_HEAD_BYTES_MAX = 5 + 10;
  * decoded as a message of the same type. A part ends with the field that reaches `partBytes`. If the message is
  * truncated, decoding its last part fails.
  */
-export function* splitMessage(message: Pieces, partBytes: number): Generator<Buffer, void> {
+export function* splitMessage(message: BufferList, partBytes: number): Generator<Buffer, void> {
   const size = countPiecesBytes(message);
   for (let start = 0; start < size;) {
     const reader = protobuf.Reader.create(copyPiecesRange(message, start, start + partBytes + FIELD_HEAD_BYTES_MAX));

@@ -46,7 +46,7 @@ import type { RaftLogEntry, HardState, PeerMessage, MessageByKind, RaftSnapshot 
 import type { PeerStatus } from './progress.js';
 import { ReadTracker, type ConfirmedReads } from './read-state.js';
 import { areReadsDue, invalidateLease, onRead, onReadReply, sendReads, resendReads, requestRead } from './reads.js';
-import { countIdleTicks, updateHeartbeatPauseOnMessage, tickHeartbeatPause } from './rest.js';
+import { countIdleTicks, updateRestOnMessage, tickRest } from './rest.js';
 import {
   becomeFollower,
   getLeader,
@@ -312,7 +312,7 @@ export class RaftCore {
     if (this.#currentWrite) this.#currentWrite.ticks++;
     tickForwards(state);
     if (state.role.name === 'leader') state.role.rounds.ticks++;
-    if (tickHeartbeatPause(state)) return;
+    if (tickRest(state)) return;
     if (state.role.name === 'leader') return tickLeader(state, state.role);
     if (state.leaderSilence % state.config.heartbeatTicks === 0) resendReads(state);
     if (++state.electionElapsed >= state.electionTimeout) return this.campaign();
@@ -320,7 +320,7 @@ export class RaftCore {
   }
   step(message: PeerMessage): void {
     const state = this.#state;
-    updateHeartbeatPauseOnMessage(state, message);
+    updateRestOnMessage(state, message);
     if (message.kind === 'vote' && !message.transfer && this.#hasPromisedNotToVote) return;
     if (message.term > state.term && !this.#handleHigherTerm(message)) return;
     if (message.term < state.term) return this.#rejectStaleTerm(message);

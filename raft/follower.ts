@@ -9,7 +9,7 @@
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { toDelayField, setGroupDelay } from './delay.js';
 import type { AppendRequest, Heartbeat, InstallSnapshot } from './messages.js';
 import { toRestField } from './rest.js';
@@ -74,7 +74,7 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
  * Stores a chunk and reports the progress to the leader. Returns the whole snapshot (as a list of buffers) when it is
  * complete. `state.incoming` collects the chunks.
  */
-function receiveSnapshotChunk(state: CoreState, message: InstallSnapshot): Pieces | undefined {
+function receiveSnapshotChunk(state: CoreState, message: InstallSnapshot): BufferList | undefined {
   const { from, snapshot } = message;
   if (!state.incoming || state.incoming.isOlderThan(message)) state.incoming = new SnapshotReceiver(message);
   const { incoming } = state;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { silentLog } from '../lib/log.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { SystemRandom } from '../lib/random.js';
 import { RaftNode } from './node.js';
 import { LevelStorage } from './storage-level.js';
@@ -25,7 +25,7 @@ class Watched extends Journal {
     this.#changes.emit('change');
     return count;
   }
-  override async restore(index: number, snapshot: Pieces): Promise<void> {
+  override async restore(index: number, snapshot: BufferList): Promise<void> {
     await super.restore(index, snapshot);
     this.#changes.emit('change');
   }

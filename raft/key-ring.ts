@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
 import { BrokenSealError, MissingSealKeyError, type Cipher } from '../lib/cipher.js';
 import type { Cancel } from '../lib/clock.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEAL_OVERHEAD_BYTES, sealPieces } from '../lib/seal.js';
 
 const ID_BYTES = 4;
@@ -57,11 +57,11 @@ export class KeyRing implements Cipher {
     return plaintext;
   }
   /** Like `seal`, for large data that is given as a list of buffers. */
-  async sealPieces(recordId: string, plaintext: Pieces): Promise<Pieces> {
+  async sealPieces(recordId: string, plaintext: BufferList): Promise<BufferList> {
     const { id, key } = this.#currentKey;
     return [Buffer.from(id, 'hex'), ...(await sealPieces(key, recordId, plaintext))];
   }
-  async openPieces(recordId: string, sealed: Uint8Array): Promise<Pieces> {
+  async openPieces(recordId: string, sealed: Uint8Array): Promise<BufferList> {
     const { id, key } = this.#findKey(recordId, sealed);
     const plaintext = await openPieces(key, recordId, sealed.subarray(ID_BYTES));
     if (!plaintext) throw createSealBrokenError(recordId, id);

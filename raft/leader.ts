@@ -29,7 +29,7 @@ import { FollowerProgress } from './progress.js';
 import { computeQuorumIndex, isQuorum } from './quorum.js';
 import { HeartbeatRounds } from './read-state.js';
 import { concludeRounds, openRound } from './reads.js';
-import { countIdleTimeAgainstOldLeader, computeIdleHeartbeatPause, toRestField } from './rest.js';
+import { countRestAsOldLeaderSilence, computeRestTicks, toRestField } from './rest.js';
 import { SnapshotSender } from './snapshot-sending.js';
 import { continueTransfer, tickTransfer } from './transfer.js';
 import {
@@ -59,7 +59,7 @@ export function becomeLeader(state: CoreState): void {
     transfer: undefined,
   };
   syncFollowers(state, leader);
-  countIdleTimeAgainstOldLeader(state, leader);
+  countRestAsOldLeaderSilence(state, leader);
   for (const entry of log.getRange(log.committed, log.lastIndex)) leader.uncommittedBytes += getEntrySize(entry);
   state.role = leader;
   state.heartbeatElapsed = 0;
@@ -283,7 +283,7 @@ export function broadcastHeartbeat(state: CoreState, leader: LeaderRole): void {
   const { log, term } = state;
   state.heartbeatElapsed = 0;
   updateGroupDelay(state, leader);
-  state.rest = computeIdleHeartbeatPause(state, leader);
+  state.rest = computeRestTicks(state, leader);
   const timing = { ...toDelayField(Math.max(state.delay.own, state.delay.group)), ...toRestField(state.rest) };
   const round = openRound(state, leader);
   for (const [to, { match }] of leader.progress) {

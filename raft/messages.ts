@@ -2,7 +2,7 @@
  * The data that raft members store and send. Field names follow figure 2 of the raft paper (Ongaro and Ousterhout,
  * 2014). Section numbers refer to that paper, and "thesis" to Ongaro's dissertation.
  */
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import type { ProposalRejection } from './forward-state.js';
 import type { RaftMembership } from './membership.js';
 
@@ -47,7 +47,7 @@ export interface HardState {
 export interface RaftSnapshot extends RaftMembership {
   readonly index: number;
   readonly term: number;
-  readonly data: Pieces;
+  readonly data: BufferList;
 }
 
 interface Envelope<Kind extends string> {

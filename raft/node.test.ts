@@ -4,7 +4,7 @@ import { SimClock } from '../lib/clock.js';
 import { hasCode } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { SeededRandom } from '../lib/random.js';
 import type { RaftNodeOptions } from './node-options.js';
 import { RaftNode } from './node.js';
@@ -22,10 +22,10 @@ class Counter implements StateMachine<number> {
   apply(): number {
     return ++this.count;
   }
-  snapshot(): Pieces {
+  snapshot(): BufferList {
     return [bytes(String(this.count))];
   }
-  restore(_index: number, snapshot: Pieces): Promise<void> {
+  restore(_index: number, snapshot: BufferList): Promise<void> {
     this.count = Number(Buffer.concat(snapshot).toString());
     return Promise.resolve();
   }

@@ -9,7 +9,7 @@
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import { getLogOwner } from './bootstrap.js';
 import type { StoredRaftState } from './core.js';
 import { encodeMembership } from './membership.js';
@@ -28,7 +28,7 @@ export interface SingleMemberGroup {
  */
 export interface RestoredState {
   readonly index: number;
-  readonly data: Pieces;
+  readonly data: BufferList;
   /** The first command to apply. */
   readonly command: Uint8Array;
 }

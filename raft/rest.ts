@@ -1,14 +1,14 @@
 /**
- * Quiescence of an idle raft group. The leader sends heartbeats less often, and announces in each a "rest" (a
- * "heartbeat pause" in function names): the number of extra ticks until the next one. Followers do not count these
- * ticks toward their election timeout, unless they have a write or a read that waits for the leader. So writes and
- * reads detect a lost leader as fast as ever, and only an unused group detects it later, by one rest at most. Like any
- * timeout, a rest affects when a member stands for election, and never who may win.
+ * Lets the leader of an idle raft group send heartbeats less often. The group is "idle" while all members have the
+ * whole log and respond. Each heartbeat then announces a "rest": the number of extra ticks until the next heartbeat.
+ * Followers do not count these ticks toward their election timeout, unless they have a write or a read that waits for
+ * the leader. So writes and reads detect a lost leader as fast as ever, and only an unused group detects it later, by
+ * one rest at most. Like any timeout, a rest affects when a member stands for election, and never who may win.
  *
- * `state.rest` is the number of ticks that remain of the current rest. On a follower, `state.rested` counts the ticks
- * of rest that have passed since the leader's last message. The leader knows of each follower the longest rest that it
- * accepts (`restMax`), the ticks since its last message (`silentTicks`), and the last heartbeat `round` that it has
- * replied to.
+ * - `state.rest`: the ticks of the current rest that are still to come.
+ * - `state.rested`, on a follower: the ticks of rest that have already passed since the leader's last message.
+ * - `restMax`, `silentTicks` and `round`, which the leader keeps for each follower: the longest rest that the follower
+ *   accepts, the ticks since the follower's last message, and the last heartbeat that the follower has replied to.
  */
 import type { PeerMessage } from './messages.js';
 import type { CoreState, LeaderRole } from './state.js';
@@ -22,7 +22,7 @@ export function toRestField(ticks = 0): { rest?: number } {
 }
 
 /** Returns the rest that the leader may announce now. Followers of earlier versions allow none. */
-export function computeIdleHeartbeatPause(state: CoreState, leader: LeaderRole): number {
+export function computeRestTicks(state: CoreState, leader: LeaderRole): number {
   if (!isGroupIdle(state, leader)) return 0;
   return Math.min(state.config.restTicks ?? 0, ...[...leader.progress.values()].map(({ restMax }) => restMax));
 }
@@ -54,7 +54,7 @@ function isResting(state: CoreState): boolean {
  * Call this for each incoming message. A leader ends its rest on any message but the reply to its latest heartbeat,
  * since the sender's election timeout may be running.
  */
-export function updateHeartbeatPauseOnMessage(state: CoreState, message: PeerMessage): void {
+export function updateRestOnMessage(state: CoreState, message: PeerMessage): void {
   const { role } = state;
   if (message.from === state.rested?.leader) state.rested.ticks = 0;
   if (role.name !== 'leader') return;
@@ -62,10 +62,10 @@ export function updateHeartbeatPauseOnMessage(state: CoreState, message: PeerMes
 }
 
 /**
- * Call this on a new leader. It counts the rest that has passed as time in which the old leader did not respond, so
- * that the rest does not delay declaring that member failed.
+ * Call this on a new leader. It starts the old leader's `silentTicks` at the ticks that this member has rested since it
+ * last heard from the old leader. Otherwise the rest would delay declaring the old leader failed.
  */
-export function countIdleTimeAgainstOldLeader(state: CoreState, { progress }: LeaderRole): void {
+export function countRestAsOldLeaderSilence(state: CoreState, { progress }: LeaderRole): void {
   const { rested } = state;
   const oldLeader = rested && progress.get(rested.leader);
   if (oldLeader) oldLeader.silentTicks = rested.ticks;
@@ -73,7 +73,7 @@ export function countIdleTimeAgainstOldLeader(state: CoreState, { progress }: Le
 }
 
 /** Counts one tick. Returns true if the tick belongs to a rest, and so counts toward no timeout. */
-export function tickHeartbeatPause(state: CoreState): boolean {
+export function tickRest(state: CoreState): boolean {
   const { role } = state;
   if (!isResting(state)) {
     state.rest = role.name === 'leader' ? 0 : Math.max(0, state.rest - 1);

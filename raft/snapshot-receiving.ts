@@ -1,5 +1,5 @@
 import { assert } from '../lib/assert.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import type { InstallSnapshot } from './messages.js';
 
 /**
@@ -23,7 +23,7 @@ export class SnapshotReceiver {
     return this.#received;
   }
   /** The complete snapshot, or undefined while bytes are missing. */
-  get completeData(): Pieces | undefined {
+  get completeData(): BufferList | undefined {
     return this.#received === this.#total ? this.#data : undefined;
   }
   matches({ term, snapshot, total }: InstallSnapshot): boolean {

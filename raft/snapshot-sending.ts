@@ -1,4 +1,4 @@
-import { copyPiecesRange, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import { copyPiecesRange, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import type { RaftSnapshot } from './messages.js';
 
 /**
@@ -11,7 +11,7 @@ export class SnapshotSender {
   readonly snapshot: Omit<RaftSnapshot, 'data'>;
   /** Size of the data in bytes. */
   readonly total: number;
-  readonly #data: Pieces;
+  readonly #data: BufferList;
   readonly #chunkBytes: number;
   /** The most bytes that may be sent but not yet acknowledged. */
   readonly #window: number;

@@ -1,4 +1,4 @@
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 
 /**
  * The state that raft replicates. It is deterministic: the same entries in the same order
@@ -25,5 +25,5 @@ export interface StateMachine<Result> {
    * Replaces the whole state. The chunk boundaries may differ from those of `snapshot`. Raft makes no other call but
    * `accepts` until this resolves.
    */
-  restore(index: number, snapshot: Pieces): Promise<void>;
+  restore(index: number, snapshot: BufferList): Promise<void>;
 }

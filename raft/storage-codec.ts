@@ -3,7 +3,7 @@
  * is noticed. Old data must remain readable, so any change here needs a new FORMAT.
  */
 import { crc32 } from 'node:zlib';
-import { copyPiecesRange, processInTurns, slicePieces, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import { copyPiecesRange, processInTurns, slicePieces, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import type { StoredRaftState } from './core.js';
 import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 
@@ -158,7 +158,7 @@ export function decodeHardState(value: Uint8Array): HardState {
 
 /**
  * The record of a snapshot is JSON, followed by the state machine's data. `outgoing` are the old voters during a
- * membership change (joint consensus). `Pieces` is a list of buffers that together form one value.
+ * membership change (joint consensus).
  */
 export async function encodeSnapshot({
   index,
@@ -167,14 +167,14 @@ export async function encodeSnapshot({
   outgoing,
   learners,
   data,
-}: RaftSnapshot): Promise<Pieces> {
+}: RaftSnapshot): Promise<BufferList> {
   const head = buildJsonRecord({ index, term, members, outgoing, learners });
   const record = [head, ...data];
   head.writeUInt32BE(await computeChecksum(record), 0);
   return record;
 }
 
-export async function decodeSnapshot(record: Pieces): Promise<RaftSnapshot> {
+export async function decodeSnapshot(record: BufferList): Promise<RaftSnapshot> {
   checkSize('the snapshot', countPiecesBytes(record), JSON_HEAD_BYTES);
   const head = copyPiecesRange(record, 0, JSON_HEAD_BYTES);
   compareChecksum('the snapshot', head, await computeChecksum(record));
@@ -183,7 +183,7 @@ export async function decodeSnapshot(record: Pieces): Promise<RaftSnapshot> {
   return { ...json, data: slicePieces(record, end) };
 }
 
-async function computeChecksum(record: Pieces): Promise<number> {
+async function computeChecksum(record: BufferList): Promise<number> {
   let sum = 0;
   await processInTurns(slicePieces(record, CRC_BYTES), (part) => (sum = crc32(part, sum)));
   return sum;

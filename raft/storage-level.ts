@@ -1,7 +1,7 @@
 /**
  * Stores the raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>`
  * are sealed (encrypted) by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One
- * entry record holds several consecutive entries, called a run. `Pieces` are bytes held as a list of buffers.
+ * entry record holds several consecutive entries, called a run.
  *
  * Each write is one atomic batch, synced to the disk before its promise resolves. Only the parts of a large snapshot
  * are written ahead of their batch. Writes run one at a time, including those of `reseal`, which re-encrypts records
@@ -15,7 +15,7 @@ import { isDiskFull } from '../lib/disk.js';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { getErrorCode, compactFiles, findLevelDbDamage, isCorruption } from '../lib/level-files.js';
 import { limits } from '../lib/limits.js';
-import { concatPieces, slicePieces, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import { concatPieces, slicePieces, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import type { StoredRaftState } from './core.js';
 import { getEntrySize, type RaftLogEntry, type RaftSnapshot } from './messages.js';
 import {
@@ -202,7 +202,7 @@ export class LevelStorage implements RaftStorage {
     ];
   }
   /** Returns the record of a snapshot. `list`: the sealed list of its parts. */
-  async #readParts(list: Uint8Array): Promise<Pieces> {
+  async #readParts(list: Uint8Array): Promise<BufferList> {
     const parts = decodeParts(this.#cipher.open('snapshot', list));
     const record: Uint8Array[] = [];
     for (const key of listPartKeys(parts)) {
@@ -326,7 +326,7 @@ export class LevelStorage implements RaftStorage {
     return put(key, this.#cipher.seal(key, value));
   }
   /** LevelDB takes a value only in one buffer. */
-  async #putSealedPieces(key: string, value: Pieces): Promise<Operation> {
+  async #putSealedPieces(key: string, value: BufferList): Promise<Operation> {
     this.#countSeal();
     return put(key, await concatPieces(await this.#cipher.sealPieces(key, value)));
   }

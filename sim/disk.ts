@@ -1,5 +1,5 @@
 import { assert, must } from '../lib/assert.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 import type { StoredRaftState } from '../raft/core.js';
 import type { RaftLogEntry, HardState, RaftSnapshot } from '../raft/messages.js';
 import type { StorageWrite } from '../raft/storage.js';
@@ -32,7 +32,7 @@ export class SimDisk implements StoredRaftState {
    * Creates the disk of a member of a new group, or without `group` that of a joining member. The state is the same as
    * in `raft/bootstrap.ts`.
    */
-  constructor(group?: { readonly members: readonly string[]; readonly machine: Pieces }) {
+  constructor(group?: { readonly members: readonly string[]; readonly machine: BufferList }) {
     const [at, members, data] = group ? [1, group.members, group.machine] : [0, [], []];
     this.hardState = { term: at, vote: '', commit: at };
     this.snapshot = { index: at, term: at, members, data };

@@ -3,7 +3,7 @@
  * or created. So a history of answers reveals much about the order of the commands.
  */
 import { must } from '../lib/assert.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { BufferList } from '../lib/pieces.js';
 
 export interface Command {
   readonly kind: 'put' | 'append' | 'get';
@@ -43,10 +43,10 @@ export class Machine {
     if (command.kind !== 'get') this.#texts.set(command.key, text);
     return answer;
   }
-  snapshot(): Pieces {
+  snapshot(): BufferList {
     return [...this.#texts].map((pair) => Buffer.from(`${JSON.stringify(pair)}\n`, 'latin1'));
   }
-  restore(_index: number, snapshot: Pieces): void {
+  restore(_index: number, snapshot: BufferList): void {
     const lines = Buffer.concat(snapshot).toString('latin1').split('\n').slice(0, -1);
     this.#texts = new Map(lines.map((line) => JSON.parse(line) as [string, string]));
   }

@@ -1,4 +1,4 @@
-import type { Pieces } from '../../lib/pieces.js';
+import type { BufferList } from '../../lib/pieces.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import type { PutRequest } from './kv.js';
 
@@ -10,12 +10,12 @@ export class Table implements StateMachine<number> {
     this.#take(data);
     return index;
   }
-  snapshot(): Pieces {
+  snapshot(): BufferList {
     return [
       Buffer.concat([...this.#values].flatMap(([key, value]) => frame(encodePut({ key: Buffer.from(key), value })))),
     ];
   }
-  restore(_index: number, snapshot: Pieces): Promise<void> {
+  restore(_index: number, snapshot: BufferList): Promise<void> {
     this.#values = new Map();
     const bytes = Buffer.concat(snapshot);
     let length: number;

@@ -9,7 +9,7 @@
 import { assert, must } from '../../lib/assert.js';
 import { formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { Pieces } from '../../lib/pieces.js';
+import type { BufferList } from '../../lib/pieces.js';
 import { isSameMessage } from '../../proto/objects.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type { Node, Service, ServiceRevision, Task } from '../../proto/types.js';
@@ -140,7 +140,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     return createSnapshot(this.#tables);
   }
   /** Readers see the old state until the new one is complete. If the snapshot cannot be read, nothing changes. */
-  async restore(index: number, snapshot: Pieces): Promise<void> {
+  async restore(index: number, snapshot: BufferList): Promise<void> {
     const restored = await decodeSnapshot(snapshot);
     assert(restored.index <= index, `a snapshot of index ${restored.index} restored as ${index}`);
     this.#tables.adopt(restored);

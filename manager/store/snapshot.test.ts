@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nextTurn, SimClock } from '../../lib/clock.js';
-import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
+import { CODING_BYTES, type BufferList } from '../../lib/pieces.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
 import { getCodec, getMessageFields } from '../../proto/messages.js';
 import { makeConfig, makeService, makeTask } from '../../proto/objects.js';
@@ -30,7 +30,7 @@ function largeStore(): Promise<MemoryStore> {
   ]);
 }
 
-const cut = (bytes: Buffer, size: number): Pieces =>
+const cut = (bytes: Buffer, size: number): BufferList =>
   Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => bytes.subarray(i * size, (i + 1) * size));
 
 test('snapshot: its pieces together are the bytes of one message, as earlier versions write and read it', async () => {

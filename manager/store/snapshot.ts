@@ -3,7 +3,7 @@
  * time. Protobuf allows that: concatenated messages decode as one message, with their repeated fields joined.
  */
 import { nextTurn } from '../../lib/clock.js';
-import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
+import { CODING_BYTES, type BufferList } from '../../lib/pieces.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
 import { splitMessage } from '../../proto/message-parts.js';
 import { getCodec } from '../../proto/messages.js';
@@ -45,7 +45,7 @@ function* encodePieces(
 }
 
 /** Returns new tables with the content of a snapshot. Rejects if it cannot be read. */
-export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
+export async function decodeSnapshot(snapshot: BufferList): Promise<StoreTables> {
   const tables = createEmptyTables();
   for (const part of splitMessage(snapshot, CODING_BYTES)) {
     const stored = snapshotCodec.decode(part);

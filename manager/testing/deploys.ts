@@ -19,7 +19,7 @@ import { Deployer } from '../services/deploys/deployer.js';
 import type { QueryProxies } from '../services/deploys/proxies.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { listStackServices } from '../services/deploys/stack.js';
-import { RemovalExpirer } from '../services/removals/expirer.js';
+import { RemovedStackReaper } from '../services/removals/expirer.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { RevisionRecorder } from '../services/revisions/recorder.js';
 import type { LeaderLoop } from '../store/types.js';
@@ -92,7 +92,7 @@ export class DeployWorld extends World {
     this.#loops = [
       new Deployer({ ...options, answers, askProxies, callNode }),
       new RevisionRecorder(options),
-      new RemovalExpirer(options),
+      new RemovedStackReaper(options),
     ];
     for (const loop of this.#loops) loop.start();
   }

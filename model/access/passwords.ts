@@ -1,6 +1,7 @@
 /**
- * Masks what looks like a password in text for people, which ends up in CI logs and on shared screens. The masking
- * relies on names and patterns, so it only guards against accidents. Access control by role is in hiding.ts.
+ * Masks what looks like a password in human-readable output, because such output may end up in CI logs and on shared
+ * screens. The masking relies on names and patterns, so it only guards against accidents. Access control, which hides
+ * values from users whose role may not see them, is in hiding.ts.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { TimelineEntry } from '../timeline/types.js';
@@ -32,7 +33,7 @@ const WEBHOOK_PATH =
 const CLIENT_PASSWORD_FLAG =
   /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
 
-/** Hides the passwords in a URL, a command line or a connection string. */
+/** Masks the passwords in a URL, a command line or a connection string. */
 export function maskPasswords(input: string): string {
   const hide = (_: string, before: string, value: string): string => before + maskUnlessHarmless(value);
   const text = input.replace(WEBHOOK_PATH, hide).replace(URL_PASSWORD, hide).replace(CLIENT_PASSWORD_FLAG, hide);
@@ -48,8 +49,9 @@ export function maskPasswords(input: string): string {
 }
 
 /**
- * Masks a value, or the passwords within it, unless the key is one whose value all users may see, even those with the
- * lowest role (`view`). `key`: a stack file key, or the name of a variable or label.
+ * Masks the whole value if its key looks like the name of a password, and otherwise only the passwords within it.
+ * Values that even the lowest role (`view`) may see are returned unchanged. `key`: a stack file key, or the name of a
+ * variable or label.
  */
 export function maskValue(key: string, value: string): string {
   if (canSeeValue('view', key)) return value;
@@ -76,4 +78,5 @@ export function maskTimelineEntry<Entry extends TimelineEntry>(entry: Entry): En
   };
 }
 
+/** Masks the passwords in a spec. `hideSpecValues` only walks the spec here, and passes its values to `maskValue`. */
 export const maskSpec = (spec: ServiceSpec): ServiceSpec => hideSpecValues(spec, maskValue);

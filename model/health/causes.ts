@@ -20,7 +20,7 @@ import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import { isLockedOutByClock } from './clocks.js';
 import { findExternalCause, toExternalCauseKey, isServiceStranded, type ExternalCause } from './external-cause.js';
 import { listTasksLostWithNode } from './nodes.js';
-import { getChangeKey, isRolloutOutcome } from './change-keys.js';
+import { getLastChangeKey, isRolloutOutcome } from './change-keys.js';
 import { toSubjectKey, type HealthContext, type HealthProblem } from './problem.js';
 import type { HealthScan } from './rules.js';
 import { isOnLostNode, type ServiceHealth } from './slots.js';
@@ -94,7 +94,7 @@ export function groupProblemsByCause(traced: readonly TracedProblem[], context: 
   const byService = new Map<string, Incident>();
   for (const { subject, key, cause } of traced) {
     const incident = byProblem.get(key);
-    if (incident && subject.kind === 'service' && cause === getChangeKey(subject, context))
+    if (incident && subject.kind === 'service' && cause === getLastChangeKey(subject, context))
       byService.set(cause, incident);
   }
   const groups = groupBy(traced, (problem) => {
@@ -427,16 +427,16 @@ class CauseTracer {
   #getOwnCauseKey(problem: HealthProblem): string {
     const { subject, key } = problem;
     if (isCertificateProblem(problem)) return key;
-    if (subject.kind !== 'service') return isRolloutOutcome(problem) ? getChangeKey(subject, this.#context) : key;
+    if (subject.kind !== 'service') return isRolloutOutcome(problem) ? getLastChangeKey(subject, this.#context) : key;
     const { spec, stack_revision: serviceDeploy = 0 } = this.#scan.services.get(subject.id)?.service ?? {};
     const stack = this.#scan.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
-    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return getChangeKey(subject, this.#context);
+    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return getLastChangeKey(subject, this.#context);
     const since = Math.min(...this.#listServiceProblems(subject.id).map((other) => other.since));
     const hasFailed = deploy.state === 'failed' && deploy.number === serviceDeploy;
     const isCausedByDeploy =
       hasFailed || isRevisionInProgress(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY_MS;
-    return getChangeKey(isCausedByDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#context);
+    return getLastChangeKey(isCausedByDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#context);
   }
 
   /**

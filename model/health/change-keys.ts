@@ -7,7 +7,7 @@
 import { toSubjectKey, type HealthContext, type HealthProblem, type HealthSubject } from './problem.js';
 
 /** Returns a key such as "stack/shop/7", for the last change of a stack or service. */
-export function getChangeKey(subject: Pick<HealthSubject, 'kind' | 'id'>, { view }: HealthContext): string {
+export function getLastChangeKey(subject: Pick<HealthSubject, 'kind' | 'id'>, { view }: HealthContext): string {
   return `${toSubjectKey(subject)}/${findLastChangeNumber(subject, view)}`;
 }
 

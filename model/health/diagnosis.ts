@@ -13,7 +13,7 @@ import { describePrecedingChange } from './preceding-change.js';
 import { describeDataChange, describeFormerData, findDataChange } from './data-change.js';
 import type { ExternalCause } from './external-cause.js';
 import { adviseOnNodeLoss } from './nodes.js';
-import { getChangeKey, isChangeKey } from './change-keys.js';
+import { getLastChangeKey, isChangeKey } from './change-keys.js';
 import type { HealthContext } from './problem.js';
 import { describeExternalCause, listCauseRemedies, listNodeLossSteps } from './remedies.js';
 import { appendRollbackIfSuspect, findRollbackSuggestion } from './rollback-advice.js';
@@ -52,7 +52,7 @@ export function diagnoseProblems(
     };
   // Do not blame the last change if the leader has recently found an external cause for this version's problems. A
   // service in a crash loop stays in backoff for a while after that cause has ended.
-  if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
+  if (context.wasExplained?.(getLastChangeKey(subject, context))) return { title, advice, wayBack: null };
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(mainProblem, context);
   const isChangeSuspected = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');

@@ -81,7 +81,7 @@ export interface HealthContext {
   findSince?: ((problem: Pick<HealthProblem, 'key' | 'rule'>) => Millis | undefined) | undefined;
   /**
    * Whether the leader has recently traced a service's problems to a cause other than the service's last change.
-   * `change` identifies that change (`getChangeKey`).
+   * `change` identifies that change (`getLastChangeKey`).
    */
   wasExplained?: ((change: string) => boolean) | undefined;
 }

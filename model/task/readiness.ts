@@ -28,7 +28,7 @@ export const isPortOverdue = (task: TaskWithStatus): boolean =>
  * Whether the task counts as running for other tasks (its peers), and for everything else except its HTTP routes. That
  * includes a task that is waiting for its port, since a program may need to reach its peers before it opens the port.
  */
-export const isRunningForPeers = (task: TaskWithStatus): boolean =>
+export const isRunningOrWaitingForPort = (task: TaskWithStatus): boolean =>
   task.status.state === 'running' || isWaitingForPort(task);
 
 /** Whether the task counts as ready for DNS names, virtual IPs, published ports and dependent services. */

@@ -41,11 +41,13 @@ const ROUTINE_TYPE_PATTERN = /^((managers|stack)_backup\.|volume\.(?!relocated))
 
 /**
  * Returns the entry types of users' own changes: those of the kind `changes`, without those that recur automatically,
- * such as backups, certificate renewals and autoscaling. The timeline limits its size by a separate quota for each
- * group of types (`getRetentionBudget`). Most of the recurring types are recognized by having another quota than
- * `changes`.
+ * such as backups, certificate renewals and autoscaling.
+ *
+ * To limit its size, the timeline assigns each type to one of two retention budgets, `changes` (not the same as the
+ * kind) or `activity`. This function leaves out the types in the budget `activity`, and those that match
+ * `ROUTINE_TYPE_PATTERN`.
  */
-export const listEditTypes = (): EntryType[] =>
+export const listUserChangeTypes = (): EntryType[] =>
   listEntryTypes('changes').filter(
     (type) => getRetentionBudget(type) === 'changes' && !ROUTINE_TYPE_PATTERN.test(type),
   );

@@ -1,7 +1,7 @@
 import type { ServerReadableStream, ServerWritableStream } from '@grpc/grpc-js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { copyPiecesRange, countPiecesBytes, type Pieces } from '../../lib/pieces.js';
+import { copyPiecesRange, countPiecesBytes, type BufferList } from '../../lib/pieces.js';
 import { checkBackupSize } from '../backup-file.js';
 import type { BackupRequest } from '../gen/swarm/v1/BackupRequest.js';
 import type { BackupResponseInput } from '../gen/swarm/v1/BackupResponse.js';
@@ -17,7 +17,7 @@ import { endWithError, toCallStatus } from './handlers.js';
  */
 export interface RecoveryApi {
   /** Returns the bytes of the backup file, as a list of buffers. */
-  backup(): Promise<Pieces>;
+  backup(): Promise<BufferList>;
   restore(options: RestoreOptions, file: Buffer): Promise<RestoreResponseInput>;
 }
 
@@ -44,7 +44,7 @@ export function createRecoveryHandlers(daemon: RecoveryApi): Pick<LocalNodeHandl
 /** Writes as fast as the caller reads. If the caller disconnects, the rest is dropped with the call. */
 function streamBackup(
   call: ServerWritableStream<BackupRequest, BackupResponseInput>,
-  file: Pieces,
+  file: BufferList,
   from: number,
 ): void {
   const size = limits.backup_chunk_bytes;

@@ -1,4 +1,4 @@
-import type { Pieces } from '../../lib/pieces.js';
+import type { BufferList } from '../../lib/pieces.js';
 import type { StateMachine } from '../state-machine.js';
 
 /** Records the commands. The result of a command is their new number. The command `bad` cannot be applied. */
@@ -13,7 +13,7 @@ export class Journal implements StateMachine<number> {
   snapshot(): Iterable<Uint8Array> {
     return [Buffer.from(JSON.stringify(this.lines))];
   }
-  restore(_index: number, snapshot: Pieces): Promise<void> {
+  restore(_index: number, snapshot: BufferList): Promise<void> {
     this.lines = JSON.parse(Buffer.concat(snapshot).toString()) as string[];
     return Promise.resolve();
   }

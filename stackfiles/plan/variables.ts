@@ -3,9 +3,11 @@
  * stack's files. Pure.
  *
  * A service's spec normally has a placeholder for each variable, and a reference to its stored version. Nodes fill in
- * the value. But a plain (not secret) value that managers or nodes need for a decision, such as PGDATA, is a "deciding"
- * value, and is "inlined" as text. To change an inlined value, the spec needs the template from which the text was
- * computed, which its `environment_recipe` may have. Otherwise the change is "deferred" until the next deploy.
+ * the value. But managers need some values, such as PGDATA, to decide whether a container is a database server, where
+ * its data is, and whether it can have a standby. Such a "deciding" value, if it is plain (not secret), is "inlined":
+ * written into the spec as text. To change it, the spec needs the original text from the stack file, such as
+ * `${DIR}/data`. The spec's `environment_recipe` may have these "templates" for environment entries, but never has them
+ * for the command. Without a template, the change is "deferred" until the next deploy.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
@@ -60,8 +62,8 @@ function listInlinedReferences(container: ContainerSpec): VariableReference[] {
 }
 
 /**
- * Returns the changed variables that must wait for the next deploy, because they are inlined where the service has no
- * template.
+ * Returns the changed variables that must wait for the next deploy. Their old values are written into the spec as text,
+ * and the spec lacks the templates that are needed to recompute that text.
  */
 function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableChange): VariableReference[] {
   const { container_spec: container } = spec.task_template;
@@ -73,6 +75,8 @@ function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableCh
     const value = before.find(({ secret_id, is_plain }) => is_plain && secret_id === reference.secret_id)?.value;
     if (inlined.includes(reference))
       return !spec.environment_recipe || [...command, ...args].some((arg) => arg.includes(value ?? ''));
+    // `isDecidingInCommand`: whether the text occurs in the command or its arguments, and affects what managers
+    // conclude about a database server, such as where its data is.
     if (value !== undefined) return value !== '' && isDecidingInCommand(container, value);
     const isPlain = before.some(({ name, is_plain }) => is_plain && name === reference.name);
     return isPlain && [...command, ...args].slice(1).some((arg) => isDecidingInCommand(container, arg));
@@ -108,10 +112,14 @@ const withReferences = (spec: ServiceSpec, variables: VariableReference[]): Serv
 });
 
 /**
- * Recomputes the environment entries that depend on the changed variables. The recipe has the entries' `templates`, the
- * keys that the stack file lists without a value (`inherited`), and what came from the deploying machine: `local_keys`
- * maps each key that was read from an env file to that file, and `local_variables` are the variables that the templates
- * took from that machine. Of the `env_files`, a later file overrides an earlier one.
+ * Recomputes the environment entries that depend on the changed variables. It uses the spec's `environment_recipe`,
+ * which records how the last deploy computed the environment:
+ *
+ * - `templates`: the text of each `environment` entry in the stack file, before variables were substituted.
+ * - `inherited`: the keys that the stack file lists without a value. Each takes the variable of the same name.
+ * - `env_files`: the service's env files. A later file overrides an earlier one.
+ * - `local_keys`: the keys whose values were read from an env file on the deploying machine, each with that file.
+ * - `local_variables`: the variables in the templates whose values came from the deploying machine.
  */
 function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;
@@ -150,16 +158,19 @@ function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   return withContainerFields({ ...spec, environment_recipe }, { env: toEnvList(entries, container) }, change);
 }
 
-/** The services as the local stack files define them, and the values that are being imported. */
+/**
+ * The services as the local stack files define them, and the new values that the user is storing in the cluster with
+ * `swarm stack env import` or `swarm stack env set`.
+ */
 export interface LocalCheckout {
   services: readonly ServiceSpec[];
   values: ReadonlyMap<string, string>;
 }
 
 /**
- * Replaces literal values in a running service by placeholders, where they equal the values being imported. The local
- * stack files are only used to find those places. Nothing else from them is deployed, so the tasks get the same values
- * as before.
+ * Replaces literal values in a running service by placeholders, where they equal the new `values` that the user is
+ * storing. The local stack files are only used to find those places. Nothing else from them is deployed, so the tasks
+ * get the same values as before.
  */
 export function withLiteralsAsPlaceholders(
   spec: ServiceSpec,
@@ -260,6 +271,7 @@ function withContainerFields(
       const [reference, variable] = [referenceByName.get(name), stored.get(name)];
       if (reference && !names.includes(name)) return reference;
       if (reference && !variable) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name });
+      // `in_files` says that one of the task's secrets or configs contains the variable's placeholder.
       return variable ? toVariableReference(variable, reference?.in_files ?? false) : [];
     });
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };

@@ -5,7 +5,7 @@ import { HOUR, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { getRegistryLogin } from '../../../manager/services/deploys/stack.js';
-import { RemovalExpirer } from '../../../manager/services/removals/expirer.js';
+import { RemovedStackReaper } from '../../../manager/services/removals/expirer.js';
 import { listHeldVolumes } from '../../../manager/services/removals/requests.js';
 import { collectRevisionNeeds } from '../../../manager/services/revisions/needs.js';
 import type { DeployWorld } from '../../../manager/testing/deploys.js';
@@ -41,7 +41,7 @@ async function start(t: TestContext) {
 /** Only for an expirer, since the world's timers would fire thousands of times. The time of day jumps at the start. */
 async function passHours({ store, random }: DeployWorld, hours: number): Promise<void> {
   const clock = new SimClock();
-  const expirer = new RemovalExpirer({ store, clock, random, log: silentLog, onFatal: assert.ifError });
+  const expirer = new RemovedStackReaper({ store, clock, random, log: silentLog, onFatal: assert.ifError });
   expirer.start();
   await clock.advance(1_000);
   const now = clock.now.bind(clock);

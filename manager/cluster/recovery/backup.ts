@@ -5,7 +5,7 @@
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
-import { collectPieces, type Pieces } from '../../../lib/pieces.js';
+import { collectPieces, type BufferList } from '../../../lib/pieces.js';
 import { BUILD } from '../../../lib/version.js';
 import { decodeBackup, encodeBackup, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';
 import type { Cluster } from '../../../proto/types.js';
@@ -16,7 +16,7 @@ import { MemoryStore } from '../../store/memory-store.js';
  * Returns the backup file as a list of chunks, with the state at the time of the call. It is encrypted with the unlock
  * key while autolock is on. Otherwise the file would reveal what autolock protects on the managers' disks.
  */
-export async function createManagerBackup(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
+export async function createManagerBackup(store: MemoryStore, nodeId: string, clock: Clock): Promise<BufferList> {
   const { index, nodes, services, tasks, secrets, configs } = store.view;
   const cluster = must(store.view.cluster(), 'the cluster');
   const contents = {

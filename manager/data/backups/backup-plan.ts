@@ -11,7 +11,7 @@ import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { describeStoppedServices, shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
-import { isRunningForPeers } from '../../../model/task/readiness.js';
+import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { BackupSource, ContainerExecRequest, ResticRepository } from '../../../model/volume/calls/backup.js';
 import { getBackupMethod, runsCommands } from '../../../model/volume/methods/table.js';
@@ -158,7 +158,7 @@ export const findServingTask = (view: StoreView, volume: Volume, service: string
       task.service_name === service &&
       !task.run &&
       isDesiredToRun(task) &&
-      isRunningForPeers(task) &&
+      isRunningOrWaitingForPort(task) &&
       !isOnLostNode(task, view) &&
       getTaskContainerId(task) !== '',
   );

@@ -11,7 +11,7 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import type { Pieces } from '../../../lib/pieces.js';
+import type { BufferList } from '../../../lib/pieces.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
@@ -39,7 +39,7 @@ import { computeNextRunTime, computeWaitDuration } from './schedule.js';
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
   /** This manager's node, and a function that returns its state in the file format of `swarm backup`. */
-  own: { nodeId: string; backup: () => Promise<Pieces> };
+  own: { nodeId: string; backup: () => Promise<BufferList> };
 }
 
 /** The agent of a new leader needs a moment to connect to it. */

@@ -1,7 +1,8 @@
 /**
  * The steps of a restore test: it restores a backup into a temporary staging volume, and then discards that volume. A
- * `run` is one attempt at the test. `operation.backup` selects the backup to test, and its fields that are "" mean the
- * default: the latest backup in the volume's own repository. test-schedule.ts decides when a test is due.
+ * `run` is one attempt at the test. `operation.backup` selects the backup to test. An empty string in one of its fields
+ * selects that field's default, so if all are empty, the latest backup in the volume's own repository is tested.
+ * test-schedule.ts decides when a test is due.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { RESTORE_TESTS_LEVEL } from '../../../model/features/table.js';
@@ -49,13 +50,13 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
 }
 
 /**
- * Whether a failure of the test says something about the volume's backups, and so concerns more than the user who
- * requested it. Nothing is recorded while the cluster's feature level (version) is too low.
+ * Whether to record a failed test in the volume's backup status. That is only done if the failure casts doubt on the
+ * volume's own backups. Nothing is recorded while the cluster's feature level (version) is too low.
  */
 function shouldRecordFailure(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || getClusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
-  // A test of another backup than the latest does not count if it fails in the phase `searching`: a snapshot or a time
-  // that the user named, and that is not found, says nothing about the backups.
+  // If the user named a snapshot or a time, a failure while the test is still looking for that backup (the phase
+  // `searching`) is not recorded: the user may simply have named one that does not exist.
   return (
     testsLatestBackup(view, volume) ||
     (testsOwnRepository(view, volume) && volume.operation?.progress?.phase !== 'searching')

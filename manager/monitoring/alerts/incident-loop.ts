@@ -16,7 +16,7 @@ import { runInSlices, type PausableWork } from '../../../lib/slices.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { hasLastingExternalCause } from '../../../model/health/diagnosis.js';
 import { traceProblems, groupProblemsByCause, type TracedProblem } from '../../../model/health/causes.js';
-import { getChangeKey } from '../../../model/health/change-keys.js';
+import { getLastChangeKey } from '../../../model/health/change-keys.js';
 import { toSubjectKey, type HealthContext } from '../../../model/health/problem.js';
 import { runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
@@ -33,8 +33,8 @@ const CHECKS_PER_ALERT_DELAY = 6;
 const CHECK_INTERVAL = { least: 500, most: 5_000 };
 
 /**
- * The option `seen` remembers in memory since when each problem exists, and `measured` gives the nodes' latest
- * measurements.
+ * Options: `seen` is the tracker that records, in memory only, when each problem began. `measured` gives the nodes'
+ * latest measurements.
  */
 export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'measured'> & { seen: ProblemTracker }> {
   readonly name = 'incidents';
@@ -63,18 +63,19 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     // incidents, and only checks whether open ones have ended.
     if (timeUntilSettled > 0 && store.view.incidents.size === 0)
       return this.enqueueAfter(WORK_QUEUE_KEY, timeUntilSettled);
+    // The time before the end of `settleTime` does not count toward how long a problem has lasted, or has been gone.
     problemTracker.countFrom(this.#leaderSince + settleTime);
     this.enqueueAfter(
       WORK_QUEUE_KEY,
       Math.min(Math.max(alertDelay / CHECKS_PER_ALERT_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most),
     );
-    const { findSince: sinceOf, wasExplained } = problemTracker;
+    const { findSince, wasExplained } = problemTracker;
     /**
-     * The input of the health rules. `findSince` returns since when a problem exists, `wasExplained` whether an
+     * The input of the health rules. `findSince` returns when a problem began, `wasExplained` whether an
      * external cause was found for it earlier, and `explainUnmovable` why a volume cannot move to another node.
      */
     const healthContext: HealthContext = {
-      ...{ view: store.view, now: clock.now(), times, measured, findSince: sinceOf, wasExplained },
+      ...{ view: store.view, now: clock.now(), times, measured, findSince, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
     };
     try {
@@ -100,8 +101,9 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
     const incidentKeys = [...healthContext.view.incidents.values()].flatMap(({ problems }) => problems);
     this.options.seen.record(this.options.clock.monotonic(), ruleResults.problems, incidentKeys, new Set(starting));
     const tracedProblems = yield* traceProblems(ruleResults, healthContext);
+    // A key such as "stack/shop/7" identifies the last deploy or update of the stack or service that has the problem.
     this.options.seen.recordExplained(
-      tracedProblems.filter(hasLastingExternalCause).map(({ subject }) => getChangeKey(subject, healthContext)),
+      tracedProblems.filter(hasLastingExternalCause).map(({ subject }) => getLastChangeKey(subject, healthContext)),
     );
     return tracedProblems;
   }

@@ -9,14 +9,17 @@ import type { TaskContainer } from '../../../model/cluster-api.js';
 import { EXEC_LABEL, isExecOff } from '../../../model/labels.js';
 import { listLocalVolumes, listVolumeNamesOnNode } from '../../../model/service/local-volumes.js';
 import { formatContainerName, mayReferToTask, formatTaskName } from '../../../model/task/name.js';
-import { isRunningForPeers } from '../../../model/task/readiness.js';
+import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { getSourceServiceId } from '../../../model/task/run.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeName, resolveNode, resolveService } from './resolve.js';
 
-/** The minimum length of a container id prefix. A shorter one could also match another container on the user's host. */
+/**
+ * The minimum length of a container id prefix. A shorter one could by chance also match a container that is no task,
+ * such as one started with `docker run` on the machine where the command is typed.
+ */
 const ID_DIGITS_MIN = 12;
 
 /**
@@ -58,7 +61,7 @@ export function* listContainers(view: StoreView, refs: readonly string[]): Pausa
   else
     yield* forEachInSteps(
       view.tasks.values(),
-      (task) => isRunningForPeers(task) && isDesiredToRun(task) && add(toTaskContainer(view, task)),
+      (task) => isRunningOrWaitingForPort(task) && isDesiredToRun(task) && add(toTaskContainer(view, task)),
     );
   return [...found.values()];
 }
@@ -132,6 +135,7 @@ function toTaskContainer(view: StoreView, task: Task): TaskContainer {
 
 /** Returns why access to the task's container is turned off, or undefined if it is allowed. */
 export function explainExecDenial(view: StoreView, task: Task): string | undefined {
+  // The source service is the one that the task belongs to or, for a one-off task, the one whose settings it copied.
   const labels = view.services.get(getSourceServiceId(task))?.spec.labels ?? task.service_labels;
   return (
     explainClusterExecDenial(view) ??

@@ -20,7 +20,7 @@ import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { writeRevision } from '../deploys/revision.js';
 
-export class RemovalExpirer extends KeyedLoop {
+export class RemovedStackReaper extends KeyedLoop {
   readonly name = 'removal-expirer';
   /** For each stack, when this leader first saw each version of an object, in monotonic time. */
   readonly #firstSeenAt = new Map<string, ReadonlyMap<string, Millis>>();

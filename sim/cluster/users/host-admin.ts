@@ -1,5 +1,5 @@
 /** Simulates the user at the hosts' consoles, who lets them leave and join again, and restores the managers. */
-import { collectPieces, type Pieces } from '../../../lib/pieces.js';
+import { collectPieces, type BufferList } from '../../../lib/pieces.js';
 import { MemoryStore } from '../../../manager/store/memory-store.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../cluster.js';
@@ -17,7 +17,7 @@ export class HostAdmin {
   readonly #retired = new Set<Host>();
   /** Work for `whileTimeStands`. */
   readonly #due: (() => Promise<void>)[] = [];
-  #backup: { index: number; data: Pieces } | undefined;
+  #backup: { index: number; data: BufferList } | undefined;
   #ids = 0;
 
   constructor(cluster: Cluster, around: Surroundings, onRestore: () => void) {

@@ -1,6 +1,6 @@
 /**
  * A one-line summary of the problems that `swarm status` reports. It appears above each view that does not list all
- * problems itself.
+ * problems itself. Its CSS class and ARIA label call this summary of the cluster's health the "verdict".
  */
 import { currentPath } from '../router.js';
 import { health } from '../link/cluster.js';
@@ -11,11 +11,11 @@ import { formatCount, toSentenceCase } from '../ui/format.js';
 const PATHS_WITH_ALL_PROBLEMS = ['/', '/alerts'];
 
 export function ProblemBar() {
-  /** The current groups of problems, the worst first. */
+  /** The health report calls its groups of related problems `troubles`. The worst group comes first. */
   const problemGroups = health.value?.troubles ?? [];
   const [worst] = problemGroups;
   if (!worst || PATHS_WITH_ALL_PROBLEMS.includes(currentPath.value)) return null;
-  /** The severity that selects the bar's colour and icon. */
+  /** Selects the bar's colour and icon: `bad` if the worst group is critical, otherwise `warn`. */
   const tone = getProblemTone(worst);
   return (
     <aside class="verdict-line" data-tone={tone} aria-label="Verdict">

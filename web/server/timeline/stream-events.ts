@@ -7,7 +7,7 @@
 import { DAY, parseTime, formatRfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { listEditTypes, listEntryTypes } from '../../../model/timeline/kinds.js';
+import { listUserChangeTypes, listEntryTypes } from '../../../model/timeline/kinds.js';
 import { ENTRY_TYPES } from '../../../model/timeline/sentences.js';
 import { TimelineGrouper, type TimelineItem } from '../../../model/timeline/grouping.js';
 import { getRetentionBudget, type TimelineEntry } from '../../../model/timeline/types.js';
@@ -56,7 +56,7 @@ async function streamUntilFull(
    */
   const query = {
     subjects: request.subject === '' ? [] : [request.subject],
-    types: request.kind === '' ? [] : request.kind === 'edits' ? listEditTypes() : listEntryTypes(request.kind),
+    types: request.kind === '' ? [] : request.kind === 'edits' ? listUserChangeTypes() : listEntryTypes(request.kind),
     since: parseTimeField('since', request.since, clock),
     until: parseTimeField('until', request.until, clock),
   };

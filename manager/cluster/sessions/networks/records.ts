@@ -13,7 +13,7 @@ import { computeBridgeMac, computeContainerMac } from '../../../../model/network
 import { isNetworkUsable } from '../../../../model/network/needs.js';
 import { isLoopback, isValidHostAddress } from '../../../../model/network/reach.js';
 import { formatContainerName } from '../../../../model/task/name.js';
-import { isReadyForPeers, isRunningForPeers } from '../../../../model/task/readiness.js';
+import { isReadyForPeers, isRunningOrWaitingForPort } from '../../../../model/task/readiness.js';
 import { isTerminal } from '../../../../model/task/state.js';
 import { isPromoting, isRelocating } from '../../../../model/volume/activity.js';
 import { listVolumesUsedByTask } from '../../../../model/volume/binding.js';
@@ -96,7 +96,7 @@ export function buildEndpointRecords(task: Task, view: StoreView): ProjectedReco
       lasting_names: isIngress || task.run ? [] : listStableDnsNames(task, network_id, node),
     };
     const own = serving === servesLocally && !replaced ? value : { ...value, serving: servesLocally, replaced: false };
-    const isLocal = isIngress && !isRunningForPeers(task);
+    const isLocal = isIngress && !isRunningOrWaitingForPort(task);
     return { group: network_id, kind: 'endpoints', value, own, isLocal };
   });
 }

@@ -14,7 +14,7 @@ import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
 import { getServiceDrainTimeout } from '../../../../model/route/drain.js';
 import { isTraefikRoutingToTasks } from '../../../../model/service/traefik.js';
-import { isRunningForPeers } from '../../../../model/task/readiness.js';
+import { isRunningOrWaitingForPort } from '../../../../model/task/readiness.js';
 import { isAtLeast } from '../../../../model/task/state.js';
 import type { AgentHello } from '../../../../proto/gen/swarm/v1/AgentHello.js';
 import type { InForceAnswer } from '../../../../proto/gen/swarm/v1/InForceAnswer.js';
@@ -261,7 +261,7 @@ export class NetworkDistributor {
 
 /** Whether the task is running in a network and must stop. */
 const needsWithdrawal = ({ networks, status, desired_state }: Task): boolean =>
-  networks.length > 0 && isRunningForPeers({ status }) && isAtLeast(desired_state, 'shutdown');
+  networks.length > 0 && isRunningOrWaitingForPort({ status }) && isAtLeast(desired_state, 'shutdown');
 
 const listNetworkIds = ({ networks }: Task): string[] => networks.map(({ network_id }) => network_id);
 

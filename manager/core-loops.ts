@@ -11,18 +11,23 @@ import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/
 import { TaskReaper } from './services/orchestrator/task-reaper.js';
 import { RebalanceOnJoin } from './services/rebalance/on-join.js';
 import { RebootLoop } from './services/reboots/reboot-loop.js';
-import { RemovalExpirer } from './services/removals/expirer.js';
+import { RemovedStackReaper } from './services/removals/expirer.js';
 import { RevisionRecorder } from './services/revisions/recorder.js';
 import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
 /**
- * Creates the leader's reconciliation loops that need only the cluster store, in the order in which they start.
- * "Payloads" are secrets and configs, "grants" are users' certificates and sign-ins, and "runs" are the one-off tasks
- * of `swarm run`.
+ * Creates the leader's core reconciliation loops, those that need only the cluster store, in the order in which they
+ * start. "Payloads" are secrets and configs, "grants" are users' certificates and sign-ins, and "runs" are the one-off
+ * tasks of `swarm run`.
+ *
+ * - `VariableValueRemover` deletes old values of a stack's stored variables once nothing refers to them.
+ * - `RemovedStackReaper` deletes a removed stack for good, after the hours in which a rollback can undo the removal.
+ * - `FeatureLevelLoop` raises the cluster's feature level (a version number that decides which options may be used)
+ *   once all managers support a higher one.
  */
-export const createDecidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
+export const createCoreLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),
   new NetworkRemover(options),
@@ -38,6 +43,6 @@ export const createDecidingLoops = (options: OrchestratorOptions & DeployerOptio
   new RebootLoop(options),
   new RevisionRecorder(options),
   new Deployer(options),
-  new RemovalExpirer(options),
+  new RemovedStackReaper(options),
   new FeatureLevelLoop(options),
 ];
