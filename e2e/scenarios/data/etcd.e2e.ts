@@ -118,6 +118,21 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
     await until('the client writes', async () => (await readConfirmed()).length > 0, { everyMs: 1000 });
   });
 
+  await whileWriting('a member whose container is removed returns where its data is', async () => {
+    const waitUntilHealthy = (): Promise<unknown> =>
+      until('three members are healthy, by their host names', async () => {
+        const health = await cluster.trySwarm('exec', 'kv_etcd.1', 'etcdctl', 'endpoint', 'health', '--cluster');
+        return SLOTS.every((slot) => `${health.stdout}${health.stderr}`.includes(`http://etcd${slot}:2379 is healthy`));
+      });
+    await waitUntilHealthy();
+    const [lost, host] = [must(findMember(3), 'member 3'), findHost(3)];
+    const container = must(lost.status.container_status, 'its container').container_id;
+    await must(machines[SERVERS.indexOf(host)], host).must(['docker', 'rm', '--force', container]);
+    await cluster.until('the member is replaced', () => ![undefined, lost.id].includes(findMember(3)?.id));
+    assert.equal(findHost(3), host);
+    await waitUntilHealthy();
+  });
+
   await whileWriting('a deploy replaces all members', async () => {
     const before = SLOTS.map((slot) => findMember(slot)?.id);
     write('compose.yaml', STACK);

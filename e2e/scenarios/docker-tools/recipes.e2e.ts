@@ -11,7 +11,7 @@ import { SystemRandom } from '../../../lib/random.js';
 import { createRoot, issueApiTlsCertificate } from '../../../manager/access/ca/issue.js';
 import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import { loadImage } from '../../images/load.js';
-import { caddyImage, etcdImage, pebbleImage, prometheusImage, traefikImage } from '../../images/servers.js';
+import { caddyImage, pebbleImage, prometheusImage, traefikImage } from '../../images/servers.js';
 import { CHECKOUT } from '../../lab/programs.js';
 import { until } from '../../lab/run.js';
 import { PROBE_IMAGE, loadProbeImage } from '../../load/probe-image.js';
@@ -25,41 +25,6 @@ function printed(page: string, heading: string): string {
   const text = readFileSync(join(CHECKOUT, 'docs/guides', page), 'utf8').split(`${heading}\n`)[1] ?? '';
   return must(/^```yaml\n(.*?)^```$/ms.exec(text)?.[1], `a stack file below ${heading}`);
 }
-
-test('recipes: the members of an etcd service find each other, even after one was replaced', async (t) => {
-  const cluster = await Cluster.up(t, 3);
-  const file = printed('stacks.md', '## Clustered stateful services');
-  await loadImage(cluster.lab, await etcdImage(must(/image: (\S+)/.exec(file)?.[1], 'an image')));
-  await cluster.swarm('stack', 'deploy', '-c', folder(t)('etcd.yml', file), 'kv');
-  const etcdctl = (slot: number, ...args: string[]) => {
-    const member = must(
-      cluster.running('kv_etcd').find((task) => task.slot === slot),
-      `member ${slot}`,
-    );
-    return inTask(cluster, member, ['env', 'ETCDCTL_API=3', 'etcdctl', ...args]);
-  };
-  const isWhole = async (): Promise<boolean> => {
-    const { stdout, stderr } = await etcdctl(1, 'endpoint', 'health', '--cluster');
-    return [1, 2, 3].every((slot) => `${stdout}${stderr}`.includes(`http://etcd${slot}:2379 is healthy`));
-  };
-  await until('three members are well', isWhole);
-  assert.equal((await etcdctl(1, 'put', 'key', 'kept')).code, 0);
-
-  const lost = must(
-    cluster.running('kv_etcd').find(({ slot }) => slot === 3),
-    'member 3',
-  );
-  const container = must(lost.status.container_status, 'its container').container_id;
-  const host = hostOf(cluster, lost);
-  await cluster.lab.must(host, ['docker', 'rm', '--force', container]);
-  await cluster.until('the member is replaced, where its data is', () =>
-    cluster
-      .running('kv_etcd')
-      .some(({ id, slot, node_id }) => slot === 3 && id !== lost.id && node_id === lost.node_id),
-  );
-  await until('three members are well again', isWhole);
-  await until('the new one has the data', async () => (await etcdctl(3, 'get', 'key')).stdout.includes('kept'));
-});
 
 test('recipes: Caddy gets a certificate for a website, and forwards requests to its service', async (t) => {
   const cluster = await Cluster.up(t, 2);

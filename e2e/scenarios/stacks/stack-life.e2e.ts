@@ -99,8 +99,10 @@ story('stack: a plan shows what would change, restart and not fit, and changes n
   const before = JSON.stringify([cluster.services, cluster.tasks('shop_web')]);
   const plan = await cluster.swarm('stack', 'deploy', '--dry-run', '-c', second, 'shop');
   assert.match(plan, /environment\.COLOUR: red -> blue/);
+  assert.match(plan, /deploy\.resources\.reservations\.memory: unset -> 4T/);
   assert.match(plan, /restarts 3 tasks: shop_web\.1 on h1/);
   assert.match(plan, /3 tasks would not fit: .*insufficient resources on 1 node/);
+  assert.equal(await cluster.swarm('stack', 'plan', '-c', second, 'shop'), plan);
   assert.equal(JSON.stringify([cluster.services, cluster.tasks('shop_web')]), before);
 
   await cluster.swarm('stack', 'deploy', '-c', file('    environment: {COLOUR: green}'), 'shop');
@@ -154,10 +156,22 @@ story(
     await cluster.swarm('service', 'rollback', 'shop_web');
     assert.equal(await inside('cat /page'), 'one');
 
+    const plan = await cluster.lab.must('h1', ['env', 'API_KEY=hush', 'swarm', 'stack', 'plan', '-c', path, 'shop']);
+    assert.match(
+      plan,
+      /^Stack shop: 1 to create, 1 to update, 2 unchanged\n= network shop_default\n\+ secret shop_key\.v2 /,
+    );
+    assert.match(plan, /secrets\.api-key: shop_key -> shop_key\.v2/);
+    assert.doesNotMatch(plan, /hush/);
+    assert.deepEqual(await names('secret'), ['shop_key'], 'a plan creates nothing');
+
     await deploy('three', 'k2');
     assert.equal(await inside('cat /page /run/secrets/api-key'), 'three\nk2');
+    await cluster.swarm('service', 'rollback', 'shop_web');
+    assert.equal(await inside('cat /run/secrets/api-key'), 'k1');
     await deploy('four', 'k2');
-    assert.equal(await inside('cat /page'), 'four');
+    assert.equal(await inside('cat /page /run/secrets/api-key'), 'four\nk2');
+    assert.deepEqual(await names('secret'), ['shop_key', 'shop_key.v2']);
     assert.equal((await names('config')).length, 4, 'kept revisions have them all');
     await cluster.swarm('stack', 'rm', 'shop');
     assert.deepEqual([await names('config'), await names('secret')], [[''], ['']]);
