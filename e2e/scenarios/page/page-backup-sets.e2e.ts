@@ -104,7 +104,7 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
     await tab.check();
     await press(tab, 'Cancel the test of notes-rehearsal');
     await confirm(tab, 'Stop the operation', 'is being cancelled');
-    await ends(tab, /^Test.*Cancelled/);
+    await ends(tab, /^Restore test.*Cancelled/);
     assert.doesNotMatch(await docker('volume', 'ls', '-q'), /rehearsal/);
   });
 
