@@ -345,7 +345,7 @@ function isProtocolSwitch({ method = '', url = '/', headers }: IncomingMessage):
  * Guards against CSRF: rejects requests from web pages of other sites, to which the browser adds its user's
  * certificate. Same-origin requests are allowed, since admin panels forward the requests of their own pages unchanged.
  * Over plain HTTP, browsers omit Sec-Fetch-Site. The Origin header alone does not prove that a request is cross-site,
- * so such requests pass. Throws WEB_PAGE_REFUSED.
+ * so such requests pass, except for WebSockets. Throws WEB_PAGE_REFUSED.
  */
 function rejectCrossSiteRequest({ headers }: IncomingMessage): void {
   const { origin, 'sec-fetch-site': site = 'none', upgrade = '' } = headers;

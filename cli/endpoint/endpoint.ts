@@ -97,8 +97,8 @@ export class Endpoint {
    * After an error, the client asks `judge` what to do with its connection:
    * - 'stay': keep it.
    * - 'leave': dial again for later calls.
-   * - 'broken': dial again, and also fail the call as if the connection had broken. This is not done if none of the
-   *   addresses has a manager (`lacksManager`), so that the user sees the daemon's own error.
+   * - 'broken': dial again, and also fail the call as if the connection had broken. If none of the addresses has a
+   *   manager (`lacksManager`), the answer is 'leave' instead, so that the user sees the daemon's own error.
    */
   createDialer(): DaemonDialer {
     let lastSelection: RouteSelection | undefined;

@@ -43,8 +43,8 @@ export const routeEdit: ListEdit = {
 };
 
 /**
- * Returns the host and path that identify a route. Accepts a route with options too, and ignores them. It passes `tls:
- * 'none'`, because validation would reject a wildcard host with the default TLS setting.
+ * Returns the host and path that identify a route. Accepts a route with options too, and ignores them. It sets `tls` to
+ * 'none', because validation would reject a wildcard host with the default TLS setting.
  */
 function parseRouteKey(value: string): string {
   const { host, path } = parseShortForm(value);

@@ -67,8 +67,8 @@ export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, 
 
 /**
  * Summarizes a zone's settings in one line. The swarm manages the DNS names in `names`, and also the host names of all
- * routes if `keeps` is 'routes'. `deploy_names` are the DNS names that users with the role `deploy` may let the swarm
- * take over. `proxied` means that the DNS provider proxies the traffic, which only Cloudflare does.
+ * routes if `keeps` is 'routes'. `deploy_names` are the DNS names that users with the role `deploy` may use for their
+ * routes. `proxied` means that new names are behind Cloudflare's proxy.
  */
 function describeZoneSettings({ spec: { name, access, keeps, names, ttl, proxied, deploy_names } }: DnsZone): string {
   const managedNames = [...(keeps === 'routes' ? ['the hosts of routes'] : []), ...names];

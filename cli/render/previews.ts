@@ -1,8 +1,8 @@
 /**
  * What `--dry-run` prints for a backup, and for the restore and the move of a volume. `subject` names what is backed up
  * or restored, `target` is the place that stores the backups, and `method` is how a volume is backed up (such as
- * `stop`, which pauses its tasks). `until` is the time to which a PostgreSQL database is restored, and "" for any other
- * restore.
+ * `stop`, which stops its tasks briefly). `until` is the time to which a PostgreSQL database is restored, and "" for
+ * any other restore.
  */
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';

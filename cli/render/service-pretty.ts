@@ -114,8 +114,8 @@ function formatAutoscale({ spec: { autoscale }, autoscale_status: last }: Servic
 }
 
 /**
- * Canaries are tasks of a new version that run beside the old tasks until they are promoted. `tasks` 0 means all tasks,
- * and `promote_after` 0 means that a user must promote them.
+ * Canaries are tasks of a new version that run beside the old tasks until they are promoted. `tasks` 0 means one for
+ * each replica, and `promote_after` 0 means that a user must promote them.
  */
 function formatCanary({ canary }: ServiceSpec): string[] {
   if (!canary) return [];

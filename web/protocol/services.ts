@@ -136,9 +136,9 @@ export interface ServiceRolloutProgress {
 }
 
 /**
- * `waiting`: the task has no node yet. `placed`: it has a node. `queued`: the container exists, and waits for its turn
- * to start. `starting` lasts until the task is healthy and ready. `unknown`: any of the stages before `running`, if the
- * server did not observe them.
+ * `waiting`: the scheduler has not assigned the task yet. `placed`: it is assigned to a node. `queued`: the container
+ * exists, and waits for its turn to start. `starting` lasts until the task is healthy and ready. `unknown`: any of the
+ * stages before `running`, if the server did not observe them.
  */
 export type TaskStage = 'waiting' | 'placed' | 'pulling' | 'queued' | 'starting' | 'unknown' | 'running';
 

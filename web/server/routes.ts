@@ -1,7 +1,7 @@
 /**
  * Handles the web UI's call for HTTP routes and proxies. It returns what `swarm route ls` shows. A route leads from a
- * host name and a URL path to a service, or redirects, and the reverse proxy on each node serves it. The call needs the
- * role `view`. The service "" selects the routes of all services.
+ * host name and a URL path to a service, or redirects, and the reverse proxy on each node serves it. The service ""
+ * selects the routes of all services.
  */
 import * as v from 'valibot';
 import type { RouteState } from '../../model/cluster-api.js';

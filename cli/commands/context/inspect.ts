@@ -1,7 +1,6 @@
 /**
  * `swarm context inspect`: prints contexts, which are named connections to a swarm, as in kubectl. The `false` passed
- * to `addInspectOptions` leaves out the --pretty flag. `app.direct` wraps an action that does not connect to a swarm,
- * and so loads no API client.
+ * to `addInspectOptions` leaves out the --pretty flag.
  */
 import { ContextStore } from '../../endpoint/contexts.js';
 import { renderApiObjects } from '../../render/inspect.js';

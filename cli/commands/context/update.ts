@@ -1,6 +1,5 @@
 /**
  * `swarm context update`: changes a context, which is a named set of manager addresses and credentials on this machine.
- * `app.direct` wraps a command that needs no connection to the cluster.
  */
 import { ContextStore } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';

@@ -36,8 +36,9 @@ export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemo
       types: ['service.removed'],
       limit: LISTED_REMOVALS_MAX,
     }))
+      // An entry without a subject only marks missing history.
       for (const { subject, service, stack, time } of entries)
-        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // no subject: the entry only marks missing history
+        if (subject) removals.push({ id: subject.id, name: service, stack, time });
   } catch (error) {
     if (!TIMELINE_UNAVAILABLE_CODES.some((code) => hasCode(error, code))) throw error;
   }

@@ -72,7 +72,6 @@ export class StoredLogSearch {
   }
 }
 
-/** Identifies the task that wrote a line. */
 const getTaskKey = ({ node_id, task_id }: LogLine): string => `${node_id} ${task_id}`;
 
 const GAP_CAUSES: Readonly<Record<Exclude<LogGap['cause'], 'purged'>, string>> = {

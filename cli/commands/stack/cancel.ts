@@ -1,7 +1,4 @@
-/**
- * `swarm stack cancel`: cancels the backup or restore that is running for each stack. `checkCommand` is suggested to
- * the user if the call's outcome is unknown.
- */
+/** `swarm stack cancel`: cancels the backup or restore that is running for each stack. */
 import { validateStackName } from '../../../model/stack/name.js';
 import { runForEach, type AddCommand } from '../shared.js';
 

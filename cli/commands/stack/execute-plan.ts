@@ -63,8 +63,8 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
   const startedAt = io.clock.now();
   const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
   /**
-   * The managers refuse a deploy that would run a service on an outdated copy of its data. A user at a terminal is then
-   * asked whether to accept that, and the deploy is repeated with the answer.
+   * The managers refuse a deploy that would run a service on older data than it has last written. A user at a terminal
+   * is then asked whether to accept that, and the deploy is repeated with the answer.
    */
   const deployResult = await runWithOlderDataPrompt(app, flags, (olderDataConsent) =>
     deploy(createClusterContext(app), planned, { ...flags, ...olderDataConsent }, report),

@@ -110,8 +110,8 @@ async function removeStack(app: App, stack: string, removedServices: Service[]):
 
 /**
  * Removes the stack for good. With `volumes`, also deletes its volumes on all nodes (each node has its own "copy" of a
- * local volume). External volumes and those of other stacks stay. Begins with a dry run, so that a refusal by the
- * managers comes before anything is removed.
+ * local volume). Some must be `kept`, such as those that other stacks use. Begins with a dry run, so that a refusal by
+ * the managers comes before anything is removed.
  */
 async function purgeStack(
   app: App,

@@ -4,9 +4,9 @@ import type { Node } from '../../../proto/types.js';
 import { listManagers, type SwarmView } from '../view.js';
 
 /**
- * Returns why a node must not restart now, or undefined if it may. `view` is the swarm's current state. A restart is
- * always allowed while all other managers are reachable, because a cluster with one or two managers cannot avoid losing
- * its quorum during a restart. The managers in `assumedHealthy` count as reachable.
+ * Returns why a node must not restart now, or undefined if it may. A restart is always allowed while all other managers
+ * are reachable, because a cluster with one or two managers cannot avoid losing its quorum during a restart. The
+ * managers in `assumedHealthy` count as reachable.
  */
 export function findQuorumObstacle(
   view: SwarmView,

@@ -125,7 +125,7 @@ function reportResult({ action, result, runFailure }: ActionFlowState, isClosed:
 
 /**
  * Shows why the action or its plan has failed, or that the data may be stale. `outage` is set while the web UI's server
- * cannot reach the managers.
+ * cannot confirm that its cluster state is current.
  */
 function Notices({ state: { runFailure, planError }, isConnected }: { state: ActionFlowState; isConnected: boolean }) {
   return (

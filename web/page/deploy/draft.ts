@@ -25,7 +25,6 @@ export const importError = signal('');
 
 /** The file that is open in the editor, and the location in it that the user has jumped to. */
 export const editorTarget = signal<{ path: string; place?: UploadLocation }>({ path: '' });
-/** The file that the editor shows. */
 export const openFile = computed(
   () => files.value.find(({ path }) => path === editorTarget.value.path) ?? files.value[0] ?? BLANK_FILE,
 );

@@ -35,7 +35,7 @@ export function HighlightButtons() {
 }
 
 /**
- * Shows the service's name, and its running (`up`) and desired (`wanted`) tasks. `tone` is the colour of its status,
+ * Shows the service's name, and its serving (`up`) and desired (`wanted`) tasks. `tone` is the colour of its status,
  * and `word` the label.
  */
 function ServiceButton({ id }: { id: string }) {

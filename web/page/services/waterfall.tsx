@@ -101,7 +101,7 @@ function BarTrack(props: { bar: WaterfallBar; origin: Millis; axisLength: Millis
 }
 
 /**
- * The text after a bar: the task's current stage, or how it has ended. `bar.end` is null until then. `length` is how
+ * The text after a bar: the task's current stage, or how it has ended. `bar.end` is null until it ends. `length` is how
  * long the task took until it was running, or for a job, until it ended.
  */
 function BarResult({ bar, length, isJob }: { bar: WaterfallBar; length: Millis; isJob: boolean }) {

@@ -1,7 +1,7 @@
 /**
  * The status colour ("tone") and label ("word") of services, nodes and tasks. Problems come from the health rules in
- * model/health, which report them in groups with a common cause. A service's `up` counts its running tasks, or a job's
- * completed tasks, out of `wanted`.
+ * model/health, which report them in groups with a common cause. A service's `up` counts its tasks that run and get
+ * traffic, or a job's completed tasks, out of `wanted`.
  */
 import type { NodeSummary, TaskDisplayPhase, ServiceSummary } from '../../protocol/picture.js';
 import {

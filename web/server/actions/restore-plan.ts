@@ -31,8 +31,8 @@ export function toRestoreRequest(action: ActionByKind<'restore-stack'>): Restore
 }
 
 /**
- * The verb that the plan shows for each step of a restore. A `keep` step changes nothing and is not listed. All other
- * steps are shown as updates.
+ * The verb that the plan shows for each step of a restore. A `keep` step changes nothing and is not listed. Other steps
+ * that this table lacks are shown as updates.
  */
 const VERB_BY_STEP_ACTION: Partial<Record<string, PlannedChange['verb']>> = {
   create: 'create',

@@ -51,9 +51,8 @@ export const SECURITY_HEADERS = new Map([
 
 /**
  * Rejects a request with an unknown Host header, since another site could point its name at this address (DNS
- * rebinding). Any port is allowed there, for `ssh -L`.
- * Also rejects cross-origin requests. (In the error codes, PAGE means the web UI.) For the origin, port and scheme must
- * match too, since services publish ports on this host.
+ * rebinding). Any port is allowed there, for `ssh -L`. Also rejects cross-origin requests. For the origin, port and
+ * scheme must match too, since services publish ports on this host.
  */
 export function checkRequest({ headers, socket }: IncomingMessage, exposure: WebUiExposure): void {
   const address = socket.remoteAddress ?? '';
