@@ -49,7 +49,7 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
     onAssignments(assignments, reply) {
       const { networkSession, tunnels, worker } = getConsumers();
       networkSession.handleAssignments(assignments, reply);
-      // Fetches the local files that were uploaded with the tasks' stacks.
+      // Merges changed versions of the stacks' uploaded files into the volumes of running tasks.
       void tunnels?.projectMounts?.desiredFiles.assign(assignments);
       worker.assign(assignments);
     },

@@ -18,8 +18,8 @@ export type AnyContainer =
 export const LOG_PROBE_NAME = 'swarm-log-probe';
 
 /**
- * The name patterns of the helper containers. `restic` runs the backup program, `loader` is a temporary database server
- * that restores a dump, and `proxy` is the reverse proxy.
+ * The name patterns of the helper containers. `restic` runs the backup program, `loader` is a temporary copy of a
+ * service's container that loads a backup, and `proxy` is the reverse proxy.
  */
 const HELPER_NAME_PATTERNS = {
   probe: new RegExp(`^${LOG_PROBE_NAME}$`),

@@ -194,7 +194,7 @@ export class RemoteReader {
     if (!signal.aborted) this.#openCalls.add(call);
     signal.addEventListener('abort', end); // a cancelled caller does not read its list to the end
     const translateError = (error: unknown): unknown => {
-      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // revoked; the session reports it soon
+      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will report this soon
       // The manager's errors NOT_A_MANAGER and CANCELLED speak of "this node", and mean the manager. That would mislead
       // this worker's users, so they are replaced.
       const isManagerGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);

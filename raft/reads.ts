@@ -120,5 +120,5 @@ export function resendReads({ reads }: CoreState): void {
  */
 export function invalidateLease({ rounds }: LeaderRole): void {
   rounds.leaseFrom = undefined;
-  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // stays Infinity if a leadership transfer forbids leases
+  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // Infinity during a leadership transfer
 }

@@ -32,7 +32,7 @@ export async function writeSeedFile({ container }: Restic, text: string): Promis
 
 /**
  * Copies the seed record from the backup to the staging volume: the new volume that a restore fills, and that then
- * replaces the real volume. `seedBytes` is the size of the record in the backup, if it has one.
+ * replaces the real volume, taking the record along. `seedBytes` is the size of the record in the backup, if any.
  */
 export async function restoreSeed({ deps, restic, backup, request, context }: RestoreJob): Promise<void> {
   const staging = backup.seedBytes ? await deps.work.engine.findVolume(request.staging) : undefined;

@@ -56,7 +56,7 @@ function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): st
 
 /**
  * Returns the `ip` command that locks the MTU of a bridge's route. Returns none for other routes, for IPv6, or if the
- * route already has that MTU. The tag `safeLine` rejects values that are unsafe in a command line.
+ * route already has that MTU.
  */
 function planRouteMtuLock(
   { subnet, device, source, mtu }: HostRoute,

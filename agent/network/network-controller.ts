@@ -356,8 +356,9 @@ export class NodeNetworkController {
   }
 
   /**
-   * Returns the applied state, as read from the kernel and the engine: a sorted list of "facts", each a statement about
-   * one device, route or rule. A repair begins only after the reading, so that the result still shows what was wrong.
+   * Returns the applied state, as read from the kernel and the engine: a sorted list of "facts", such as a network, a
+   * remote container or a published port (model/network/facts.ts). A repair begins only after the reading, so that the
+   * result still shows what was wrong.
    */
   async readAppliedFacts(): Promise<NetworkFact[]> {
     const { engine, nodeId } = this.#options;

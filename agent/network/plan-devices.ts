@@ -4,7 +4,6 @@
  * Each overlay network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device
  * that is one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
  * encrypts all networks (`hasBothTransports`), a second VXLAN device leads into the WireGuard tunnel between the nodes.
- * `safeLine` throws for a value that is unsafe in a command, and `catchUnsafeWord` returns that error's message.
  */
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';

@@ -2,9 +2,9 @@
  * Manages this node's WireGuard device and its key pair. The device is the tunnel that carries encrypted overlay
  * networks between nodes. Callers decide which peers it has.
  *
- * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd (this
- * node's daemon). It is never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard,
- * the program wireguard-go creates an equivalent device.
+ * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is
+ * never stored on disk, so a host has a new key after each boot. If the kernel has no WireGuard, the program
+ * wireguard-go creates an equivalent device.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';

@@ -10,8 +10,8 @@ import type { NodeCallHandlers } from './calls.js';
  * Returns the handler of the managers' call `image-prepare`. `login` has the registry credentials. With `tagAs`, the
  * image is also tagged with that name.
  *
- * If the pull fails, the call still succeeds where a task's container could be created: if the node already has the
- * image, or if the registry is unreachable and the node has the image's name without its digest.
+ * If the pull finds no image (IMAGE_NOT_FOUND), the call still succeeds where a task's container could be created: if
+ * the node already has the image, or if the registry is unreachable and the node has the name without its digest.
  */
 export function createImageHandlers(
   engine: Pick<EngineClient, 'find' | 'post'>,

@@ -31,8 +31,8 @@ function findMarkPath(volume: EngineVolume): string | undefined {
 }
 
 /**
- * The result's `mark` is "" if the volume has none, and undefined if this node cannot access the volume's folder.
- * Throws FILE_UNREADABLE.
+ * The result's `mark` is "" if the volume has none, and undefined if this node cannot tell: the volume has a
+ * custom driver, or its folder is not writable from here. Throws FILE_UNREADABLE.
  */
 export function readMark(volume: EngineVolume): VolumeMarkResult {
   const path = findMarkPath(volume);

@@ -83,8 +83,8 @@ export class VolumeSender {
   }
 
   /**
-   * Scans the volume. Returns what the next pass would send: the size and number of the changed files, and the number
-   * of entries that are not regular files (`others`).
+   * Scans the volume. Returns the size and number of the changed files, which the next pass would send. `others`
+   * counts all entries that are not regular files, changed or not.
    */
   async #scan(transfer: TransferRef, isLastPass: boolean, signal: AbortSignal): Promise<TransferChanges> {
     const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, isLastPass));

@@ -129,8 +129,8 @@ export class Host {
     return this.join({ remote_addr: manager.addr, token, ...addrs });
   }
   /**
-   * Joins a cluster. On a busy machine, that can take longer than the daemon waits before it answers. This then does what
-   * the daemon's error advises, and watches the status until the node has its role.
+   * Joins a cluster. On a busy machine, that can take longer than the daemon waits before it answers. This then
+   * watches the status until the node has its role. A worker may not be connected to a manager yet by then.
    */
   async join(request: JoinRequestInput): Promise<Pick<JoinResponse, 'node_id' | 'role'>> {
     try {
