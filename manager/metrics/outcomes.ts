@@ -35,7 +35,7 @@ type TopicOutcome<T extends OutcomeTopic> = (typeof OUTCOMES)[T][number];
 
 /**
  * `subject`: the id of a service, volume or backup target, the name of a stack, or the id of a stack's backup
- * repository. `took` is the duration.
+ * repository.
  */
 export type CountedOutcome = {
   [T in OutcomeTopic]: { topic: T; subject: string; outcome: TopicOutcome<T>; took?: Millis };

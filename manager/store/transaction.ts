@@ -242,10 +242,7 @@ type ImmutableTaskField =
   | 'ports'
   | 'created_at';
 
-/**
- * Returns the fields of a task that may change (the .proto file of `Task` documents them). The version is left out: the
- * store sets it.
- */
+/** Returns the fields of a task that may change. The version is left out: the store sets it. */
 function pickMutableFields(task: Task, now: string): TaskInput {
   return {
     id: task.id,

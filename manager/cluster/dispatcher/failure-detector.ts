@@ -31,8 +31,8 @@ const PROBE_LEAD_TIME: Millis = 2_000;
 const OUTAGE_MAX: Millis = 15_000;
 
 /**
- * Why a node is suspect. `busy`: its daemon is silent, but its host answers probes. `unreachable`: its host is not
- * known to be up, or the node has failed and waits out `down_after`.
+ * Why a node is suspect. `busy`: its daemon is silent, but its host counts as up. `unreachable`: its host is not known
+ * to be up, or the node has failed and waits out `down_after`.
  */
 export type SuspicionReason = 'busy' | 'unreachable';
 

@@ -69,7 +69,7 @@ export class RaftJoinClient {
         lastError = error;
       }
     }
-    throw lastError ?? swarmError('LOG_MISSING', {}); // no other manager is known
+    throw lastError ?? swarmError('LOG_MISSING', {}); // a newly promoted manager always knows others
   }
 
   async #callFollowingRedirects(firstAddr: string, empty: boolean): Promise<JoinGroupResponse> {

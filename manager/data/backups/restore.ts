@@ -137,8 +137,8 @@ export async function archiveLastCommits(
 
 /**
  * If the true copy is lost, marks the copies that are newer than the backup (taken at `time`) as split. They counted as
- * stale only because the true copy had their writes, which the backup may lack. A copy's age is `settled_at` (the end
- * of its known writes), or else `since`.
+ * stale only because the true copy had their writes, which the backup may lack. A stale copy's writes up to
+ * `settled_at` (or else `since`) are in the true copy, or were given up.
  */
 function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
   if (volume.missing === 'present' && !isNodeGone(view, volume.node_id)) return volume;

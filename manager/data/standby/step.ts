@@ -14,7 +14,7 @@
  * - `promoting`: the standby becomes the primary.
  * - `leaving`: the rule is being removed.
  * - `in_doubt`: the managers were restored from a backup, so the record may be outdated.
- * - `reclaiming`: after `in_doubt`, the newest copy of the data gets a higher epoch.
+ * - `reclaiming`: the primary's copy gets a higher epoch, after `in_doubt` or after the volume's data was replaced.
  */
 import { must } from '../../../lib/assert.js';
 import type {
@@ -89,8 +89,9 @@ export function decideServerAction({ primary, phase }: StandbyPair, node: string
 }
 
 /**
- * Calls `decide` with the primary's report, or waits if there is no report. `lost` means that the primary's node is
- * down. Nothing may change then, since even a lagging standby may be the best copy that is left.
+ * Calls `decide` with the primary's report, or waits if there is no report. `lost` means that the primary's data is
+ * lost, as when its node is down. Nothing may change then, since even a lagging standby may be the best copy that is
+ * left.
  */
 function requireReport({ primary }: StandbyPairInput, decide: (report: PrimaryReport) => StandbyStep): StandbyStep {
   if (primary === 'lost') return { wait: 'primary lost, standby not in sync' };

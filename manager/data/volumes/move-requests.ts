@@ -76,8 +76,8 @@ export async function moveVolume(
 }
 
 /**
- * Returns what `moveVolume` would move, to where, and what would stay behind. `viewAndTime` is a view of the cluster
- * store, with the current time. In the result, `obstacle` is why the move would wait until a user acts, or "".
+ * Returns what `moveVolume` would move, to where, and what would stay behind. In the result, `obstacle` is why the move
+ * would wait until a user acts, or "".
  */
 export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
   const { view } = viewAndTime;

@@ -2,8 +2,8 @@
  * A loop that adds the last log lines of a failed task to the timeline (the cluster's event history), since the task's
  * container is soon removed. It writes them as a "note", a timeline entry that records no change of a stored object.
  *
- * It skips tasks that count as failed only because their node is down (`status.unheard`). It never delays a task's
- * restart or removal, and makes only one attempt to read a task's lines.
+ * It skips tasks that were lost with their node or engine (`status.unheard`). It never delays a task's restart or
+ * removal, and makes only one attempt to read a task's lines.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -70,9 +70,8 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
   }
 
   /**
-   * Whether the last lines of this service's tasks are recorded. All managers must be new enough to support notes, and
-   * no label of the service or the cluster may turn the feature off. `supportsOrigins` is named after another timeline
-   * feature, but makes the same version check.
+   * Whether the last lines of this service's tasks are recorded. All managers must be new enough to support notes
+   * (`supportsOrigins` checks that too), and no label of the service or the cluster may turn the feature off.
    */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;

@@ -38,9 +38,9 @@ export function listPodPeerTasks(task: Task, view: StoreView): Task[] {
 
 /**
  * Returns the owner's task whose network namespace a member's task can join now: the task on the same node if the
- * member has a node, and otherwise the task in the same slot. A job or a one-off task of `swarm run` (`task.run`) falls
- * back to any task of the owner. `spec` is the specification of the member's service. So does the task of a global
- * service (slot 0). An owner's task is `unconfirmed` if it has not passed its engine's health check yet.
+ * member has a node, and otherwise the task in the same slot. A job, a one-off task of `swarm run` (`task.run`) and the
+ * task of a global service (slot 0) fall back to any task of the owner. `spec` is the specification of the member's
+ * service. An owner's task is `unconfirmed` if it has not passed its engine's health check yet.
  */
 export function findOwnerTask(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
   const owner = view.services.byName(task.spec.network_owner);

@@ -76,8 +76,7 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
 
 /**
  * Returns when to attempt the chain's first base backup next. Returns Infinity if the chain has one, or if the volume
- * cannot be backed up now. Unlike a scheduled backup, it is retried indefinitely. The first parameter is a view of the
- * cluster store, with the current time.
+ * cannot be backed up now. Unlike a scheduled backup, it is retried indefinitely.
  */
 export function computeBaseBackupDueTime({ view, now }: StoreMoment, volume: Volume): Millis {
   const { has_base, began_at } = getArchiveStatus(volume);

@@ -46,8 +46,7 @@ function usesCurrentVolume(task: Task, service: Service): boolean {
 /**
  * Returns until when the slot's next task must wait, or undefined if it need not. It waits if the node with its data is
  * down and will probably return, because on another node it would start with an empty volume. This does not apply if
- * the stored `Volume` objects already decide where the task must run, or if the node has left the swarm. `view` is a
- * view of the cluster store.
+ * the stored `Volume` objects already decide where the task must run, or if the node has left the swarm.
  */
 export function computeDataWaitDeadline(
   tasks: readonly Task[],

@@ -24,8 +24,8 @@ export interface VolumeConsumer {
 const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
 
 /**
- * Returns the combined policy of all services that use the volume with this `name`. A job's policy has the lowest
- * priority, since the commands of a backup cannot run in a job's tasks.
+ * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since the
+ * commands of a backup cannot run in a job's tasks.
  */
 export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
   const ordered = consumers.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));

@@ -21,8 +21,8 @@ export async function checkBindSources(
   signal: AbortSignal,
 ): Promise<void> {
   /**
-   * The bind mounts of the services that will start tasks. A run-once service that a rollback has restored
-   * (`run_skipped`) does not run again.
+   * The bind mounts of the services that will start tasks. A job or migration with `run_skipped` does not run again
+   * after the restore.
    */
   const binds = services
     .filter((service) => !shouldHaveNoTasks(service) && !service.run_skipped)

@@ -17,7 +17,7 @@ export interface OwnershipEvidence {
 
 /**
  * `own` backups are deleted, and `foreign` ones (those of other stacks) are ignored. If the owner is unclear, the
- * backups stay, and `staysSince` says why ("since" as in "because": it is a text, not a time).
+ * backups stay, and `staysSince` says why (a text, not a time).
  */
 export type BackupOwnership = 'own' | 'foreign' | { staysSince: string };
 

@@ -53,7 +53,7 @@ export async function restoreStack(run: StackOperationRun): Promise<string> {
 
 /**
  * Reads the backup set, makes its files and images available, creates the objects that the stack needs, and begins to
- * restore the volumes. `recordFirstWrites` is explained in `startFolderResets`.
+ * restore the volumes.
  */
 async function prepareRestore(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;

@@ -39,8 +39,8 @@ interface FolderOrigin {
 }
 
 /**
- * Returns a new revision with the versions of its folders filled in. Each of a revision's `steps` changes or removes
- * one service. A folder version with `is_first` has no earlier version.
+ * Returns a new revision with the versions of its folders filled in. `is_first` means that the managers have no earlier
+ * files of the folder to return to.
  */
 export function withFolders(
   { view, now }: StoreMoment,

@@ -27,8 +27,8 @@ export const FAILURE_FREE_MS = 300_000;
 
 /**
  * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
- * state. `viewAndTime` is a view of the cluster store, with the current time. Registry logins are removed from the
- * specifications. `confinements` are the restrictions on services that users with a limited role have deployed.
+ * state. Registry logins are removed from the specifications. `confinements` are the restrictions on services that
+ * users with a limited role have deployed.
  */
 export function captureFoundState(
   viewAndTime: StoreMoment,

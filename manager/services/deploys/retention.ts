@@ -42,10 +42,7 @@ function isRemovedWithoutRecord(view: StoreView, history: History): boolean {
   return last.services.some(({ name }) => !neverCreated.has(name));
 }
 
-/**
- * Returns the revisions to delete, given the stored state and the current time (`StoreMoment`). If `again` is set,
- * there may be more at that time, even if no event occurs.
- */
+/** Returns the revisions to delete. If `again` is set, there may be more at that time, even if no event occurs. */
 export function findSurplusRevisions(
   { view, now }: StoreMoment,
   history: History,

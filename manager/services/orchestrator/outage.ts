@@ -16,8 +16,8 @@ import type { StoreView } from '../../store/types.js';
  * Returns the dependencies that the replacement of a terminated task must wait for. A service that may run out of
  * restart attempts, or that is starting after a stop, waits as long as a dependency is down. Any other service waits
  * only for a dependency that is starting: it may be useful without the dependency, and loses nothing by trying. A
- * rollback does not wait. A dependency's task whose container runs, but does not listen on its port yet
- * (`isWaitingForPort`), counts as up.
+ * rollback waits only if the service is starting after a stop. A dependency's task whose container runs, but does not
+ * listen on its port yet (`isWaitingForPort`), counts as up.
  */
 export function findDependencyOutage(service: Service, view: StoreView): StartBlocker | undefined {
   const isStartingAgain = isResuming(service, view);

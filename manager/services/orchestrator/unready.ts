@@ -25,7 +25,7 @@ export function isAwaitingReadiness(plan: ReconcilePlan, slot: TaskSlot): boolea
 
 /**
  * Returns the slot's newest task if it has been unready for too long, or if the port for its HTTP routes has not opened
- * in time. A `StoreMoment` is a view of the cluster store together with the current time.
+ * in time.
  */
 export function findOverdueTask(viewAndTime: StoreMoment, slot: TaskSlot): Task | undefined {
   const newest = slot.tasks.findLast(isDesiredToRun);

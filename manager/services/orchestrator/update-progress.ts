@@ -134,8 +134,7 @@ function isFailing(clusterState: StoreMoment, { service, rules }: RollingUpdate,
 
 /**
  * Returns how many slots have a task that is starting or not ready. A slot does not count if its task is moving to
- * another node, if it is new, or if it waits for resources on a node. `plan` is only read, for the store's state and
- * the time.
+ * another node, if it is new, or if it waits for resources on a node.
  */
 export function countTurnsTaken(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): number {
   const update = toRollingUpdate(service, plan.now);

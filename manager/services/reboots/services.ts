@@ -57,8 +57,8 @@ export function canMoveElsewhere(view: StoreView, task: Task): boolean {
 }
 
 /**
- * Returns the task's volume if it holds a PostgreSQL database with a standby server on another node. Such a database
- * switches over to its standby before a reboot.
+ * Returns the task's volume if it holds a PostgreSQL database whose standby server is in sync, or is expected to be.
+ * Such a database switches over to its standby before a reboot.
  */
 const findVolumeWithStandby = (view: StoreView, task: Task): Volume | undefined =>
   listVolumesUsedByTask(task, view).find((volume) => isStandbyInSync(volume) || isAwaitingStandbySync(volume));

@@ -59,10 +59,7 @@ export class RevisionRecorder extends KeyedLoop {
   };
 }
 
-/**
- * Returns the changes to the service's revisions, and in `again` the time of the next check, if one is needed.
- * `storeAtTime` is a view of the cluster store together with the current time.
- */
+/** Returns the changes to the service's revisions, and in `again` the time of the next check, if one is needed. */
 function decideHistoryChanges(
   storeAtTime: StoreMoment,
   serviceId: string,

@@ -92,8 +92,8 @@ export async function shipWal(
 
 /**
  * Stores all WAL that the receiver has. If that is all of the database's WAL, it is recorded as complete `until` now,
- * and up to the end of the last WAL record (`recordEnd`). This needs neither the database nor the receiver's task.
- * Returns false if the volume has no receiver. Throws if the receiver's node or the target is unreachable.
+ * and up to the end of the last WAL record (`recordEnd`). Storing the WAL needs neither the database nor the receiver's
+ * task. Returns false if the volume has no receiver. Throws if the receiver's node or the target is unreachable.
  */
 export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promise<boolean> {
   const { node_id: nodeId, received_position: knownPosition } = getArchiveStatus(volume);
