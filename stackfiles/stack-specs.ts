@@ -21,8 +21,8 @@ export interface StackSpecs {
   secrets: StackObject[];
   configs: StackObject[];
   /**
-   * Names of the volumes whose way of being backed up (such as a database dump) was inferred from their service's
-   * image, and is not set in the files.
+   * Names of the volumes that get the backup method `postgres` because their service is recognized as PostgreSQL, and
+   * not because the files ask for it.
    */
   inferredBackups?: string[];
   /** By service name: which of `update_config` and `rollback_config` have an explicit `order` in the files. */

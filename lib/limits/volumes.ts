@@ -55,7 +55,7 @@ export const volumeLimits = {
    * exist on their engines.
    */
   findings_ms: 3000,
-  /** Replaces `findings_ms` if the plan gives no service new volumes, folders or ports, as in an unchanged deploy. */
+  /** Replaces `findings_ms` if the plan adds no service, volume, folder or port, as in an unchanged deploy. */
   findings_quick_ms: 750,
   /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,

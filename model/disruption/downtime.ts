@@ -54,7 +54,7 @@ export interface DowntimeContext extends DisruptionContext {
 }
 
 /**
- * Returns undefined if the service keeps serving, or the clustered data store (such as etcd) to which it belongs.
+ * Returns undefined if the service, or the clustered data store (such as etcd) to which it belongs, keeps serving.
  * `members` is the size of that store. The result's `hold` is how long the reverse proxy queues requests.
  */
 export function forecastDowntime(

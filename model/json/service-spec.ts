@@ -77,8 +77,7 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 
 /**
  * Options of swarm-ts that Docker's services lack. A Docker client that reads a service and sends it back drops them,
- * without meaning to change them. So the fields in these three lists keep their stored values. Their meaning does not
- * matter here.
+ * without meaning to change them. So the fields in these three lists keep their stored values.
  */
 const SERVICE_EXTENSIONS = [
   'depends_on',

@@ -1,6 +1,6 @@
 /**
  * The calls with which managers search and purge the task logs that a node keeps. Each call is an HTTP request to the
- * node, with a JSON request and a JSON result.
+ * node, as model/volume/calls/calls.ts describes.
  */
 import { limits } from '../../lib/limits.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';

@@ -31,6 +31,6 @@ export const isValidHostAddress = (address: string): boolean =>
 
 /**
  * Whether the interface was made for containers. `sw-` and `vx-` are the bridges and VXLAN devices of our overlay
- * networks. Such interfaces carry no traffic between hosts.
+ * networks. Other hosts cannot reach this host at the address of such an interface.
  */
 export const isContainerInterface = (name: string): boolean => /^(docker|br-|veth|sw-|vx-)/.test(name);

@@ -28,7 +28,7 @@ export interface StackDataLocation {
 }
 
 /**
- * Lists the data of all stacks, except volumes that have opted out of backups or are labelled as caches, and stacks
+ * Lists the data of all stacks, except volumes that have opted out of backups, caches without a backup, and stacks
  * that were restored as a copy under another name. A project folder that the managers have no record of (in `volumes`)
  * has no data yet, and is left out too. `specs` must include all services, since stacks may share a volume.
  */

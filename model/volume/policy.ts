@@ -87,8 +87,8 @@ export function findUntrackedReason(spec: ServiceSpec, source: string): string |
 }
 
 /**
- * The allowed values of the cluster's on-loss setting. (`x-backup` is the stack file's key for a volume's backups.) A
- * restore loses what was written since the backup, so it is never a default.
+ * The allowed values of the cluster's on-loss setting. A restore loses what was written since the backup, so it is
+ * never a default.
  */
 export const CLUSTER_ON_LOSS_CHOICES = 'wait or empty. Only a volume with x-backup can choose restore';
 

@@ -4,7 +4,8 @@
  *
  * `context.volumes` are the managers' records of local volumes, which outlast their services. A service with a single
  * task must run on the node that has its volume, and the record lists it as "bound" to that volume. A service with
- * several tasks is not bound: it has a separate volume, with its own record, on each node ("per-node volume").
+ * several tasks is not bound, unless they share the volume (`x-shared`): it has a separate volume, with its own record,
+ * on each node ("per-node volume").
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';

@@ -17,7 +17,7 @@ export interface EnvFileError {
 
 /** How one item of a service's `env_file` was resolved. */
 export interface EnvFileUse {
-  /** The file's path, relative to the folder of the Compose file. */
+  /** The file's path, relative to the project folder, even if an included file names it. */
   file: string;
   /** The keys whose values were read from this machine. */
   localKeys: string[];

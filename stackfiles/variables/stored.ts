@@ -20,7 +20,7 @@ export type KeyPath = readonly (string | number)[];
 
 export const NO_VARIABLES: VariableList = { variables: [], imported_files: [], removed_names: [] };
 
-/** The keys whose values are command lines. `x-pre-deploy` is a command that runs as a job before a deploy. */
+/** The keys whose values are command lines. `x-pre-deploy` runs as a job before its service is updated. */
 const COMMAND_KEYS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
 
 /** An empty value has no placeholder, so that `${NAME:-default}` sees that it is empty. */
