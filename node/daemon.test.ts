@@ -30,7 +30,7 @@ test('swarmd: init, join, a service on both hosts, restart of each, leave', asyn
   assert.equal(init.advertise_addr, addr);
   await assert.rejects(unary(first.local, 'Init', {}), { code: 'ALREADY_IN_SWARM' });
 
-  const joined = await second.join({ remote_addr: addr, token: init.worker_join_token });
+  const joined = await second.join(first, { remote_addr: addr, token: init.worker_join_token });
   assert.equal(joined.role, 'worker');
   const { nodes } = await unary(first.control, 'ListNodes', {});
   assert.deepEqual(
@@ -129,7 +129,7 @@ test('swarmd: a failed join leaves no half member, and the next one works', asyn
     await assert.rejects(unary(second.local, 'Join', { remote_addr: addr, token }), { code });
     assert.equal((await unary(second.local, 'GetStatus', {})).state, 'inactive');
   }
-  await second.join({ remote_addr: addr, token: worker_join_token });
+  await second.join(first, { remote_addr: addr, token: worker_join_token });
   assert.equal((await unary(second.local, 'GetStatus', {})).state, 'active');
 });
 
@@ -139,7 +139,7 @@ test('swarmd: a restarted manager still accepts new nodes', async (t) => {
   const { worker_join_token } = await unary(first.local, 'Init', { listen_addr: addr, advertise_addr: addr });
   await first.stop();
   await first.start();
-  const joined = await second.join({ remote_addr: addr, token: worker_join_token });
+  const joined = await second.join(first, { remote_addr: addr, token: worker_join_token });
   assert.equal(joined.role, 'worker');
 });
 

@@ -202,7 +202,7 @@ test('managers: a manager that was reinstalled replaces the old one at the same 
   const { root_ca } = await unary(first.control, 'GetCluster', {});
   const token = root_ca?.manager_join_token ?? '';
   const addrs = { listen_addr: addr, advertise_addr: addr };
-  const { node_id } = await third.join({ remote_addr: first.addr, token, ...addrs });
+  const { node_id } = await third.join(first, { remote_addr: first.addr, token, ...addrs });
   assert.equal((await first.status()).manager?.managers, 3);
   const { nodes } = await unary(first.control, 'ListNodes', {});
   const managing = nodes.filter(({ manager_status }) => manager_status).map(({ id }) => id);

@@ -110,7 +110,7 @@ test('recovery: at a new address; an address in use is reported, and the next at
   const { manager_status, status } = await unary(survivor.control, 'GetNode', { ref: survivorId });
   assert.deepEqual([manager_status?.addr, status?.state], [addr, 'ready']);
   const { root_ca } = await unary(survivor.control, 'GetCluster', {});
-  await worker.join({ remote_addr: addr, token: root_ca!.worker_join_token });
+  await worker.join(survivor, { remote_addr: addr, token: root_ca!.worker_join_token });
   const { node_id } = await worker.status();
   await until('the worker is back', async () => {
     return (await unary(survivor.control, 'GetNode', { ref: node_id })).status?.state === 'ready';

@@ -120,29 +120,30 @@ export class Host {
     this.addr = `127.0.0.1:${await freePort()}`;
     return unary(this.local, 'Init', { listen_addr: this.addr, advertise_addr: this.addr });
   }
-  /** Joins the cluster of `manager`. */
+  /** Joins the cluster of `manager` with the token for `role`, on a new port. */
   async joinAs(role: NodeRole, manager: Host) {
     this.addr = `127.0.0.1:${await freePort()}`;
     const { root_ca } = await unary(manager.control, 'GetCluster', {});
     const token = must(root_ca, 'the root')[`${role}_join_token`];
     const addrs = { listen_addr: this.addr, advertise_addr: this.addr };
-    return this.join({ remote_addr: manager.addr, token, ...addrs });
+    return this.join(manager, { remote_addr: manager.addr, token, ...addrs });
   }
   /**
-   * Joins a cluster. On a busy machine, that can take longer than the daemon waits before it answers. This then
-   * watches the status until the node has its role. A worker may not be connected to a manager yet by then.
+   * Joins the cluster of `manager`. On a busy machine, that can take longer than the daemon waits before it answers. The
+   * daemon then continues in the background, and this method waits for the result.
    */
-  async join(request: JoinRequestInput): Promise<Pick<JoinResponse, 'node_id' | 'role'>> {
+  async join(manager: Host, request: JoinRequestInput): Promise<Pick<JoinResponse, 'node_id' | 'role'>> {
     try {
       return await unary(this.local, 'Join', request);
     } catch (error) {
       if (!hasCode(error, 'JOIN_PENDING') && !hasCode(error, 'MANAGER_PENDING')) throw error;
     }
-    await until('the node has the role of its token', async () => {
-      const { state, role, manager } = await this.status();
-      return state === 'active' && (role === 'worker' || manager?.voter === true);
+    const { node_id, role } = await this.status();
+    await until(`the new ${role} is ready`, async () => {
+      if (role === 'manager') return (await this.status()).manager?.voter === true;
+      return (await unary(manager.control, 'GetNode', { ref: node_id })).status?.state === 'ready';
     });
-    return this.status();
+    return { node_id, role };
   }
   status() {
     return unary(this.local, 'GetStatus', {});
