@@ -32,6 +32,8 @@ export const tour: Tour = async (stage) => {
   const { page } = tab;
   await stage.step('an operator gets the values, and they stay text', async () => {
     await tab.sees(HOSTILE.markup);
+    await tab.seesNo(HIDDEN);
+    await page.getByRole('button', { name: 'Show environment.PASSWORD' }).click();
     await tab.sees(HIDDEN);
     await tab.check();
   });
