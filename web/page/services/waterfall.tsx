@@ -18,7 +18,10 @@ const STAGES: Record<TaskStage, readonly [word: string, meaning: string]> = {
   pulling: ['Pulling', 'Its node gets the image, and creates the container'],
   queued: ['Queued', 'For the old task to stop, or for a delay to end'],
   starting: ['Starting', 'Until its container runs, and is healthy'],
-  unknown: ['Getting ready', 'Waiting, pulling and starting. These are timed separately only while the web UI is open'],
+  unknown: [
+    'Getting ready',
+    'Waiting, pulling and starting. They are timed separately only if they are slow, and the web UI is open',
+  ],
   running: ['Running', 'It runs, and has passed its checks'],
 };
 

@@ -34,6 +34,19 @@ test('a watched task has a span for each stage, and later changes move none', ()
   ]);
 });
 
+test('a start that the node has not reported is not counted as time in the queue', () => {
+  const released = makeTask({ ...taskIn('ready', 8), desired_state: 'running' });
+  const spans = spansAfter(taskIn('new', 0), taskIn('ready', 3), released, taskIn('running', 9));
+  assert.deepEqual(spans, ['waiting 0-3', 'queued 3-8', 'starting 8-9', 'running 9-']);
+});
+
+test('stages that the node has not reported are one span', () => {
+  const spansUntil = (state: TaskState) => spansAfter(taskIn('new', 0), taskIn('assigned', 2), taskIn(state, 7));
+  assert.deepEqual(spansUntil('running'), ['waiting 0-2', 'unknown 2-7', 'running 7-']);
+  assert.deepEqual(spansUntil('failed'), ['waiting 0-2', 'unknown 2-7']);
+  assert.deepEqual(spansUntil('rejected'), ['waiting 0-2', 'placed 2-7']);
+});
+
 test('what nobody has watched is one span', () => {
   assert.deepEqual(spansAfter(taskIn('running', 50, { runsSince: 7 })), ['unknown 0-7', 'running 7-']);
   assert.deepEqual(spansAfter(taskIn('rejected', 9)), ['unknown 0-9']);

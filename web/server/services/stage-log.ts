@@ -23,7 +23,14 @@ const STAGE_BY_STATE: Partial<Record<TaskState, TaskStage>> = {
   running: 'running',
 };
 
-const getStage = ({ status }: Task): StageTransition['stage'] => STAGE_BY_STATE[status.state] ?? 'ended';
+/** The states that a task reaches only after its node has tried to start its container. */
+const STATES_AFTER_START: readonly TaskState[] = ['running', 'complete', 'failed'];
+
+function getStage({ status, desired_state }: Task): StageTransition['stage'] {
+  // A node does not report the state `starting` if the start is quick. The start begins when the managers ask for it.
+  if (status.state === 'ready' && desired_state === 'running') return 'starting';
+  return STAGE_BY_STATE[status.state] ?? 'ended';
+}
 
 export class StageLog {
   /**
@@ -36,7 +43,13 @@ export class StageLog {
   set(id: string, task: Task): void {
     const [transitions, stage] = [this.#transitions.get(id), getStage(task)];
     if (!transitions && stage !== 'running' && stage !== 'ended') this.#transitions.set(id, inferTransitions(task));
-    if (transitions && transitions.at(-1)?.stage !== stage) transitions.push({ stage, at: parseTime(task.updated_at) });
+    const last = transitions?.at(-1);
+    if (!transitions || !last || last.stage === stage) return;
+    // A node skips the reports of states that pass quickly. The last span then covers several stages.
+    const hasSkippedStages =
+      ['placed', 'pulling'].includes(last.stage) && STATES_AFTER_START.includes(task.status.state);
+    if (hasSkippedStages) last.stage = 'unknown';
+    transitions.push({ stage, at: parseTime(task.updated_at) });
   }
   delete(id: string): void {
     this.#transitions.delete(id);
