@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { INSTALLED, usualSoftware } from '../../lab/software.js';
+import { useNewerEngine } from '../available.js';
 import { Cluster } from '../cluster.js';
 
 const BUILD = 'docker run --name made busybox touch /made && docker commit made shop/web:7 && docker rm made';
@@ -92,9 +93,8 @@ test('images: those that a deploy builds reach later nodes, and stay as long as 
   assert.equal(await lab.must('h3', ['docker', 'exec', task?.id ?? '', 'cat', '/version']), '1\n');
 });
 
-const skip = usualSoftware().engine === INSTALLED && 'needs Engine 28 or later: use --engine sid';
-
-test('images: an image that containerd cannot unpack does not count as copied', { skip }, async (t) => {
+test('images: an image that containerd cannot unpack does not count as copied', async (t) => {
+  if (!(await useNewerEngine(t))) return; // the image store of containerd needs Engine 28
   const cluster = await Cluster.up(t, 2, 2, 1, { h1: CONTAINERD, h2: CONTAINERD });
   const linkToNothing = 'touch a; ln a b; tar -cf layer.tar a b; tar --delete -f layer.tar a';
   await cluster.lab.must('h1', ['sh', '-c', load('broken:1', process.arch.replace('x64', 'amd64'), linkToNothing)]);

@@ -3,14 +3,13 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
 import { programOf } from '../../lab/debian.js';
-import { INSTALLED, usualSoftware } from '../../lab/software.js';
-import { available } from '../available.js';
+import { available, useNewerEngine } from '../available.js';
 import { Cluster } from '../cluster.js';
 
 const REPORT = ['busybox', 'sh', '-c', 'echo $(ulimit -Sn) $(ulimit -Hn) >/limit; exec sleep 100000'];
-const skip = usualSoftware().engine === INSTALLED && 'that engine raises each soft limit by itself: use --engine sid';
 
-test('open files: tasks get one limit, unless their service or their engine sets another', { skip }, async (t) => {
+test('open files: tasks get one limit, unless their service or their engine sets another', async (t) => {
+  if (!(await useNewerEngine(t))) return; // the engine of Debian 12 raises each soft limit by itself
   // The runc of Debian 12 raises each soft limit by itself, and that of Debian 13 needs a newer C library.
   const runc = await available(t, programOf('runc', 'bullseye'));
   if (!runc) return;
