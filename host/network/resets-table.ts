@@ -27,6 +27,13 @@ export const TICKLE_PORT = 0;
  */
 export const TICKLE_FLAGS = { synAck: 0x12, ack: 0x10 };
 
+/**
+ * The byte of the TCP header that has the flags. `tcp flags set` would also rewrite the byte before it, which has the
+ * header's length, and Linux 7.3 silently skips such a rule. This form does not update the checksum, which is correct:
+ * the kernel completes the checksum of its own SYN after all rules.
+ */
+const TCP_FLAGS_BYTE = '@th,104,8';
+
 /** The surviving end of a connection, with the addresses as its socket sees them. */
 export interface HalfOpenSocket {
   address: string;
@@ -62,7 +69,7 @@ function buildTickleChains({ ip, loopback }: typeof IPV4, sockets: readonly Half
     `numgen inc mod ${sockets.length} map { ${sockets.map((socket, i) => `${i} : ${socket[field]}`).join(', ')} }`;
   return `
   chain rewrite_${ip} {
-    notrack tcp flags set ${flags}
+    notrack ${TCP_FLAGS_BYTE} set ${flags}
     ${ip} saddr set ${pickNext('peer')} tcp sport set ${pickNext('peerPort')}
     ${ip} daddr set ${pickNext('address')} tcp dport set ${pickNext('port')}
   }
