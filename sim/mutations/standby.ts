@@ -97,7 +97,8 @@ export const standbyMutations: readonly StandbyMutation[] = [
     title: 'gives up a promotion when the primary returns',
     file: STEP,
     find: "return { call: { kind: 'promote'",
-    replace: "return typeof input.primary === 'object' ? beginRuleRemoval(pair, phase.rule) : { call: { kind: 'promote'",
+    replace:
+      "return typeof input.primary === 'object' ? beginRuleRemoval(pair, phase.rule) : { call: { kind: 'promote'",
     seed: 1960,
   },
   {
