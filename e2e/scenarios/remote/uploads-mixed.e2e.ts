@@ -46,7 +46,9 @@ test('uploads: commands and clusters with and without layers work together, and 
     await laptop.forgetBuilds();
     const said = await deploy(release);
     assert.deepEqual([...new Set(said.match(/(?<=^Copied \S+ to )\w+/gm))].sort(), oldHosts, said);
-    assert.equal(said.match(/^Unchanged service /gm)?.length, SERVICES.length, said);
+    // The first deploy to a new manager records that the file has no update order.
+    const unchanged = /^Unchanged service |^Updating service [^)]*\): deploy\.update_config\.order$/gm;
+    assert.equal(said.match(unchanged)?.length, SERVICES.length, said);
     assert.deepEqual(tasks(), before);
   };
   const upgrade = async (host: string): Promise<void> => {
