@@ -65,7 +65,7 @@ export async function startTrialManager({
     barrier,
     leaderAddr: () => undefined,
     measured: NO_SAMPLES, // the nodes' resource usage, of which a trial has no measurements
-    // A stub of the raft group, in which this manager is the only member and the leader.
+    // No raft node runs here, so the API sees this manager as the only member and the leader.
     group: {
       status: () => ({ id, role: 'leader', leader: id, commit, membership: { members: [id] } }),
       readBarrier: barrier,

@@ -17,8 +17,8 @@ export async function available<T>(t: TestContext, fetched: Promise<T>): Promise
 }
 
 /**
- * Gives this test's labs Debian's newest engine instead of the installed one. An engine that was chosen for the whole run
- * stays. Returns false if the test is skipped, as by `available`.
+ * Gives this test's labs Debian's newest engine instead of the installed one. An engine that was chosen for the whole
+ * run stays. Returns false if the test is skipped, as by `available`.
  */
 export async function useNewerEngine(t: TestContext): Promise<boolean> {
   const usual = usualSoftware();

@@ -129,8 +129,8 @@ export class Host {
     return this.join(manager, { remote_addr: manager.addr, token, ...addrs });
   }
   /**
-   * Joins the cluster of `manager`. On a busy machine, that can take longer than the daemon waits before it answers. The
-   * daemon then continues in the background, and this method waits for the result.
+   * Joins the cluster of `manager`. On a busy machine, that can take longer than the daemon waits before it answers.
+   * The daemon then continues in the background, and this method waits for the result.
    */
   async join(manager: Host, request: JoinRequestInput): Promise<Pick<JoinResponse, 'node_id' | 'role'>> {
     try {
