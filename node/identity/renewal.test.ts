@@ -233,10 +233,12 @@ test("a server's renewed certificate is used for new connections; open sessions 
 
 test("a server closes the connection when a client's certificate expires; it then refuses the old certificate and accepts a new one", async (t) => {
   const { clock, ca, identity } = await start(t);
-  const { client, answer: first } = await openSession(t, ca, identity);
-  await dropped(client, () => clock.advance(91 * DAY));
-  await assert.rejects(greet(client), { code: 'CERTIFICATE_REFUSED', message: /expired at/ });
   const subject = { nodeId: identity.current.nodeId, clusterId: ca.cluster.id, role: 'worker' } as const;
+  // The server checks an open connection every few seconds, which is slow to simulate for the default 90 days.
+  identity.swap(await forge(ca.root, subject, { now: clock.now(), lifetime: HOUR }));
+  const { client, answer: first } = await openSession(t, ca, identity);
+  await dropped(client, () => clock.advance(2 * HOUR));
+  await assert.rejects(greet(client), { code: 'CERTIFICATE_REFUSED', message: /expired at/ });
   identity.swap(await forge(ca.root, subject, { now: clock.now(), lifetime: DAY }));
   await dropped(client, () => clock.advance(60_000)); // a refused connection does not stay open forever
   const { answer: second } = await greet(client);
