@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: Tasks stay with their data
-// Failure: replicas that have their own copies begin to share one, and its node is drained and then lost
+// Tier: rest
 /** A site with uploads, whose two replicas mount one volume, as under Compose. */
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';

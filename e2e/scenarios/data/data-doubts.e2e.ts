@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: Tasks stay with their data
-// Failure: nodes with data are down or cut off, a volume is removed, and a backup is damaged
+// Tier: rest
 /** What worried people do to a database at night. None of it may lose a confirmed write while all looks well. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';

@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: Tasks stay with their data
-// Failure: a snapshot of the disk is put back, recovery settings are left over, and a host is lost just after a restore
+// Tier: rest
 /**
  * Draws what happens to a database from a seed. After each restore, the rows must be those of the client's own ledger.
  * For a long run: `SWARM_LEDGER_RESTORES=200 SWARM_LEDGER_SEED=7 npm run e2e -- postgres-ledger`.

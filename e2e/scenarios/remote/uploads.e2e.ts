@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: Work from a laptop or a pipeline
-// Failure: the connection breaks during an upload, and a node joins late
+// Tier: rest
 /** Counts the bytes of deploys with builds, at the network cards of the laptop and the nodes. */
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
