@@ -171,13 +171,13 @@ export class Agent {
       onHostSubnets: () => this.#sendDescription(),
       onAbility: () => {
         this.#sendDescription();
-        shortcomings?.recheck();
+        shortcomingMonitor?.recheck();
       },
       sendProbe: this.#options.sendProbe,
       sendSyn: this.#options.sendSyn,
       onPaths: () => this.#sendDescription(),
       onAvoided: () => networkSession.updateAvoidedTasks(),
-      onRepaired: () => shortcomings?.recheck(),
+      onRepaired: () => shortcomingMonitor?.recheck(),
       clock,
       random,
       log,
@@ -264,7 +264,7 @@ export class Agent {
         networkSession,
         withdrawal,
         samples,
-        shortcomings,
+        shortcomingMonitor,
         logPublisher,
         logKeeper: this.#logKeeper,
         tunnels: this.#tunnels,
@@ -282,9 +282,9 @@ export class Agent {
     const samples = new SampleOutbox(sessions, clock);
     const { signal } = this.#stopController;
     let isEngineUp = false;
-    const findShortcomings = this.#options.shortcomings;
+    const findShortcomings = this.#options.findShortcomings;
     /** Watches for "shortcomings": requirements that this host does not meet. */
-    const shortcomings =
+    const shortcomingMonitor =
       findShortcomings &&
       new ShortcomingMonitor({ findShortcomings, onChange: () => this.#sendDescription(), clock, log });
     await this.#runBestEffort('this host cannot have overlay networks', () => networks.open());
@@ -300,8 +300,8 @@ export class Agent {
           encryption,
           bootId,
           hostSubnets: networks.hostSubnets.subnets,
-          shortcomings: shortcomings?.lines ?? [],
-          faults: [...runtime.faults, ...networks.faults, ...(shortcomings?.faults ?? []), ...faults],
+          shortcomings: shortcomingMonitor?.lines ?? [],
+          faults: [...runtime.faults, ...networks.faults, ...(shortcomingMonitor?.faults ?? []), ...faults],
           proxy: proxy?.status,
           paths: networks.paths.status,
           dataPathMtu: networks.paths.mtu,
@@ -328,7 +328,7 @@ export class Agent {
         onUp: (newInfo, containers) => {
           // Check the host's requirements again: the engine may have fixed a problem, or the problem may have been that
           // the engine was down.
-          if (engineInfo || shortcomings?.lines.length) shortcomings?.recheck();
+          if (engineInfo || shortcomingMonitor?.lines.length) shortcomingMonitor?.recheck();
           isEngineUp = true;
           onInfo(newInfo);
           worker.handleEngineUp(containers);
@@ -344,7 +344,7 @@ export class Agent {
       },
       signal,
     );
-    void shortcomings?.watch(signal);
+    void shortcomingMonitor?.watch(signal);
     const onAddressChange = (): void => {
       this.#sendDescription();
       void networks.check();

@@ -95,14 +95,14 @@ export const createRetryingFault = (code: FaultCode, text: string): FaultKind =>
 
 /**
  * Returns the kind of fault for a missing optional component of the host. Overlay networks still work without it, so it
- * causes no alert. The fault's text (`loss`) says what does not work. `OPTIONAL_PARTS` lists these components, such as
- * kernel modules. `packaging` describes the packages of the host's Linux distribution, for the advice.
+ * causes no alert. The fault's text (`impact`) says what does not work. `OPTIONAL_PARTS` lists these components, such
+ * as kernel modules. `packaging` describes the packages of the host's Linux distribution, for the advice.
  */
 export const createDegradedFault = (
   part: OptionalPartName,
   packaging: DistributionPackaging | undefined,
 ): FaultKind => ({
   code: 'degraded',
-  text: OPTIONAL_PARTS[part].loss,
+  text: OPTIONAL_PARTS[part].impact,
   advice: adviseOptionalPart(part, packaging),
 });

@@ -165,8 +165,8 @@ export class ManagerConnection {
   }
   /** `lasted` is the duration of the session, or 0 if none began. */
   #toOutcome(reason: Error): ConnectionOutcome {
-    const lasted = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
-    return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, lasted };
+    const duration = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
+    return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, duration };
   }
 }
 

@@ -10,15 +10,15 @@ const dead = (addr: string): ConnectionOutcome => ({
   addr,
   reason: swarmError('UNREACHABLE', { addr, detail: 'refused' }),
   connectedAfter: undefined,
-  lasted: 0,
+  duration: 0,
 });
 const notLeader = (leader?: string): ConnectionOutcome => ({
   addr: 'a',
   reason: swarmError('RAFT_NOT_LEADER', { hint: '' }, leader === undefined ? {} : { leader }),
   connectedAfter: 1,
-  lasted: 0,
+  duration: 0,
 });
-const lostAfter = (lasted: number, addr = 'a'): ConnectionOutcome => ({ ...dead(addr), connectedAfter: 1, lasted });
+const lostAfter = (duration: number, addr = 'a'): ConnectionOutcome => ({ ...dead(addr), connectedAfter: 1, duration });
 
 /** Follows the route for `steps` steps. Each manager answers as in `answers`. Pauses are "...". */
 function walk(
@@ -129,7 +129,7 @@ test('route: the agents of a lost manager spread over the time that it has named
   const waits = Array.from({ length: 100 }, (_, seed) => waitAfter(lostAfter(5_000), seed));
   const [first, last] = [Math.min(...waits), Math.max(...waits)];
   assert.ok(first >= 1_500 && first < 1_700 && last > 2_800 && last <= 3_000, `${first} to ${last}`);
-  assert.ok(waitAfter({ ...notLeader(), lasted: 5_000 }) >= 1_500);
+  assert.ok(waitAfter({ ...notLeader(), duration: 5_000 }) >= 1_500);
   const renewed = { ...lostAfter(5_000), reason: swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }) };
   assert.deepEqual([waitAfter(dead('a')), waitAfter(renewed), waitAfter(lostAfter(5_000), 1, 0)], [0, 0, 0]);
 });

@@ -79,7 +79,7 @@ export interface ConnectionOutcome {
   /** Time until the manager was connected. Undefined if it never was. */
   connectedAfter: Millis | undefined;
   /** Time since the manager's welcome; 0 if there was none. */
-  lasted: Millis;
+  duration: Millis;
 }
 
 export class ManagerPicker {
@@ -152,8 +152,8 @@ export class ManagerPicker {
   }
 
   /** Called when an attempt or a session has ended, or has become slow. Returns how long to wait before the next step. */
-  recordOutcome({ addr, reason, connectedAfter, lasted }: ConnectionOutcome): Millis {
-    if (lasted >= STABLE_SESSION) {
+  recordOutcome({ addr, reason, connectedAfter, duration }: ConnectionOutcome): Millis {
+    if (duration >= STABLE_SESSION) {
       this.#backoff.reset();
       this.#unreachableRounds = 0;
       this.#beginRound();
@@ -164,7 +164,7 @@ export class ManagerPicker {
     this.#lastConnectDuration = connectedAfter ?? this.#lastConnectDuration;
     this.#leader = reason instanceof SwarmError ? reason.leader : undefined;
     if (
-      lasted < STABLE_SESSION ||
+      duration < STABLE_SESSION ||
       this.returnWithin === 0 ||
       !MASS_DISCONNECT_CODES.some((code) => hasCode(reason, code))
     )

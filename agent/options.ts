@@ -55,7 +55,7 @@ export interface AgentOptions {
   /** The privileges beyond a plain container that the administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns the requirements for being a node that this host fails to meet. */
-  shortcomings?: FindShortcomings | undefined;
+  findShortcomings?: FindShortcomings | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
   /** Reads the resource usage of the host and its containers. Undefined: the node takes no usage samples. */

@@ -18,7 +18,7 @@ interface SessionConsumers {
   /** Sends samples of resource usage. */
   samples: SampleOutbox;
   /** Watches for requirements that this host does not meet. */
-  shortcomings: ShortcomingMonitor | undefined;
+  shortcomingMonitor: ShortcomingMonitor | undefined;
   /** Streams the logs of containers to a manager. */
   logPublisher: LogPublisher;
   /** Copies the tasks' logs to this node's disk. */
@@ -33,11 +33,11 @@ interface SessionConsumers {
 export function createSessionHandlers(getConsumers: () => SessionConsumers): SessionHandlers {
   return {
     onSessionStarted(welcome) {
-      const { networkSession, withdrawal, samples, shortcomings } = getConsumers();
+      const { networkSession, withdrawal, samples, shortcomingMonitor } = getConsumers();
       networkSession.handleSessionStart();
       withdrawal.handleSessionStarted(welcome);
       samples.handleSessionStarted(welcome);
-      shortcomings?.handleSessionStarted();
+      shortcomingMonitor?.handleSessionStarted();
     },
     onSessionEnded() {
       const { logPublisher, withdrawal, samples, owner } = getConsumers();

@@ -248,9 +248,9 @@ export class SessionClient {
    */
   #handleFailure(outcome: ConnectionOutcome, logMessage: string): void {
     const { clock, log, handlers } = this.#options;
-    const { addr, reason, lasted } = outcome;
+    const { addr, reason, duration } = outcome;
     const isUnreachable = hasCode(reason, 'UNREACHABLE');
-    const isLeaderless = isNoLeaderError(reason) || (this.#lastFailure.isLeaderless && lasted === 0 && isUnreachable);
+    const isLeaderless = isNoLeaderError(reason) || (this.#lastFailure.isLeaderless && duration === 0 && isUnreachable);
     this.#lastFailure = { message: getErrorMessage(reason), isUnreachable, isLeaderless };
     log[this.#isFailureLogged ? 'debug' : 'warn']({ manager: addr, err: this.#lastFailure.message }, logMessage);
     this.#isFailureLogged = true;

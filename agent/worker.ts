@@ -293,9 +293,9 @@ export class TaskWorker {
       if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting?.(entry.task.id);
     };
     const backoff = new Backoff({ ...RETRY_BACKOFF, random });
-    const obstacle = (candidate: Task): string => this.#findBlockingContainer(candidate);
+    const findBlockingContainer = (candidate: Task): string => this.#findBlockingContainer(candidate);
     const onFreed = (): void => [...this.#listRunners()].forEach((runner) => runner.handleContainerFreed());
-    const limiters = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
+    const limiters = { limiter: this.#startLimiter, checkLimiter: this.#checkLimiter };
     const commonDeps = {
       engine,
       preparer,
@@ -304,7 +304,7 @@ export class TaskWorker {
       ...limiters,
       clock,
       log,
-      obstacle,
+      findBlockingContainer,
       onFreed,
       journal,
     };

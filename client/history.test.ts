@@ -22,7 +22,7 @@ const quiet = (): void => undefined;
 
 async function start(t: TestContext) {
   const host = must((await startCluster(t, ['a']))[0], 'a host');
-  await until('it leads', () => host.manager.standing.leader);
+  await until('it leads', () => host.manager.raftStatus.leader);
   const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
   const context: DeployContext = {
     cluster: host.manager.api,

@@ -84,9 +84,9 @@ function toOptionalFindings(
 ): HostCheckFinding[] {
   if (verdict === 'works') return [];
   if (verdict === 'untried') return [{ subject, level: 'unknown', found: `cannot try it: ${detail}` }];
-  const { loss, tool } = OPTIONAL_PARTS[part];
+  const { impact, tool } = OPTIONAL_PARTS[part];
   const fix = verdict === 'no program' && tool ? adviseTool(packaging, tool) : adviseKernel(part, packaging);
-  return [{ subject, level: 'good', found: `networks work without it, but ${loss}`, fix }];
+  return [{ subject, level: 'good', found: `networks work without it, but ${impact}`, fix }];
 }
 
 /**

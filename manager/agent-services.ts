@@ -30,13 +30,13 @@ export interface AgentServices {
   /** The resource usage that nodes have reported in the last minutes. */
   recentUse: RecentUsage;
   /** Network diagnostics that the leader runs on all nodes. */
-  questions: NetworkDiagnostics;
+  networkDiagnostics: NetworkDiagnostics;
   /** Opens a tunnel to a node. */
   dial: TaskContainerAccess['dial'];
   /** Reads the logs of tasks. */
-  lines: TaskLogReader;
+  logReader: TaskLogReader;
   /** Audit events for access to containers, such as `swarm exec`. */
-  visits: AuditEventBroadcaster;
+  auditEvents: AuditEventBroadcaster;
   /** Must be called before this manager can become the leader. */
   start: () => void;
   close: () => void;
@@ -113,14 +113,14 @@ export function serveAgents(
   return {
     dispatcher,
     recentUse,
-    questions: {
+    networkDiagnostics: {
       verifyNetworks: async () => dispatcher.checks.verifyAll(),
       testPaths: async (request) => dispatcher.checks.paths.test(request),
       findListeners: async (request) => dispatcher.checks.findListeners(request),
     },
     dial,
-    lines: createTaskLogReader(store, new EngineLogReader(store, dial), publishedLogs),
-    visits: auditEvents,
+    logReader: createTaskLogReader(store, new EngineLogReader(store, dial), publishedLogs),
+    auditEvents: auditEvents,
     start: () => {
       sessions.start();
       raft.onLeader(() => sessions.handleLeaderChange());

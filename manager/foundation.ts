@@ -28,7 +28,7 @@ export interface ManagerFoundation extends OpenedRaftGroup {
   store: MemoryStore;
   server: ClusterServer;
   /** Asks the other managers to admit this one to the raft group. */
-  admission: RaftJoinClient;
+  joinClient: RaftJoinClient;
   /** The cluster's event history and audit log. */
   timeline: Timeline;
   /** The history of the resource usage of nodes and tasks. */
@@ -98,7 +98,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
-      ...{ ...raftGroup, store, server, admission: joinClient, timeline, usage, stopping, listen },
+      ...{ ...raftGroup, store, server, joinClient: joinClient, timeline, usage, stopping, listen },
       barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient }),
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {

@@ -51,7 +51,7 @@ import { createVolumeLoops } from './volume-loops.js';
 interface LeaderLoopDependencies {
   /** This manager's raft group and cluster store. */
   foundation: ManagerFoundation;
-  /** The services for talking to agents. `visits` among them publishes audit events. */
+  /** The services for talking to agents. */
   agents: AgentServices;
   /** Options for loops, with a cluster store that accepts writes only while `term` is current. */
   asLeader: LoopOptions;
@@ -64,9 +64,9 @@ interface LeaderLoopDependencies {
   /** Replicates to the other managers the local files that users upload with a deploy. */
   filesets: FilesetReplicator;
   /** Knows when this manager last had a leader, and so when an outage of the cluster began. */
-  contact: LeaderContactTracker;
+  leaderContact: LeaderContactTracker;
   /** Tracks for how long the leader has seen each health problem. */
-  seen: ProblemTracker;
+  problemTracker: ProblemTracker;
   /** Creates a backup of the managers' state. */
   backup: () => Promise<BufferList>;
 }
@@ -87,12 +87,24 @@ interface LeaderLoopDependencies {
  */
 export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderLoopDependencies): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup } = dependencies;
+  const {
+    foundation,
+    agents,
+    asLeader,
+    term,
+    callNode,
+    images,
+    pulls,
+    filesets,
+    leaderContact,
+    problemTracker,
+    backup,
+  } = dependencies;
   const { raft, store, addressOf } = foundation;
-  const { dispatcher, recentUse, dial, lines } = agents;
+  const { dispatcher, recentUse, dial, logReader } = agents;
   const { nodeId } = transport.identity.current;
   const cpuUse = new CpuUsageReader({ recent: recentUse, view: store.view, dial, clock, log });
-  const engines = createImageEngines(images.cache, (load) => agents.visits.recordImageLoad(load));
+  const engines = createImageEngines(images.cache, (load) => agents.auditEvents.recordImageLoad(load));
   const { sources } = pulls;
   const pullOrCopy = sources.pullOrCopy.bind(sources);
   return [
@@ -100,13 +112,13 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     ...createCoreLoops({
       ...asLeader,
       callNode,
-      answers: recentUse.requests,
+      responseStats: recentUse.requests,
       askProxies: createProxyQuery(store.view, callNode),
     }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.measure(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines }),
-    new RevisionImageCopier({ ...asLeader, engines, measured: recentUse }),
+    new RevisionImageCopier({ ...asLeader, engines, samples: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
     new PullRecorder({ ...asLeader, registry: images.registry }),
     new SpareImageKeeper({ ...asLeader, ...pulls, callNode }),
@@ -119,9 +131,9 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       callNode,
       pullOrCopy,
       dial,
-      lines,
-      measured: recentUse,
-      own: { nodeId, backup },
+      logReader,
+      samples: recentUse,
+      localManager: { nodeId, backup },
     }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     new CertificateLoop({
@@ -133,10 +145,10 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     }),
     new DnsRecordLoop({ ...asLeader, connect: createDnsConnector(clock), confirmLead: () => raft.readBarrier() }),
     new AlertDeliveryLoop({ ...asLeader, send: createChannelSender(clock), confirmLead: () => raft.readBarrier() }),
-    new IncidentLoop({ ...asLeader, measured: recentUse, seen }),
-    new OutageLoop({ ...asLeader, contact }),
+    new IncidentLoop({ ...asLeader, samples: recentUse, problemTracker }),
+    new OutageLoop({ ...asLeader, leaderContact }),
     new NewLeaderLoop({ ...asLeader, nodeId }),
-    new LastLinesLoop({ ...asLeader, lines }),
+    new LastLinesLoop({ ...asLeader, logReader }),
     new RootRotationLoop(asLeader),
     new MembersLoop({ ...asLeader, group: raft, findAddress: addressOf, term }),
     dispatcher,

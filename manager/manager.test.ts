@@ -41,8 +41,8 @@ async function managers(host: TestHost): Promise<string[]> {
 
 test('managers join, and each of them serves what was written through another', { timeout: 60_000 }, async (t) => {
   const [a, b, c] = await threeManagers(t);
-  await until('b has heard of c', () => b.manager.standing.managers === 3);
-  assert.deepEqual(b.manager.standing, { leader: false, quorum: true, voter: true, managers: 3 });
+  await until('b has heard of c', () => b.manager.raftStatus.managers === 3);
+  assert.deepEqual(b.manager.raftStatus, { leader: false, quorum: true, voter: true, managers: 3 });
   for (const [host, name] of [
     [a, 'one'],
     [b, 'two'],
@@ -58,7 +58,7 @@ test('managers join, and each of them serves what was written through another', 
 test('a manager that stops hands the leadership over, is shown as unreachable, and comes back with its log', async (t) => {
   const [a, b, c] = await threeManagers(t);
   await a.stop();
-  assert.ok(b.manager.standing.leader || c.manager.standing.leader, 'another leads before the first one is gone');
+  assert.ok(b.manager.raftStatus.leader || c.manager.raftStatus.leader, 'another leads before the first one is gone');
   await create(b, 'meanwhile');
   await until('a is unreachable', async () => (await managers(c)).includes('a unreachable'));
   await a.start({ kind: 'resume', via: () => [] });
@@ -128,7 +128,7 @@ test('a voter that lost its log comes back as a new member', { timeout: 60_000 }
   await c.stop();
   await c.wipe();
   await c.start();
-  assert.equal(c.manager.standing.voter, false, 'it may not vote before it has what it had');
+  assert.equal(c.manager.raftStatus.voter, false, 'it may not vote before it has what it had');
   await c.manager.waitUntilVoter();
   await b.stop();
   assert.deepEqual(await services(c), ['kept']);
@@ -152,7 +152,7 @@ test(
       code: 'MANAGER_UNREACHABLE',
       message: /127\.0\.0\.1:1: .*ECONNREFUSED/,
     });
-    assert.equal(host.manager.standing.managers, 1);
+    assert.equal(host.manager.raftStatus.managers, 1);
   },
 );
 
@@ -205,6 +205,6 @@ test('without a majority nothing is answered, and the error names what is missin
   });
   await assert.rejects(watchEnded, /1 of 3 managers answer/, 'a watch does not stand still in silence');
   await b.start();
-  await until('there is a quorum', () => a.manager.standing.quorum);
+  await until('there is a quorum', () => a.manager.raftStatus.quorum);
   await create(a, 'on');
 });

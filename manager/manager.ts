@@ -84,7 +84,7 @@ export class Manager {
   /**
    * The components from which this manager's Prometheus metrics are read. Unrelated to liveness or readiness probes.
    */
-  readonly probe: ManagerMetricsSource;
+  readonly metricsSource: ManagerMetricsSource;
   /** The users' sign-ins to the web UI. Works without a quorum. */
   readonly signIns: SignInService;
   /** Issues the certificates of the web UI (the "page"). Works without a quorum. */
@@ -121,7 +121,7 @@ export class Manager {
     const { store, raft } = foundation;
     const manager = new Manager(options, foundation);
     try {
-      store.attach(withProposalTiming(createRetryingProposer(raft, clock), manager.probe, clock));
+      store.attach(withProposalTiming(createRetryingProposer(raft, clock), manager.metricsSource, clock));
       // `found` means that this manager founds (bootstraps) a new cluster. `seed` has that cluster's first objects.
       if (start.kind === 'found') await store.update(() => start.seed);
       await foundation.listen();
@@ -158,7 +158,7 @@ export class Manager {
      * `lines` (reads task logs) and `visits` (audit events for access to containers).
      */
     const agents = serveAgents(options, foundation, leaderLoopOptions);
-    const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
+    const { dispatcher, recentUse, networkDiagnostics, dial, logReader, auditEvents } = agents;
     const pacer = new TransferPacer(clock);
     const baseCallNode = options.callNode ?? createNodeCaller({ dial, view, clock, pacer });
     const leaderContact = new LeaderContactTracker({
@@ -174,8 +174,8 @@ export class Manager {
     const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
     // `layerSupply` moves image layers between nodes and this manager's on-disk cache. `engines` uses it to copy an
     // image that one node's container engine has pulled to another node.
-    const layerSupply = images.cache.supply;
-    const engines = createPullEngines(layerSupply, (load) => visits.recordImageLoad(load));
+    const layerSupply = images.cache.layerSupply;
+    const engines = createPullEngines(layerSupply, (load) => auditEvents.recordImageLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
     // `callNode` sends a request to a node's agent. `withPasswordGuard` refuses a request that would send a worker the
     // password which protects the backups of the managers' state. `withResticImage` puts the node's own name for the
@@ -192,8 +192,8 @@ export class Manager {
       images,
       pulls,
       filesets,
-      contact: leaderContact,
-      seen: problemTracker,
+      leaderContact,
+      problemTracker,
       backup,
     };
     const loops = createLeaderLoops(options, loopDependencies);
@@ -213,22 +213,22 @@ export class Manager {
       group: raft,
       queryManager,
     });
-    this.#logs = new LogBroker({ store, clock, lines, callNode });
+    this.#logs = new LogBroker({ store, clock, logReader, callNode });
     this.#leaderLink = new LeaderLink(dialer);
     raft.onLeader(() => this.#leaderLink.disconnect());
 
     const ca = { identity, store, clock, random, log, barrier };
     this.api = createClusterApi({
-      ...{ ...ca, registry: images.registry, dialer, dial, callNode, visits, leaderAddr, questions },
+      ...{ ...ca, registry: images.registry, dialer, dial, callNode, auditEvents, leaderAddr, networkDiagnostics },
       logs: this.#logs,
       // `holders` checks the access of users (the holders of a certificate or sign-in) who are limited to some stacks.
-      uploads: new LayerUploads({ supply: layerSupply, holders: () => this.api.holders, clock, random }),
+      uploads: new LayerUploads({ layerSupply: layerSupply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.createStreamHandler(barrier),
       getUsage: usage.getUsage,
       group: raft,
-      measured: recentUse,
+      samples: recentUse,
       findSince: problemTracker.findSince,
       wasExplained: problemTracker.wasExplained,
     });
@@ -238,7 +238,7 @@ export class Manager {
     this.renewCertificate = (csr) => renewOwnCertificate(ca, identity.current.nodeId, csr);
     this.recentUse = recentUse;
     this.usage = usage;
-    this.probe = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
+    this.metricsSource = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
 
     const closeConnections = (nodeId: string): void => raftTransport.disconnect(nodeId);
     server.addService(Control.service, this.control);
@@ -256,7 +256,7 @@ export class Manager {
   }
 
   /** This manager's raft status, as far as it knows: whether it leads, knows a leader (`quorum`), and may vote. */
-  get standing(): ManagerRaftStatus {
+  get raftStatus(): ManagerRaftStatus {
     const { id, role, leader, membership } = this.#foundation.raft.status();
     return {
       leader: role === 'leader',
@@ -269,7 +269,7 @@ export class Manager {
   waitUntilVoter(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#foundation.raft.onMembership(() => {
-        if (!this.standing.voter) return;
+        if (!this.raftStatus.voter) return;
         queueMicrotask(() => cancel()); // the listener is called once before `cancel` is set
         resolve();
       });
@@ -314,7 +314,7 @@ export class Manager {
 
   #startComponents(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
-    const { raft: group, admission, barrier, stopping } = this.#foundation;
+    const { raft: group, joinClient, barrier, stopping } = this.#foundation;
     this.#agents.start();
     this.#autolock.start();
     this.#noLeaderAlert.start();
@@ -325,12 +325,9 @@ export class Manager {
     this.#watchCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));
     this.#stopOutageLog = logLeaderOutages({ group, barrier, log });
-    waitUntilExpelled({ group, joinClient: admission, clock, random, log, signal: stopping.signal }).then(
-      (expelled) => {
-        if (expelled) onRemoved();
-      },
-      onFatal,
-    );
+    waitUntilExpelled({ group, joinClient, clock, random, log, signal: stopping.signal }).then((expelled) => {
+      if (expelled) onRemoved();
+    }, onFatal);
   }
 
   /**

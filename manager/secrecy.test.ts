@@ -34,7 +34,7 @@ test('a secret and credentials reach only the node that runs the task', { timeou
     await assert.rejects(call, (error: Error) => Boolean(refusals.push(error.message)));
   };
 
-  await until('it leads', () => host.manager.standing.leader);
+  await until('it leads', () => host.manager.raftStatus.leader);
   const secret = await unary(control, 'CreateSecret', { spec });
   await refused(unary(control, 'CreateSecret', { spec }));
   await refused(unary(control, 'CreateSecret', { spec: { ...spec, name: 'a b' } }));

@@ -64,15 +64,14 @@ export async function startTrialManager({
     leaderLink: new LeaderLink(dialer),
     barrier,
     leaderAddr: () => undefined,
-    measured: NO_SAMPLES, // the nodes' resource usage, of which a trial has no measurements
+    samples: NO_SAMPLES, // the nodes' resource usage, of which a trial has no measurements
     // No raft node runs here, so the API sees this manager as the only member and the leader.
     group: {
       status: () => ({ id, role: 'leader', leader: id, commit, membership: { members: [id] } }),
       readBarrier: barrier,
     },
     registry: { distribution: throwUnavailable },
-    // `lines` would read the log lines of tasks from their nodes.
-    logs: new LogBroker({ store, clock, lines: { read: throwUnavailable }, callNode: throwUnavailable }),
+    logs: new LogBroker({ store, clock, logReader: { read: throwUnavailable }, callNode: throwUnavailable }),
     dial: throwUnavailable,
     timeline: throwUnavailable,
     getUsage: throwUnavailable,
@@ -85,9 +84,17 @@ export async function startTrialManager({
     },
     filesets: throwUnavailable,
     // The audit events for users' access to containers.
-    visits: { publishAuditEvent: throwUnavailable, onAuditEvent: throwUnavailable, recordImageLoad: throwUnavailable },
+    auditEvents: {
+      publishAuditEvent: throwUnavailable,
+      onAuditEvent: throwUnavailable,
+      recordImageLoad: throwUnavailable,
+    },
     // The network diagnostics that a manager asks nodes to run.
-    questions: { verifyNetworks: throwUnavailable, testPaths: throwUnavailable, findListeners: throwUnavailable },
+    networkDiagnostics: {
+      verifyNetworks: throwUnavailable,
+      testPaths: throwUnavailable,
+      findListeners: throwUnavailable,
+    },
   });
   return { control: createControlHandlers(api), stop: () => allocator.stop() };
 }

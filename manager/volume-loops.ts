@@ -60,7 +60,11 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
   const queryNodeVolumes = createSurveyFunction(options);
   const nodeSurveyor = new NodeSurveyor({ ...options, ask: queryNodeVolumes });
   return [
-    new VolumeSurveyor({ ...options, ask: queryNodeVolumes, onSkipped: (nodeId) => nodeSurveyor.survey(nodeId) }),
+    new VolumeSurveyor({
+      ...options,
+      surveyNode: queryNodeVolumes,
+      onSkipped: (nodeId) => nodeSurveyor.survey(nodeId),
+    }),
     nodeSurveyor,
     new VolumeOperationLoop({ ...options, procedures }),
     new BackupScheduler(options),

@@ -84,7 +84,7 @@ export class SwarmMember {
     const diskMonitor: DiskSpaceMonitor = new DiskSpaceMonitor({
       folder: stateDir,
       freeBytes: dependencies.freeBytes ?? readFreeBytes,
-      fillers: () => agentHost.agent.latestUsage?.host.state_disk?.fillers ?? [],
+      listDiskFillers: () => agentHost.agent.latestUsage?.host.state_disk?.fillers ?? [],
       clock,
       log,
       onChange: () => {

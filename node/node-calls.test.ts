@@ -78,8 +78,8 @@ test('node calls: the work stops when the manager gives up, the node falls silen
 });
 
 test('node calls: a survey tells which volumes exist, and when their files have changed', async (t) => {
-  const { call, fake } = await connected(t, ({ copies }) => createSurveyHandlers(copies.work, new SimClock()));
-  for (const Name of ['db', 'new']) await fake.copies.work.engine.create({ Name });
+  const { call, fake } = await connected(t, ({ copies }) => createSurveyHandlers(copies.volumeGuard, new SimClock()));
+  for (const Name of ['db', 'new']) await fake.copies.volumeGuard.engine.create({ Name });
   const [folder, file] = [
     `${fake.folder('db')}/base`,
     Buffer.from([...Buffer.from(`${fake.folder('db')}/base/`), 0xff]),

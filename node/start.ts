@@ -139,7 +139,7 @@ async function run(flags: Flags): Promise<void> {
     commands: new SystemCommandRunner({ clock }),
     meter: new KernelMeter(clock),
     /** Checks the host, and returns the requirements that it does not meet. */
-    shortcomings: async () => {
+    findShortcomings: async () => {
       const hostView = createHostView(runHelper, engine);
       const fetchFromEngine = async (path: string): Promise<unknown> => {
         await engineUnit?.guard();

@@ -17,7 +17,7 @@ const PATH = '/backups/monday';
 test('backup file: it is read back as it was written, and its beginning is readable for people', async () => {
   const file = await backupFile(facts, objects);
   const backup = decodeBackup(file, PATH);
-  assert.deepEqual(backup.facts, { ...facts, sealed: false });
+  assert.deepEqual(backup.header, { ...facts, sealed: false });
   assert.deepEqual(Buffer.from(readBackupObjects(backup, PATH)), Buffer.from(objects));
   const [first = '', ...rest] = file.toString().split('\n');
   assert.equal(first, `swarm-ts backup 1 sha256:${backup.digest}`);
@@ -28,7 +28,7 @@ test('backup file: only the unlock key opens the objects of a sealed one, but it
   const file = await backupFile(facts, objects, key);
   assert.ok(!file.includes('all of the objects'));
   const backup = decodeBackup(file, PATH);
-  assert.equal(backup.facts.sealed, true);
+  assert.equal(backup.header.sealed, true);
   assert.deepEqual(Buffer.from(readBackupObjects(backup, PATH, key)), Buffer.from(objects));
   assert.throws(() => readBackupObjects(backup, PATH), { code: 'BACKUP_SEALED', message: /\/backups\/monday/ });
   assert.throws(

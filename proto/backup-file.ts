@@ -44,7 +44,7 @@ export interface BackupHeader {
 }
 
 export interface ClusterBackupFile {
-  readonly facts: BackupHeader;
+  readonly header: BackupHeader;
   /** SHA-256, hexadecimal. */
   readonly digest: string;
   /** The encoded objects. Encrypted if `facts.sealed` is set. */
@@ -86,18 +86,18 @@ export function decodeBackup(file: Uint8Array, path: string): ClusterBackupFile 
   const actual = createHash('sha256').update(body).digest('hex');
   if (actual !== expected) throw swarmError('BACKUP_DAMAGED', { path, found: actual, expected });
   const [header, payload] = splitLine(body);
-  return { facts: parseBackupHeader(header, path), digest: actual, payload };
+  return { header: parseBackupHeader(header, path), digest: actual, payload };
 }
 
 /** Returns the StoreSnapshot in a backup. Throws BACKUP_SEALED if it needs an unlock key, and BACKUP_KEY_WRONG. */
 export function readBackupObjects(
-  { facts, payload }: ClusterBackupFile,
+  { header, payload }: ClusterBackupFile,
   path: string,
   unlockKey?: Uint8Array,
 ): Uint8Array {
-  if (!facts.sealed) return payload;
+  if (!header.sealed) return payload;
   if (!unlockKey) throw swarmError('BACKUP_SEALED', { path });
-  const objects = openSealed(unlockKey, getSealContext(facts), payload);
+  const objects = openSealed(unlockKey, getSealContext(header), payload);
   if (!objects) throw swarmError('BACKUP_KEY_WRONG', { path });
   return objects;
 }

@@ -44,7 +44,7 @@ export interface BackupServiceOptions extends TaskRuntime {
   /**
    * Checks whether a volume of this node may be used, and keeps the copies and restores of volumes from conflicting.
    */
-  work: VolumeGuard;
+  volumeGuard: VolumeGuard;
   /** Creates the temporary volumes that a restore fills before they replace the real ones. */
   staging: StagingVolumeManager;
   /** Provides the files that were uploaded with a stack, for the containers that mount them. */

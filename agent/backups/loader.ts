@@ -100,7 +100,7 @@ async function createLoaderContainer(
   const helpers = {
     engine,
     images: new ImageCoordinator(puller, clock),
-    gate: new ConcurrencyLimiter(1, clock),
+    limiter: new ConcurrencyLimiter(1, clock),
     whileWanted,
   };
   const created = await createTaskContainer(

@@ -19,8 +19,8 @@ export const SEED_PATH = '/project.json';
  * Returns the volume's seed record as JSON, or "" if the volume was not seeded. The backup needs the record, because an
  * empty volume without one would be seeded again after a restore.
  */
-export async function readSeedJson({ work }: BackupDeps, source: BackupSource): Promise<string> {
-  const volume = source.kind === 'files' ? await work.engine.findVolume(source.volume) : undefined;
+export async function readSeedJson({ volumeGuard }: BackupDeps, source: BackupSource): Promise<string> {
+  const volume = source.kind === 'files' ? await volumeGuard.engine.findVolume(source.volume) : undefined;
   const seed = volume && exportSeed(volume);
   return seed ? JSON.stringify(seed) : '';
 }
@@ -35,7 +35,7 @@ export async function writeSeedFile({ container }: Restic, text: string): Promis
  * replaces the real volume, taking the record along. `seedBytes` is the size of the record in the backup, if any.
  */
 export async function restoreSeed({ deps, restic, backup, request, context }: RestoreJob): Promise<void> {
-  const staging = backup.seedBytes ? await deps.work.engine.findVolume(request.staging) : undefined;
+  const staging = backup.seedBytes ? await deps.volumeGuard.engine.findVolume(request.staging) : undefined;
   if (!staging || !isVolumeAccessible(staging)) return;
   const chunks: Uint8Array[] = [];
   let bytes = 0;

@@ -32,7 +32,7 @@ export async function fingerprintSpool(
   { spool: name, image, chain }: NodeCallRequest<'archive-fingerprint'>,
   signal: AbortSignal,
 ): Promise<NodeCallResult<'archive-fingerprint'>> {
-  if (!(await deps.work.engine.findVolume(name))) return { fingerprint: '' };
+  if (!(await deps.volumeGuard.engine.findVolume(name))) return { fingerprint: '' };
   return Sandbox.use(deps, { image, signal, mounts: [createSpoolMount(name)] }, async (sandbox) => {
     const spool = new WalSpool(sandbox);
     const hasChain = (await spool.listChains()).includes(chain);
@@ -47,7 +47,7 @@ export async function fingerprintSpool(
 export async function shipWal(deps: BackupDeps, request: ShipRequest, signal: AbortSignal): Promise<ShipResult> {
   const { repository, create, spool: name } = request;
   const { target } = repository;
-  const { engine } = deps.work;
+  const { engine } = deps.volumeGuard;
   if (!(await engine.findVolume(name))) return { next: '' };
   const mounts = [{ ...createSpoolMount(name), ReadOnly: true }];
   const shipped = await ResticContainer.use(deps, { target, signal, mounts }, async (container) => {

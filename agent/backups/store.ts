@@ -209,21 +209,21 @@ function createVolumeMount(volume: string): MountSettings {
  * name. With `atRest`, also checks that no container uses it. Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE.
  * `work.check` throws if an interrupted copy has left the volume incomplete.
  */
-async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<void> {
+async function checkVolume({ volumeGuard }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;
   const { volume: name, atRest, mark } = source;
-  await work.check(name);
-  const volume = await work.engine.findVolume(name);
+  await volumeGuard.check(name);
+  const volume = await volumeGuard.engine.findVolume(name);
   if (!volume || volume.Labels?.[ACCIDENTAL_VOLUME_LABEL] !== undefined)
     throw swarmError('BACKUP_VOLUME_MISSING', { name });
   if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   if (!atRest) return;
-  const otherContainers = (await work.engine.listContainers({ volume: name })).filter(
+  const otherContainers = (await volumeGuard.engine.listContainers({ volume: name })).filter(
     (user) => !isBackupContainer(user),
   );
   if (otherContainers.length > 0) throw createInUseError(name, otherContainers);
 }
 
-async function removeAccidentalVolume({ work: { engine } }: BackupDeps, name: string): Promise<void> {
+async function removeAccidentalVolume({ volumeGuard: { engine } }: BackupDeps, name: string): Promise<void> {
   if ((await engine.findVolume(name))?.Labels?.[ACCIDENTAL_VOLUME_LABEL] !== undefined) await engine.removeUnused(name);
 }

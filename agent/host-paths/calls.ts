@@ -31,8 +31,12 @@ export function createHostPathHandlers(engine: EngineReader, clock: Clock): Node
         found: paths.map((path) => {
           const result = results.get(path);
           if (!result) return UNKNOWN_PATH_STATE;
-          const { content, real } = result;
-          return { content, shared: isOnSharedMount(real, mounts), ...(real !== path && { real_path: real }) };
+          const { content, realPath } = result;
+          return {
+            content,
+            shared: isOnSharedMount(realPath, mounts),
+            ...(realPath !== path && { real_path: realPath }),
+          };
         }),
       };
     },

@@ -18,7 +18,7 @@ export interface PathInspection {
    */
   content: HostPath['content'];
   /** The path without symbolic links, as far as it exists. */
-  real: string;
+  realPath: string;
 }
 
 /** How to classify a folder: a shell fragment that sets `content` for the folder `at`, and its timeout. */
@@ -93,7 +93,7 @@ export class PathInspector {
     for (const [, index, content, real = ''] of output.matchAll(RECORD))
       results.set(requested[Number(index)] ?? '', {
         content: content as PathInspection['content'],
-        real: cleanPath(real),
+        realPath: cleanPath(real),
       });
     if (isDone || child.pid === undefined) return results;
 

@@ -52,7 +52,7 @@ export interface ArchiveMatches {
    * Set if the database could not be read, and says where to find the reason. `pieces` (references to blocks of lines)
    * then lacks the lines on disk.
    */
-  trouble?: string;
+  readError?: string;
 }
 
 export class LogArchive {
@@ -189,7 +189,7 @@ export class LogArchive {
     return (
       (await ignoreHistoryUnavailable(this.#withStore(collectMatches))) ?? {
         ...collectMatches(),
-        trouble: 'see the log of its swarmd',
+        readError: 'see the log of its swarmd',
       }
     );
   }

@@ -115,7 +115,7 @@ export class LogSearcher {
     const { requests } = request.filter ?? EMPTY_FILTER;
     const isInScope = (origin: KeptLogOrigin): boolean =>
       origin.requests === requests && scopeIncludesOrigin(scope, { ...origin, node_id: nodeId });
-    /** What the archive has for this search. `trouble` is set if its database could not be read. */
+    /** What the archive has for this search. */
     const archiveMatches = await archive.find(
       (candidate) => overlaps(candidate, period) && isInScope(candidate.origin),
     );
@@ -145,10 +145,10 @@ export class LogSearcher {
       const backlog = tailer?.backlog;
       return backlog && backlog.since < period.until ? this.#describeMissingLines(origin, backlog.why) : [];
     });
-    if (archiveMatches.trouble)
+    if (archiveMatches.readError)
       missing.push({
         node_id: nodeId,
-        message: `node ${hostname()} cannot read the lines that it keeps: ${archiveMatches.trouble}`,
+        message: `node ${hostname()} cannot read the lines that it keeps: ${archiveMatches.readError}`,
       });
     yield {
       gaps: gaps.map((gap) => toResponseGap(gap, { ...search, period: getRetainedPeriod(gap.service_name) })),

@@ -253,10 +253,10 @@ export class NetworkApplier {
    * Updates the firewall and the name servers. Call it after the run that got `devices`. `ownEnd` is the state of this
    * node's end of the WireGuard tunnels.
    */
-  async syncFirewallAndDns({ left, failures, ownEnd }: DevicesState): Promise<void> {
+  async syncFirewallAndDns({ cleanupErrors, failures, ownEnd }: DevicesState): Promise<void> {
     const { tunnels, faults } = this.#options;
     const unusable = [...failures.values()].map(getErrorMessage);
-    const problems = [...left, ...unusable, ...(await this.#firewall.reconcile(this.#devices))];
+    const problems = [...cleanupErrors, ...unusable, ...(await this.#firewall.reconcile(this.#devices))];
     if (ownEnd) tunnels.setLocalStatus(ownEnd);
     const listenError = await this.#listenAtGateways();
     await collectError(problems, async () => faults.report('routes', await this.findDivertedRoutes()));

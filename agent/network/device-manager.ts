@@ -44,7 +44,7 @@ export interface DevicesState {
    */
   replaced: Set<string>;
   /** What could not be removed yet, and other failures that concern no desired network, as messages. */
-  left: string[];
+  cleanupErrors: string[];
   /** The state of this node's end of the WireGuard tunnels. Undefined if the devices or networks could not be read. */
   ownEnd?: LocalTunnelStatus;
 }
@@ -127,7 +127,7 @@ export class DeviceManager {
       networks: undefined,
       failures: new Map(),
       replaced: new Set(),
-      left: [],
+      cleanupErrors: [],
     };
     try {
       // The networks are listed before the devices: a starting engine responds only after it has created its bridges,
@@ -154,7 +154,7 @@ export class DeviceManager {
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       log.warn({ err: error.message }, 'cannot list the networks of the engine');
-      state.left.push(error.message);
+      state.cleanupErrors.push(error.message);
     }
     return state;
   }
@@ -281,7 +281,7 @@ export class DeviceManager {
       if (!(error instanceof SwarmError)) throw error;
       this.#options.log.warn({ network: network?.name, err: error.message }, 'cannot create or remove a network');
       if (network) state.failures.set(network.id, toNetworkError(network.name, error));
-      else state.left.push(getErrorMessage(error));
+      else state.cleanupErrors.push(getErrorMessage(error));
     }
   }
   async #setSysctls(settings: readonly string[]): Promise<void> {

@@ -93,7 +93,7 @@ export class MtuErrorRelay {
   constructor({ commands, faults, log }: { commands: CommandRunner; faults: FaultTracker; log: Log }) {
     this.#commands = commands;
     this.#faults = faults;
-    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.tc.loss);
+    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.tc.impact);
   }
 
   /** Creates or repairs what the VXLAN devices among `devices` need. */

@@ -429,7 +429,7 @@ export class NodeNetworkController {
     await this.#applier.syncFirewallAndDns(devices);
     await this.#options.nameServer.close();
     await this.#diskCopy.remove();
-    return { err: joinErrors([...errors, ...this.#applier.problems]), left: joinErrors(devices.left) };
+    return { err: joinErrors([...errors, ...this.#applier.problems]), left: joinErrors(devices.cleanupErrors) };
   }
 
   #isReady(id: string): boolean {

@@ -142,8 +142,8 @@ export class ReadinessChecker {
 }
 
 /**
- * Whether the status differs in a way that must be reported. `why` is the reason for not being ready. `overdue` is set
- * if the task has not become ready within its start period.
+ * Whether the status differs in a way that must be reported. `message` is the reason for not being ready. `overdue` is
+ * set if the task has not become ready within its start period.
  */
 const hasChanged = (a: ReadinessStatus, b: ReadinessStatus): boolean =>
-  a.isReady !== b.isReady || a.why !== b.why || (a.overdue === undefined) !== (b.overdue === undefined);
+  a.isReady !== b.isReady || a.message !== b.message || (a.overdue === undefined) !== (b.overdue === undefined);

@@ -18,12 +18,12 @@ export interface PortWaitStatus {
    * `unknown`: the first probe is still running. `overdue`: the ports have stayed closed for too long, but the wait
    * continues. `over`: the wait is over, and the task may be reported as running.
    */
-  is: 'unknown' | 'waiting' | 'overdue' | 'over';
+  state: 'unknown' | 'waiting' | 'overdue' | 'over';
   /** A message about a port that is still closed. "" if all ports are open, or the task has only just started. */
-  why: string;
+  message: string;
 }
 
-export const NO_PORT_WAIT: PortWaitStatus = { is: 'over', why: '' };
+export const NO_PORT_WAIT: PortWaitStatus = { state: 'over', message: '' };
 
 export class RoutedPortWatcher {
   readonly #deps: ReadinessCheckerDeps;
@@ -77,31 +77,34 @@ export class RoutedPortWatcher {
         openedAt.set(port, getAge());
       const [port] = listClosedPorts();
       if (port === undefined) return this.#setStatus(NO_PORT_WAIT);
-      let { is, why } = this.#status;
+      let { state, message } = this.#status;
       if (getAge() - explainedAt >= limits.ready_reason_ms) {
         explainedAt = getAge();
-        why = explainClosedPort(port, await probes.listListeners(pid));
+        message = explainClosedPort(port, await probes.listListeners(pid));
       }
-      if (is === 'unknown') is = 'waiting';
-      if (is === 'waiting' && getAge() >= limits.port_wait_ms) is = 'overdue';
-      if (getAge() - Math.min(...openedAt.values()) >= limits.further_ports_wait_ms) is = 'over';
-      this.#setStatus({ is, why });
+      if (state === 'unknown') state = 'waiting';
+      if (state === 'waiting' && getAge() >= limits.port_wait_ms) state = 'overdue';
+      if (getAge() - Math.min(...openedAt.values()) >= limits.further_ports_wait_ms) state = 'over';
+      this.#setStatus({ state, message });
       await pause(clock, computePortPollDelay(getAge()), signal);
     }
   }
   #setStatus(next: PortWaitStatus): void {
-    if (next.is === this.#status.is && next.why === this.#status.why) return;
+    if (next.state === this.#status.state && next.message === this.#status.message) return;
     this.#status = next;
     this.#onChange();
   }
 }
 
 /** Probing continues after the wait is over for as long as a port is closed, that is, while `why` has a message. */
-const isProbingFinished = ({ is, why }: PortWaitStatus): boolean => is === 'over' && why === '';
+const isProbingFinished = ({ state, message }: PortWaitStatus): boolean => state === 'over' && message === '';
 
 /** Continues from the task's last status, so that a restart of the daemon changes nothing. */
 function restorePortWait(status: TaskStatus): PortWaitStatus {
   const reason = getTaskReason(status);
-  if (reason === 'port_overdue') return { is: 'overdue', why: status.err };
-  return { is: status.state === 'running' ? 'over' : 'unknown', why: reason === 'port_closed' ? status.err : '' };
+  if (reason === 'port_overdue') return { state: 'overdue', message: status.err };
+  return {
+    state: status.state === 'running' ? 'over' : 'unknown',
+    message: reason === 'port_closed' ? status.err : '',
+  };
 }

@@ -20,7 +20,7 @@ import { waitUntilListening } from './listening.js';
 
 export interface QuickCheckerDeps extends ReadinessCheckerDeps {
   /** Limits the number of concurrent checks. Shared by all tasks of the node. */
-  checkGate: ConcurrencyLimiter;
+  checkLimiter: ConcurrencyLimiter;
 }
 
 /**
@@ -143,7 +143,7 @@ export class QuickChecker {
    * queue in the node's concurrency limiter, and are skipped if the signal is aborted meanwhile.
    */
   async #runCheck(target: ProbeTarget, signal: AbortSignal): Promise<boolean> {
-    const { probes, clock, checkGate } = this.#deps;
+    const { probes, clock, checkLimiter } = this.#deps;
     const timeout = { ms: nanosToMillis(target.check.timeout), signal: this.#killController.signal };
     const run = async (): Promise<boolean> => {
       if (signal.aborted) return false;
@@ -158,7 +158,7 @@ export class QuickChecker {
       return { verdict: hasPassed };
     };
     try {
-      const started = checkGate.run(start, { urgent: this.#runningSince === undefined });
+      const started = checkLimiter.run(start, { urgent: this.#runningSince === undefined });
       return await raceWithAbort(
         started.then(({ verdict: hasPassed }) => hasPassed),
         this.#stopController.signal,

@@ -19,13 +19,13 @@ export type ReadinessProbeResult = 'passed' | ProbeFailure;
 export interface ReadinessStatus {
   isReady: boolean;
   /** Why the task is not ready, for its status. "" if it is ready, or has only just started. */
-  why: string;
+  message: string;
   /** Set if the task has not been ready for its whole start period. Describes the last failure. */
   overdue: string | undefined;
 }
 
 /** The readiness of a task that has no check. */
-export const READY: ReadinessStatus = { isReady: true, why: '', overdue: undefined };
+export const READY: ReadinessStatus = { isReady: true, message: '', overdue: undefined };
 
 export interface ReadinessState extends ReadinessStatus {
   /** When `isReady` last changed, or the checks began. Monotonic, like all times here. */
@@ -44,8 +44,8 @@ export interface ReadinessState extends ReadinessStatus {
  */
 export function restoreReadiness(status: TaskStatus, now: Millis): ReadinessState {
   const isReady = isRunningAndReady({ status });
-  const why = getTaskReason(status) === 'not_ready' ? status.err : '';
-  return { isReady, why, overdue: undefined, since: now, failures: 0, backoff: 0, reported: { how: '', at: now } };
+  const message = getTaskReason(status) === 'not_ready' ? status.err : '';
+  return { isReady, message, overdue: undefined, since: now, failures: 0, backoff: 0, reported: { how: '', at: now } };
 }
 
 /** Returns the state after one more result. `check` must have all defaults filled in. */
@@ -88,8 +88,8 @@ function applyFailureWhileUnready(
   return { ...before, ...(isNewReason && toReasonFields(failure, now)), overdue };
 }
 
-const toReasonFields = (failure: ProbeFailure, at: Millis): Pick<ReadinessState, 'why' | 'reported'> => ({
-  why: `not ready: ${formatFailure(failure)}`,
+const toReasonFields = (failure: ProbeFailure, at: Millis): Pick<ReadinessState, 'message' | 'reported'> => ({
+  message: `not ready: ${formatFailure(failure)}`,
   reported: { how: failure.summary, at },
 });
 

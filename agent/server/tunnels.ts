@@ -92,36 +92,36 @@ export class NodeTunnels {
     this.#engine = new EngineProxy(options.engine, options.clock, createDirectConnector(options.engine, options.guard));
     const { isTaskContainer, clock, log } = options;
     this.#volumes = new VolumeArchiveService(this.#engine.client, options);
-    const { work } = this.#volumes;
-    this.driverOptions = new VolumeDriverReconciler(work.engine, options.random);
-    this.keptVolumes = new VolumeRetainer({ engine: work.engine, disk: readDiskSpace, clock, log });
+    const { volumeGuard } = this.#volumes;
+    this.driverOptions = new VolumeDriverReconciler(volumeGuard.engine, options.random);
+    this.keptVolumes = new VolumeRetainer({ engine: volumeGuard.engine, disk: readDiskSpace, clock, log });
     this.anonymousVolumes = new AnonymousVolumeScanner({
       engine: this.#engine.client,
-      kept: this.keptVolumes,
+      retainer: this.keptVolumes,
       clock,
       log,
     });
-    this.chownClone = createCloneChowner(work.engine);
+    this.chownClone = createCloneChowner(volumeGuard.engine);
     /** Manages the volumes that are filled with a stack's uploaded files. */
-    const uploadedFileVolumes = new SeededVolumeManager(work, options);
+    const uploadedFileVolumes = new SeededVolumeManager(volumeGuard, options);
     this.projectMounts = new ProjectMountManager({
       ...options,
       ...options.projectFiles,
-      engine: work.engine,
+      engine: volumeGuard.engine,
       volumes: uploadedFileVolumes,
     });
-    this.#staging = new StagingVolumeManager(work, options);
-    this.#sender = new VolumeSender(work, options.clock);
+    this.#staging = new StagingVolumeManager(volumeGuard, options);
+    this.#sender = new VolumeSender(volumeGuard, options.clock);
     const dependencies = {
       client: this.#engine.client,
-      work,
+      volumeGuard,
       staging: this.#staging,
       projectMounts: this.projectMounts,
     };
     this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
     const builtImages = new BuiltImageCleaner(this.#engine.client, options);
     /** The calls with which managers list and remove this node's volumes. */
-    const volumeInventoryCalls = createSurveyHandlers(work, options.clock, (volume) =>
+    const volumeInventoryCalls = createSurveyHandlers(volumeGuard, options.clock, (volume) =>
       uploadedFileVolumes.isWritten(volume),
     );
     const handlers: Partial<NodeCallHandlers> = {
@@ -137,13 +137,13 @@ export class NodeTunnels {
       ...createComposeHandlers(this.#engine.client),
       ...this.#staging.calls,
       ...this.#sender.calls,
-      ...createReceiverHandlers(this.#staging, work.engine, options.clock),
-      ...new HostFolderCopier(this.#staging, work.engine, clock).calls,
+      ...createReceiverHandlers(this.#staging, volumeGuard.engine, options.clock),
+      ...new HostFolderCopier(this.#staging, volumeGuard.engine, clock).calls,
       ...createImageHandlers(this.#engine.client, options.host.puller ?? options.host.engine),
       ...createLayerHandlers(this.#engine.client, builtImages),
       ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,
-      ...createPromotionHandlers(work, clock, this.#backups.calls),
+      ...createPromotionHandlers(volumeGuard, clock, this.#backups.calls),
       ...options.calls,
     };
     const calls = new NodeCallServer(handlers, options);
@@ -171,13 +171,13 @@ export class NodeTunnels {
    * the same name.
    */
   get volumeWork(): Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'> {
-    const { work } = this.#volumes;
+    const { volumeGuard } = this.#volumes;
     return {
-      check: (...args) => work.check(...args),
-      mark: (...args) => work.mark(...args),
+      check: (...args) => volumeGuard.check(...args),
+      mark: (...args) => volumeGuard.mark(...args),
       removeLeftovers: async () => {
         void this.keptVolumes.sweep(); // tasks need not wait for the sweep
-        await work.removeLeftovers();
+        await volumeGuard.removeLeftovers();
         await this.#staging.removeLeftovers();
         await this.#backups.removeLeftovers();
       },

@@ -3,24 +3,24 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { ConcurrencyLimiter } from './concurrency-limiter.js';
 
-test('gate: limits concurrent calls, and prefers urgent ones', async () => {
-  const gate = new ConcurrencyLimiter(1, new SimClock());
+test('limiter: limits concurrent calls, and prefers urgent ones', async () => {
+  const limiter = new ConcurrencyLimiter(1, new SimClock());
   const order: string[] = [];
   const call = (name: string) => () => {
     order.push(name);
     return Promise.resolve();
   };
   await Promise.all([
-    gate.run(call('first'), { urgent: false }),
-    gate.run(call('queued'), { urgent: false }),
-    gate.run(call('urgent'), { urgent: true }),
+    limiter.run(call('first'), { urgent: false }),
+    limiter.run(call('queued'), { urgent: false }),
+    limiter.run(call('urgent'), { urgent: true }),
   ]);
   assert.deepEqual(order, ['first', 'urgent', 'queued']);
 });
 
-test('gate: urgent calls run in their order of arrival', async () => {
-  const gate = new ConcurrencyLimiter(1, new SimClock());
+test('limiter: urgent calls run in their order of arrival', async () => {
+  const limiter = new ConcurrencyLimiter(1, new SimClock());
   const order: number[] = [];
-  await Promise.all([0, 1, 2, 3].map((n) => gate.run(() => Promise.resolve(order.push(n)), { urgent: true })));
+  await Promise.all([0, 1, 2, 3].map((n) => limiter.run(() => Promise.resolve(order.push(n)), { urgent: true })));
   assert.deepEqual(order, [0, 1, 2, 3]);
 });

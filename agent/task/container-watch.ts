@@ -104,7 +104,7 @@ export function applyWatchEvent(watch: ContainerWatch, event: ContainerWatchEven
     case 'time': {
       const exited = findExitedContainer(watch);
       if (!exited) return watch;
-      const exit = { monotonic: event.monotonic, ago: event.now - exited.endedAt, answeredIn: watch.answeredIn };
+      const exit = { monotonic: event.monotonic, age: event.now - exited.endedAt, answeredIn: watch.answeredIn };
       return { ...watch, outsideStop: onSeenExited(watch.outsideStop, exit) };
     }
     case 'created':

@@ -24,7 +24,7 @@ export interface ContainerCreationDeps {
   engine: Engine;
   images: Pick<ImageCoordinator, 'pull' | 'pullUnlessUnresponsive'>;
   /** Limits the number of concurrent calls to the engine. */
-  gate: ConcurrencyLimiter;
+  limiter: ConcurrencyLimiter;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
   /** Whether the managers send a copy of the image if the node cannot pull it. */
@@ -115,10 +115,10 @@ async function pullTag(deps: ContainerCreationDeps, image: string, pull: PullIma
 }
 
 async function createContainer(
-  { engine, gate }: ContainerCreationDeps,
+  { engine, limiter }: ContainerCreationDeps,
   config: ContainerConfig,
 ): Promise<CreatedTaskContainer> {
-  const { id, warnings } = await gate.run(() => engine.createContainer(config), { urgent: false });
+  const { id, warnings } = await limiter.run(() => engine.createContainer(config), { urgent: false });
   const initialState = {
     state: 'created',
     pid: 0,

@@ -47,7 +47,7 @@ export interface TaskEffectDeps extends RemovalHooks {
   preparer: TaskPreparer;
   images: ImageCoordinator;
   /** Limits the number of concurrent calls to the engine. */
-  gate: ConcurrencyLimiter;
+  limiter: ConcurrencyLimiter;
   clock: Clock;
   log: Log;
 }
@@ -160,12 +160,12 @@ export class TaskEffectExecutor {
    * authoritative if other nodes have volumes of the same names.
    */
   async #create(): Promise<void> {
-    const { engine, gate, images, preparer, log } = this.#deps;
+    const { engine, limiter, images, preparer, log } = this.#deps;
     const task = this.#runner.task();
     const config = await preparer.buildConfig(task, this.#runner.ownerContainerId());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#waitUnlessCancelled(work);
     const created = await this.#imageCopyWaiter.createContainer(
-      { engine, gate, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
+      { engine, limiter, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
       config,
     );
     if (!created) return;
@@ -197,7 +197,7 @@ export class TaskEffectExecutor {
    * event `outdated` makes the runner inspect the container again.
    */
   async #start(id: string): Promise<void> {
-    const { engine, runtime, gate, preparer } = this.#deps;
+    const { engine, runtime, limiter, preparer } = this.#deps;
     const runner = this.#runner;
     if (runner.awaitsManager() && (await this.#needsManager())) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
@@ -212,7 +212,7 @@ export class TaskEffectExecutor {
       const started = engine.startContainer(id);
       await (runtime?.trackStart(runner.task().spec, started) ?? started);
     };
-    await gate.run(start, { urgent: true });
+    await limiter.run(start, { urgent: true });
     runner.applyEvent({ is: 'outdated' });
     await preparer.handleStarted(runner.task());
   }

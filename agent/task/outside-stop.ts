@@ -48,13 +48,13 @@ export interface ObservedExit {
   /** The current time, on the monotonic clock. */
   monotonic: Millis;
   /** How long ago the container exited. Negative if the date was set back since. */
-  ago: Millis;
+  age: Millis;
   /** How long the engine took to answer the last inspection of the container. */
   answeredIn: Millis;
 }
 
-export function onSeenExited(state: OutsideStop, { monotonic, ago, answeredIn }: ObservedExit): OutsideStop {
+export function onSeenExited(state: OutsideStop, { monotonic, age, answeredIn }: ObservedExit): OutsideStop {
   if (state.is === 'watched' || state.is === 'ended') return state;
   const restartWindow = RESTART_WINDOW + Math.min(SLOWNESS_EXTRA_MAX, SLOWNESS_FACTOR * answeredIn);
-  return { is: 'ended', returnsUntil: monotonic + Math.max(0, restartWindow - Math.max(0, ago)) };
+  return { is: 'ended', returnsUntil: monotonic + Math.max(0, restartWindow - Math.max(0, age)) };
 }

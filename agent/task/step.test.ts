@@ -46,7 +46,7 @@ const plain = {
   mayBeRestarted: false,
   endedWithEngine: false,
   hasRestartPolicy: false,
-  obstacle: '',
+  blockingContainer: '',
 };
 
 /** state, desired state, container, cause -> step, written as "action" or "state: message: error". */
@@ -241,7 +241,7 @@ test('step: a container that someone has stopped may return: it is withdrawn, bu
 
 test('step: a container waits until the container of an ended task no longer blocks it', () => {
   const view = { ...plain, state: 'starting', desired: 'running', cause: '' } as const;
-  assert.equal(decideNextStep({ ...view, container: container({}), obstacle: 'web.1.old' }).do, 'wait');
+  assert.equal(decideNextStep({ ...view, container: container({}), blockingContainer: 'web.1.old' }).do, 'wait');
   assert.equal(decideNextStep({ ...view, container: container({}) }).do, 'start');
 });
 

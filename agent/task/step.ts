@@ -66,7 +66,7 @@ export interface TaskStepInput {
   /** Whether the engine itself restarts the container whenever it exits. */
   hasRestartPolicy: boolean;
   /** The name of a container that must exit before this task's container starts, or "". */
-  obstacle: string;
+  blockingContainer: string;
 }
 
 export type TaskStep =
@@ -148,7 +148,10 @@ export function decideNextStep(input: TaskStepInput): TaskStep {
       // container never ran, so it can be created again.
       if (container === 'absent') return decideWithoutContainer(input, 'prepared');
       return isAtLeast(desired, 'running') || container.state !== 'created'
-        ? reportStep('starting', input.obstacle === '' ? 'starting' : `waits until ${input.obstacle} has ended`)
+        ? reportStep(
+            'starting',
+            input.blockingContainer === '' ? 'starting' : `waits until ${input.blockingContainer} has ended`,
+          )
         : { do: 'wait' };
     case 'starting':
     case 'running':
@@ -182,7 +185,7 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
   switch (container.state) {
     case 'created':
       if (cause !== '') return { ...reportStep('failed', 'starting', cause), reason_code: 'start_failed' };
-      return input.obstacle === '' ? { do: 'start' } : { do: 'wait' };
+      return input.blockingContainer === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
       if (stopReason !== undefined && isWithdrawn) return { do: 'stop', cause: stopReason };
       if (stopReason !== undefined)
@@ -192,7 +195,7 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
           ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }),
         };
       if (state === 'running') return decideWhileRunning(input);
-      return input.ports.is === 'over' ? decideWhileStarting(input, container) : decidePortWait(input);
+      return input.ports.state === 'over' ? decideWhileStarting(input, container) : decidePortWait(input);
     case 'exited':
       if (input.endedWithEngine) return { ...reportExit(container, cause || STOPPED), unheard: true };
       // Report the exit only when it is final. Otherwise a successor would run beside a container that is restarted.
@@ -207,37 +210,37 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
 }
 
 /** Reports that a starting task still waits for a routed port to open, unless its last status already says the same. */
-function decidePortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskStepInput): TaskStep {
-  const reason_code = is === 'overdue' ? 'port_overdue' : 'port_closed';
-  if (is === 'unknown' || (awaitsPort && reason === reason_code && err === why)) return { do: 'wait' };
-  return { ...reportStep('starting', 'starting', why), reason_code, awaits_port: true };
+function decidePortWait({ ports: { state, message }, awaitsPort, reason, err }: TaskStepInput): TaskStep {
+  const reason_code = state === 'overdue' ? 'port_overdue' : 'port_closed';
+  if (state === 'unknown' || (awaitsPort && reason === reason_code && err === message)) return { do: 'wait' };
+  return { ...reportStep('starting', 'starting', message), reason_code, awaits_port: true };
 }
 
 /** A task is `running` once it is both healthy and ready. Traffic and rolling updates wait for that state. */
 function decideWhileStarting(
-  { readiness: { isReady, why, overdue }, note, reason, err }: TaskStepInput,
+  { readiness: { isReady, message, overdue }, note, reason, err }: TaskStepInput,
   { health }: ContainerDetails,
 ): TaskStep {
   if (isReady && health !== 'starting') return reportStep('running', `started${note}`);
   if (overdue !== undefined) return { do: 'withdraw', err: overdue, reason_code: 'never_ready' };
-  if (why === (reason === 'not_ready' ? err : '')) return { do: 'wait' };
-  return { ...reportStep('starting', 'starting', why), ...(why !== '' && { reason_code: 'not_ready' }) };
+  if (message === (reason === 'not_ready' ? err : '')) return { do: 'wait' };
+  return { ...reportStep('starting', 'starting', message), ...(message !== '' && { reason_code: 'not_ready' }) };
 }
 
 /** A task that is no longer ready keeps running, for however long. Only its status changes. */
 function decideWhileRunning({
-  readiness: { isReady, why },
+  readiness: { isReady, message },
   ports,
   isUnready,
   note,
   reason,
   err,
 }: TaskStepInput): TaskStep {
-  const running = reportStep('running', `started${note}`, why);
-  if (ports.why !== (reason === 'port_closed' ? err : ''))
-    return ports.why === '' ? running : { ...running, err: ports.why, reason_code: 'port_closed' };
+  const running = reportStep('running', `started${note}`, message);
+  if (ports.message !== (reason === 'port_closed' ? err : ''))
+    return ports.message === '' ? running : { ...running, err: ports.message, reason_code: 'port_closed' };
   if (isReady) return isUnready ? running : { do: 'wait' };
-  return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
+  return isUnready && err === message ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }
 
 function findStopReason(

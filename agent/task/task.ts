@@ -52,7 +52,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
    * Returns the name of a container that must exit before this task's container starts, or "". The result may change
    * after any runner's `onFreed`.
    */
-  obstacle: (task: Task) => string;
+  findBlockingContainer: (task: Task) => string;
   /** Called when the container of a task that has ended or is meant to stop has stopped running. */
   onFreed: () => void;
   pods: PodCoordinator;
@@ -103,7 +103,7 @@ export class TaskRunner implements PodTask {
   #status: TaskStatus;
   #watch: ContainerWatch;
   /** What earlier steps pass on to the next decision. `cause` is why the task cannot continue, or "". */
-  readonly #stepState: Pick<TaskStepInput, 'cause' | 'note' | 'hasFiles' | 'obstacle'>;
+  readonly #stepState: Pick<TaskStepInput, 'cause' | 'note' | 'hasFiles' | 'blockingContainer'>;
   /** Whether the status must be sent to the manager again. */
   #needsResend: boolean;
   #isHalted = false;
@@ -131,7 +131,7 @@ export class TaskRunner implements PodTask {
     this.#status = status;
     this.#watch = createContainerWatch(containerId);
     const hasFiles = needsTaskFiles(task.spec.container_spec) || task.spec.container_spec.project_mounts.length > 0;
-    this.#stepState = { cause: '', note: '', hasFiles, obstacle: '' };
+    this.#stepState = { cause: '', note: '', hasFiles, blockingContainer: '' };
     this.#needsResend = isAwaited;
     this.#done = this.#run().then(() => this.#stopChecks());
   }
@@ -195,7 +195,7 @@ export class TaskRunner implements PodTask {
   }
   /** Called when a container that may have blocked this task's container has exited. */
   handleContainerFreed(): void {
-    if (this.#stepState.obstacle !== '') this.#wakeup.wake();
+    if (this.#stepState.blockingContainer !== '') this.#wakeup.wake();
   }
   /**
    * Called when a container has left a network. Undefined stands for any container. Exiting containers leave their
@@ -347,13 +347,13 @@ export class TaskRunner implements PodTask {
     ]);
   }
   #decideStep(): TaskStep {
-    const { clock, obstacle: findBlockingContainer, preparer } = this.#deps;
+    const { clock, findBlockingContainer: findBlockingContainer, preparer } = this.#deps;
     const monotonic = clock.monotonic();
     this.#applyEvent({ is: 'time', now: clock.now(), monotonic });
     const { container_spec: spec } = this.#task.spec;
     const container = getLastSeenContainer(this.#watch);
     const isCompletedJob = this.#task.job_iteration !== null && container?.exitCode === 0;
-    this.#stepState.obstacle = container?.state === 'created' ? findBlockingContainer(this.#task) : '';
+    this.#stepState.blockingContainer = container?.state === 'created' ? findBlockingContainer(this.#task) : '';
     const input: TaskStepInput = {
       ...this.#stepState,
       state: this.#status.state,

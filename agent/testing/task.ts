@@ -13,7 +13,7 @@ import { PodCoordinator } from '../task/pod.js';
 import type { TaskNetworks } from '../task/prepare.js';
 import { TaskRunner } from '../task/task.js';
 
-const ALONE = { obstacle: () => '', onFreed: () => undefined, pods: new PodCoordinator(() => []) };
+const ALONE = { findBlockingContainer: () => '', onFreed: () => undefined, pods: new PodCoordinator(() => []) };
 
 export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, networks?: TaskNetworks) {
   const clock = new SimClock();
@@ -27,8 +27,8 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     probes: checks.probes,
     preparer,
     images: new ImageCoordinator(engine, clock),
-    gate: new ConcurrencyLimiter(4, clock),
-    checkGate: new ConcurrencyLimiter(2, clock),
+    limiter: new ConcurrencyLimiter(4, clock),
+    checkLimiter: new ConcurrencyLimiter(2, clock),
     clock,
     backoff,
     log: silentLog,

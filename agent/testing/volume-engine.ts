@@ -76,8 +76,8 @@ export class FakeEngine {
   }
   /** Resolves when the present swarmd has finished and removed what copies have left. */
   async removeLeft(): Promise<void> {
-    await this.copies.work.removeLeftovers();
-    await this.copies.work.recoveryDone;
+    await this.copies.volumeGuard.removeLeftovers();
+    await this.copies.volumeGuard.recoveryDone;
   }
   folder(name: string): string {
     return join(this.root, 'volumes', name, '_data');

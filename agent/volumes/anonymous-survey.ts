@@ -37,7 +37,7 @@ const COOLDOWN_FACTOR = 1000;
 interface AnonymousVolumeScannerOptions {
   engine: Pick<EngineClient, 'get' | 'find'>;
   /** Lists the anonymous volumes that this node retains for some days after their containers are removed. */
-  kept: Pick<VolumeRetainer, 'list'>;
+  retainer: Pick<VolumeRetainer, 'list'>;
   clock: Clock;
   log: Log;
 }
@@ -107,7 +107,7 @@ export class AnonymousVolumeScanner {
    * containers, and the retained volumes that hold data worth keeping (`isWanted`).
    */
   async #list(services: readonly string[] | undefined): Promise<AnonymousVolume[]> {
-    const { engine, kept, clock } = this.#options;
+    const { engine, retainer, clock } = this.#options;
     const deadline = clock.monotonic() + limits.anonymous_listing_ms;
     const query = { all: !services, filters: { label: [TASK_LABEL] } };
     const listed = await engine.get<(ListedContainer & { Mounts: { Name?: string }[] | null })[]>(
@@ -123,7 +123,9 @@ export class AnonymousVolumeScanner {
         return task ? this.#describe(task, deadline) : [];
       }),
     );
-    const retained = services ? [] : (await kept.list()).filter(({ isWanted }) => isWanted).map(describeRetainedVolume);
+    const retained = services
+      ? []
+      : (await retainer.list()).filter(({ isWanted }) => isWanted).map(describeRetainedVolume);
     return [...new Map([...retained, ...taskVolumeLists.flat()].map((volume) => [volume.name, volume])).values()];
   }
 

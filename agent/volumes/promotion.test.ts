@@ -23,7 +23,7 @@ function standbyNode(t: TestContext) {
   engine.make('db', { table: 'old' });
   engine.make('clone', { table: 'new' });
   const promote = (epoch: number, code = 0, clone = 'clone') => {
-    const calls = createPromotionHandlers(engine.newSwarmd().work, new SimClock(), {
+    const calls = createPromotionHandlers(engine.newSwarmd().volumeGuard, new SimClock(), {
       'archive-command': () => Promise.resolve({ code, output: '' }),
     });
     const promotion = { containerId: 'c', command: [] };

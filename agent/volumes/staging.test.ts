@@ -27,7 +27,7 @@ const context = {
 async function staged(t: TestContext, old?: Record<string, string>) {
   const [engine, clock] = [new FakeEngine(t), new SimClock()];
   if (old) engine.make('db', old);
-  const staging = new StagingVolumeManager(engine.copies.work, { clock, log });
+  const staging = new StagingVolumeManager(engine.copies.volumeGuard, { clock, log });
   await staging.fill(names, ({ Mountpoint: folder }) => {
     writeFileSync(join(folder, 'table'), 'new');
     return Promise.resolve(chmodSync(folder, 0o710));
@@ -45,7 +45,7 @@ async function staged(t: TestContext, old?: Record<string, string>) {
     },
     restart: async (): Promise<void> => {
       engine.failure.after = Infinity;
-      const next = new StagingVolumeManager(engine.newSwarmd().work, { clock, log });
+      const next = new StagingVolumeManager(engine.newSwarmd().volumeGuard, { clock, log });
       await engine.removeLeft();
       await next.removeLeftovers();
       await next.pendingRemovals;
@@ -101,7 +101,10 @@ test('staging: whenever the engine fails during an adoption, the next start has 
 
 test('staging: if the power fails between the two renames, the old data returns', async (t) => {
   const { engine, restart, state } = await staged(t, { table: 'old' });
-  await engine.copies.work.engine.create({ Name: ASIDE, Labels: { 'com.docker.swarm.replaced-by': names.staging } });
+  await engine.copies.volumeGuard.engine.create({
+    Name: ASIDE,
+    Labels: { 'com.docker.swarm.replaced-by': names.staging },
+  });
   renameSync(engine.folder('db'), engine.folder(ASIDE));
   await restart();
   assert.deepEqual(state(), { db: 'table: old' });
@@ -109,7 +112,7 @@ test('staging: if the power fails between the two renames, the old data returns'
 
 test('staging: if only the engine can reach the folders, it copies the old data aside and the new in', async (t) => {
   const { engine, adopt, state } = await staged(t, { table: 'old' });
-  const { engine: requests } = engine.copies.work;
+  const { engine: requests } = engine.copies.volumeGuard;
   const named = requests.findVolume.bind(requests);
   t.mock.method(requests, 'findVolume', async (name: string) => {
     const volume = await named(name);

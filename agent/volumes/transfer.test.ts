@@ -31,11 +31,11 @@ class ShiftedClock extends SystemClock {
 async function opened(t: TestContext, script: string, users: { from?: string; to?: string } = {}) {
   const [from, to, clock] = [new FakeEngine(t, users.from), new FakeEngine(t, users.to), new ShiftedClock()];
   const [sender, staging] = [
-    new VolumeSender(from.copies.work, clock),
-    new StagingVolumeManager(to.copies.work, { clock, log }),
+    new VolumeSender(from.copies.volumeGuard, clock),
+    new StagingVolumeManager(to.copies.volumeGuard, { clock, log }),
   ];
   t.after(() => [sender, staging].forEach((each) => each.close()));
-  const calls = { ...sender.calls, ...createReceiverHandlers(staging, to.copies.work.engine, clock) };
+  const calls = { ...sender.calls, ...createReceiverHandlers(staging, to.copies.volumeGuard.engine, clock) };
   const context = (upload: Buffer[] = [], downloaded: Buffer[] = []) => ({
     signal: new AbortController().signal,
     progress: () => undefined,

@@ -183,19 +183,21 @@ for (const when of ['a copy', 'the start after a copy'])
     engine.failure.after = Infinity;
     engine.make('other', files('old'));
     const { reached, go } = pausedAtRefill(engine);
-    const { work } = engine.newSwarmd();
-    const copy = isLeft ? work.removeLeftovers() : engine.receive('db', Readable.from([archive]), { replace: true });
+    const { volumeGuard } = engine.newSwarmd();
+    const copy = isLeft
+      ? volumeGuard.removeLeftovers()
+      : engine.receive('db', Readable.from([archive]), { replace: true });
     await reached;
     if (isLeft) await copy; // the start does not wait for the data
-    await work.removeLeftovers(); // as after a restart of the engine
+    await volumeGuard.removeLeftovers(); // as after a restart of the engine
     const awaited = { code: 'VOLUME_AWAITED' };
-    await assert.rejects(work.check('db'), awaited);
+    await assert.rejects(volumeGuard.check('db'), awaited);
     await assert.rejects(engine.send('db', true), awaited);
     await assert.rejects(engine.receive('db', Readable.from([archive]), { replace: true }), awaited);
-    await work.check('other');
+    await volumeGuard.check('other');
     go();
-    await Promise.all([copy, work.recoveryDone]);
-    await work.check('db');
+    await Promise.all([copy, volumeGuard.recoveryDone]);
+    await volumeGuard.check('db');
     assert.deepEqual(stateOf(engine), { ...whole('new'), volumes: ['db', 'other'] });
   });
 
@@ -222,9 +224,9 @@ test('volumes: a copy that is closed leaves the rest to its successor', async (t
   await reached;
   engine.copies.close();
   engine.newSwarmd();
-  await engine.copies.work.removeLeftovers();
+  await engine.copies.volumeGuard.removeLeftovers();
   go();
-  const [closed] = await Promise.allSettled([copy, engine.copies.work.recoveryDone]);
+  const [closed] = await Promise.allSettled([copy, engine.copies.volumeGuard.recoveryDone]);
   assert.equal(closed.status, 'rejected');
   assert.deepEqual(stateOf(engine), whole('new'));
 });
@@ -254,10 +256,10 @@ test('volumes: if only the engine is restarted during a copy, tasks wait until t
   for (const [after, [request]] of STEPS.entries()) {
     const { engine } = await copied(t, archive, { after, isTorn: true });
     engine.failure.after = Infinity;
-    const { work } = engine.copies;
-    const [asked] = await Promise.allSettled([work.check('db')]); // a task wants to start
-    await work.recoveryDone;
-    if (asked.status === 'rejected') await work.check('db');
+    const { volumeGuard } = engine.copies;
+    const [asked] = await Promise.allSettled([volumeGuard.check('db')]); // a task wants to start
+    await volumeGuard.recoveryDone;
+    if (asked.status === 'rejected') await volumeGuard.check('db');
     const [file = ''] = engine.content('db');
     assert.deepEqual(engine.content('db'), content(file.replace('index: ', '')), request);
   }
@@ -293,14 +295,14 @@ for (const when of ['a copy', 'the start after a copy'])
     makeRoom();
     for (const isStarted of [false, true]) {
       if (isStarted) assert.deepEqual(await restart(engine), []);
-      await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_UNFILLED', message: errors[0] });
+      await assert.rejects(engine.copies.volumeGuard.check('db'), { code: 'VOLUME_UNFILLED', message: errors[0] });
       await assert.rejects(engine.send('db'), { code: 'VOLUME_UNFILLED' });
     }
     const cut = Readable.from([archive.subarray(0, 1024)]);
     await assert.rejects(engine.receive('db', cut), /damaged or incomplete/);
-    await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_UNFILLED' });
+    await assert.rejects(engine.copies.volumeGuard.check('db'), { code: 'VOLUME_UNFILLED' });
     await engine.receive('db', Readable.from([await engine.send(copy)]), { replace: true });
-    await engine.copies.work.check('db');
+    await engine.copies.volumeGuard.check('db');
     assert.deepEqual(stateOf(engine), { ...whole('new'), volumes: [copy, 'db'] });
   });
 
@@ -309,21 +311,21 @@ test('volumes: tasks may use a volume without its data once somebody has removed
   withoutRoomFor(engine, 'db');
   await restart(engine);
   await engine.fetch('DELETE', '/volumes/db.unfilled');
-  await engine.copies.work.check('db');
+  await engine.copies.volumeGuard.check('db');
   assert.deepEqual(await restart(engine), []);
-  await engine.copies.work.check('db');
+  await engine.copies.volumeGuard.check('db');
 });
 
 test('volumes: if there is no room for the mark either, tasks wait until a later attempt succeeds', async (t) => {
   const { engine } = await copied(t, archiveOf(t, 'new'), { after: FIRST_LOSS, isTorn: true });
   const makeRoom = [withoutRoomFor(engine, 'db'), withoutRoomFor(engine, 'db.unfilled')];
   await restart(engine);
-  await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_AWAITED' });
-  await engine.copies.work.recoveryDone;
+  await assert.rejects(engine.copies.volumeGuard.check('db'), { code: 'VOLUME_AWAITED' });
+  await engine.copies.volumeGuard.recoveryDone;
   for (const make of makeRoom.reverse()) make();
-  await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_AWAITED' }); // this begins the attempt
-  await engine.copies.work.recoveryDone;
-  await engine.copies.work.check('db');
+  await assert.rejects(engine.copies.volumeGuard.check('db'), { code: 'VOLUME_AWAITED' }); // this begins the attempt
+  await engine.copies.volumeGuard.recoveryDone;
+  await engine.copies.volumeGuard.check('db');
   assert.deepEqual(stateOf(engine), whole('new'));
 });
 
@@ -338,7 +340,7 @@ test('volumes: a start does not replace a volume that a container uses', async (
     /^a copy into the volume db did not finish: volume 'db' is in use by the following containers: psql\. /,
   );
   assert.deepEqual([engine.content('db'), engine.content(copy)], [content('later'), content('new')]);
-  await assert.rejects(engine.copies.work.check('db'), { code: 'VOLUME_UNFILLED' });
+  await assert.rejects(engine.copies.volumeGuard.check('db'), { code: 'VOLUME_UNFILLED' });
 
   engine.running.clear();
   engine.leave('db.1', { 'com.docker.swarm.task.id': 't1' });
@@ -349,7 +351,7 @@ test('volumes: a start does not replace a volume that a container uses', async (
   assert.deepEqual(engine.content('db'), content('later'), 'it stays until all of the new data has arrived');
   await engine.receive('db', Readable.from([await engine.send(copy)]), { replace: true });
   assert.deepEqual(engine.content('db'), content('new'));
-  await engine.copies.work.check('db');
+  await engine.copies.volumeGuard.check('db');
 });
 
 test('volumes: if the disk does not answer, the copy fails with the reason, and others can begin', async (t) => {

@@ -42,7 +42,7 @@ test('volumes: one on a device is not replaced, and the refusal has no value of 
   engine.driverOptions.set('db', { device: 'ana:hunter2@nas:/db' });
   const refusal = { code: 'VOLUME_ELSEWHERE', message: /^(?!.*hunter2)/ };
   await assert.rejects(engine.receive('db', Readable.from([]), { replace: true }), refusal);
-  await assert.rejects(ensureReplaceable(engine.copies.work.engine, 'db'), refusal);
+  await assert.rejects(ensureReplaceable(engine.copies.volumeGuard.engine, 'db'), refusal);
 });
 
 test('volumes: the old data stays until the new data is complete, or if the client stops waiting', async (t) => {
@@ -204,9 +204,9 @@ test('volumes: the old data is restored if the disk fails after the exchange', a
 test('volumes: one that must exist is refused if the engine lacks it, and is not created', async (t) => {
   const engine = new FakeEngine(t);
   engine.make('db', {});
-  const { work } = engine.copies;
-  await work.check('db', { mustExist: true });
-  await work.check('new');
-  await assert.rejects(work.check('pruned', { mustExist: true }), { code: 'VOLUME_MISSING' });
+  const { volumeGuard } = engine.copies;
+  await volumeGuard.check('db', { mustExist: true });
+  await volumeGuard.check('new');
+  await assert.rejects(volumeGuard.check('pruned', { mustExist: true }), { code: 'VOLUME_MISSING' });
   assert.deepEqual(engine.volumes(), ['db']);
 });

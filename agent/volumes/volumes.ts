@@ -51,7 +51,7 @@ export class VolumeArchiveService {
    * Keeps a volume's data safe during a copy, and knows which volumes a failed copy has left without their data
    * ("unfilled"). Its `check` throws for such a volume, and for one that is being filled.
    */
-  readonly work: VolumeGuard;
+  readonly volumeGuard: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #clock: Clock;
   readonly #random: Random;
@@ -59,8 +59,8 @@ export class VolumeArchiveService {
   readonly #receiving = new Set<string>();
 
   constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
-    this.work = new VolumeGuard(client, { clock, random, log });
-    this.#engine = this.work.engine;
+    this.volumeGuard = new VolumeGuard(client, { clock, random, log });
+    this.#engine = this.volumeGuard.engine;
     this.#clock = clock;
     this.#random = random;
   }
@@ -79,10 +79,10 @@ export class VolumeArchiveService {
    * runs.
    */
   send(name: string, options: { live: boolean; response: ArchiveResponse }): Promise<void> {
-    return this.work.runCopy(() => this.#send(name, options));
+    return this.volumeGuard.runCopy(() => this.#send(name, options));
   }
   async #send(name: string, { live, response }: { live: boolean; response: ArchiveResponse }): Promise<void> {
-    await this.work.check(name);
+    await this.volumeGuard.check(name);
     const volume = await this.#engine.findVolume(name);
     if (!volume) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
     const assertNotInUse = async (): Promise<void> => {
@@ -90,8 +90,8 @@ export class VolumeArchiveService {
         await this.#assertUnused(name, '. --live copies nevertheless, but the copy of a database is damaged then');
     };
     await assertNotInUse();
-    await this.work.withPlaceholder(name, async (container) => {
-      await this.work.check(name); // again: a copy that begins later sees the placeholder, and removes no data
+    await this.volumeGuard.withPlaceholder(name, async (container) => {
+      await this.volumeGuard.check(name); // again: a copy that begins later sees the placeholder, and removes no data
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       const archive = folder
         ? packFolder(folder, { mayChange: live, check: assertNotInUse })
@@ -113,16 +113,16 @@ export class VolumeArchiveService {
   receive(name: string, upload: VolumeUpload): Promise<VolumeCopyResult> {
     const copy = async (): Promise<VolumeCopyResult> => {
       checkNewVolumeName(name);
-      const unfilled = await this.work.findUnfilled(name);
+      const unfilled = await this.volumeGuard.findUnfilled(name);
       const existingVolume = await this.#checkTarget(name, upload.replace);
       const labels = { ...unfilled?.labels, ...upload.labels };
       const received = await (unfilled && !existingVolume
         ? this.#fillMissing({ name, labels }, upload.archive)
         : this.#fill(name, upload));
-      await this.work.markFilled(name);
+      await this.volumeGuard.markFilled(name);
       return received;
     };
-    return this.work.runCopy(() => this.#withReceiveLock(name, copy));
+    return this.volumeGuard.runCopy(() => this.#withReceiveLock(name, copy));
   }
 
   /** Refuses a second concurrent copy to the same volume, since one of the two would be lost. */
@@ -142,7 +142,7 @@ export class VolumeArchiveService {
    */
   async #fillMissing(target: CopyTarget, archive: Readable): Promise<VolumeCopyResult> {
     const content = await openArchive(archive, PLACEHOLDER_MOUNT_PATH);
-    await this.work.fillMissing(target, (container) => this.#engine.unpack(container, content));
+    await this.volumeGuard.fillMissing(target, (container) => this.#engine.unpack(container, content));
     return { folder: content.folder };
   }
 
@@ -183,7 +183,7 @@ export class VolumeArchiveService {
         next: 'keep',
       };
     };
-    const { next: _, ...received } = await this.work.fillTemporaryVolume(temporaryName, { name, labels }, fill);
+    const { next: _, ...received } = await this.volumeGuard.fillTemporaryVolume(temporaryName, { name, labels }, fill);
     return received;
   }
 

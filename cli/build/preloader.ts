@@ -10,7 +10,7 @@ import type { LayersClient } from '../containers/cluster-layers.js';
  * and report it.
  */
 export class LayerPreloader {
-  readonly #cluster: Pick<LayersClient, 'preload'>;
+  readonly #layersClient: Pick<LayersClient, 'preload'>;
   readonly #image: Pick<PreloadLayersRequest, 'image' | 'config'>;
   /** The nodes on which preloading has not failed. */
   readonly #nodes: Set<string>;
@@ -19,7 +19,7 @@ export class LayerPreloader {
   #requestQueue = Promise.resolve();
 
   constructor(cluster: Pick<LayersClient, 'preload'>, { nodes, ...image }: Omit<PreloadLayersRequest, 'count'>) {
-    this.#cluster = cluster;
+    this.#layersClient = cluster;
     this.#image = image;
     this.#nodes = new Set(nodes);
   }
@@ -52,7 +52,7 @@ export class LayerPreloader {
     this.#pendingCount = 0;
     if (preload.count === 0 || preload.nodes.length === 0) return;
     try {
-      for await (const { node, error } of this.#cluster.preload(preload, this.#controller.signal))
+      for await (const { node, error } of this.#layersClient.preload(preload, this.#controller.signal))
         if (error !== undefined) this.#nodes.delete(node);
     } catch {
       this.#nodes.clear(); // e.g. a manager older than 0.15.0

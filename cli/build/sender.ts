@@ -114,7 +114,11 @@ export class ImageSender {
       config: config.text,
       nodes: nodes.map(({ nodeId }) => nodeId),
     });
-    const progress = new UploadProgress(this.#io, { what: formatCount(files.size, 'layer'), size, quiet: this.#quiet });
+    const progress = new UploadProgress(this.#io, {
+      subject: formatCount(files.size, 'layer'),
+      size,
+      quiet: this.#quiet,
+    });
     let [sentLayers, remainingBytes] = [0, size];
     try {
       // Layers are sent one at a time from the lowest, so that an interrupted upload has completed as many as possible.
@@ -151,8 +155,8 @@ export class ImageSender {
       const archive = await transfer.openArchive(
         transfer.names.flatMap((entry) => (entry.variants === variants ? entry.name : [])),
       );
-      const what = `the whole image to ${node.name}`;
-      const progress = new UploadProgress(this.#io, { what, size: transfer.size, quiet: this.#quiet });
+      const subject = `the whole image to ${node.name}`;
+      const progress = new UploadProgress(this.#io, { subject, size: transfer.size, quiet: this.#quiet });
       archive.on('data', (chunk: Buffer) => progress.count(chunk.length));
       await this.nodeImages.load(node, archive, variants).finally(() => progress.end());
     }

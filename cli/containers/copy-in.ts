@@ -32,7 +32,7 @@ export async function copyToContainer(
   destination: ContainerPath,
   { follow, signal, progress }: CopyInOptions,
 ): Promise<number> {
-  const { engine, place: containerLocation } = destination;
+  const { engine, location: containerLocation } = destination;
   const source = statLocalPath(from, follow || isFolderContentPath(from) || from.endsWith('/'));
   if (!source) throw usageError(`there is no ${from}`);
   const pathStat = await statContainerPath(destination);
@@ -40,10 +40,10 @@ export async function copyToContainer(
     ? posix.resolve(posix.dirname(toAbsolutePath(destination.path)), pathStat.linkTarget)
     : destination.path;
   const existing = pathStat?.linkTarget
-    ? await statContainerPath({ engine, place: containerLocation, path })
+    ? await statContainerPath({ engine, location: containerLocation, path })
     : pathStat;
   const uploadTo = (folder: string, archive: Readable, size?: number): Promise<number> =>
-    uploadArchive({ engine, place: containerLocation, path: folder }, archive, { size, signal, progress });
+    uploadArchive({ engine, location: containerLocation, path: folder }, archive, { size, signal, progress });
   const isIntoDirectory = existing !== undefined && isDirectory(existing);
   const target = isIntoDirectory && !isFolderContentPath(from) ? posix.join(path, basename(resolve(from))) : path;
   const folder = posix.dirname(toAbsolutePath(target));
@@ -80,7 +80,7 @@ function openContent(path: string, size: number): Readable | undefined {
 
 /** Extracts a tar archive at a path in a container. Resolves to the number of bytes sent. */
 export async function uploadArchive(
-  { engine, place: containerLocation, path }: ContainerPath,
+  { engine, location: containerLocation, path }: ContainerPath,
   archive: Readable,
   { size, signal, progress }: Pick<CopyInOptions, 'signal' | 'progress'> & { size?: number | undefined },
 ): Promise<number> {

@@ -34,7 +34,7 @@ export async function copyFromContainer(
   requestedPath: string,
   { follow: followLinks, clock, signal, progress }: CopyOutOptions,
 ): Promise<number> {
-  const { engine, place: containerLocation, path } = source;
+  const { engine, location: containerLocation, path } = source;
   const destination = resolveSymlinks(requestedPath);
   const destinationStat = statLocalPath(destination, true);
   if (destinationStat && !destinationStat.isDirectory() && !destinationStat.isFile())
@@ -64,7 +64,7 @@ export async function copyFromContainer(
 
 /** Writes the tar archive of a path in a container to `output`. */
 export async function downloadArchive(
-  { engine, place: containerLocation, path }: ContainerPath,
+  { engine, location: containerLocation, path }: ContainerPath,
   output: Writable,
   signal: AbortSignal,
 ): Promise<void> {

@@ -10,7 +10,7 @@ import type { NodeEngineClient } from './engine.js';
 export interface ContainerPath {
   engine: NodeEngineClient;
   /** The container and its node. */
-  place: ContainerLocation;
+  location: ContainerLocation;
   path: string;
 }
 
@@ -33,9 +33,9 @@ export function statLocalPath(path: string, follow: boolean): Stats | undefined 
 }
 
 /** Returns undefined if nothing exists at that path. */
-export async function statContainerPath({ engine, place, path }: ContainerPath): Promise<PathStat | undefined> {
+export async function statContainerPath({ engine, location, path }: ContainerPath): Promise<PathStat | undefined> {
   const requestArchive = (method: string): Promise<IncomingMessage> =>
-    engine.stream(method, place, 'archive', { query: { path } });
+    engine.stream(method, location, 'archive', { query: { path } });
   try {
     return parseStatHeader((await requestArchive('HEAD')).resume());
   } catch (error) {

@@ -52,13 +52,13 @@ export interface InstallerKit {
   /** The source code of the installer, the program that is uploaded to a host and installs swarm-ts there. */
   installer: string;
   /** Provides a Node.js for hosts that have none. */
-  supply: NodejsProvider;
+  nodejsProvider: NodejsProvider;
 }
 
 /** Throws NOT_BUNDLED. */
 export const loadInstallerKit = (io: Io): InstallerKit => ({
   installer: readFileSync(join(getOwnFolder(io), INSTALLER_FILE), 'utf8'),
-  supply: new NodejsProvider(io),
+  nodejsProvider: new NodejsProvider(io),
 });
 
 /**

@@ -9,7 +9,7 @@ const MIB = 2 ** 20;
 async function shown(more: Partial<UploadIo>, quiet = false): Promise<string[]> {
   const [clock, said] = [new SimClock(), [] as string[]];
   const io = { clock, err: (text: unknown) => void said.push(String(text)), ...more };
-  const progress = new UploadProgress(io, { what: '2 layers', size: 400 * MIB, quiet });
+  const progress = new UploadProgress(io, { subject: '2 layers', size: 400 * MIB, quiet });
   progress.count(30 * MIB, 100 * MIB);
   await clock.advance(5000);
   assert.equal(progress.end(), '2 layers: 30.0 MiB in 5 s');

@@ -14,7 +14,7 @@ export type UploadIo = Pick<Io, 'err' | 'terminalSize' | 'clock'>;
 
 export interface UploadDescription {
   /** What is being sent, such as "2 layers". */
-  what: string;
+  subject: string;
   /** Size in bytes before compression. The compressed size is known only at the end. */
   size: number;
   quiet: boolean;
@@ -49,7 +49,7 @@ export class UploadProgress {
   end(): string {
     this.#cancel?.();
     if (this.#cancel && this.#io.terminalSize) this.#io.err(CLEAR_LINE);
-    return `${this.#upload.what}: ${formatSize(this.#sentBytes)} in ${formatWait(Math.max(this.#elapsed, 1))}`;
+    return `${this.#upload.subject}: ${formatSize(this.#sentBytes)} in ${formatWait(Math.max(this.#elapsed, 1))}`;
   }
 
   get #elapsed(): Millis {
@@ -59,7 +59,7 @@ export class UploadProgress {
   #scheduleUpdate(): void {
     const { clock, terminalSize } = this.#io;
     this.#cancel = clock.after(terminalSize ? REDRAW_INTERVAL : PRINT_INTERVAL, () => {
-      const line = `Sending ${this.#upload.what}: ${this.#describeProgress()}`;
+      const line = `Sending ${this.#upload.subject}: ${this.#describeProgress()}`;
       // Truncate, because a wrapped line could not be cleared.
       this.#io.err(terminalSize ? CLEAR_LINE + line.slice(0, terminalSize().columns - 1) : `${line}\n`);
       this.#scheduleUpdate();

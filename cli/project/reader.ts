@@ -58,11 +58,11 @@ export function createProjectReader(io: Pick<Io, 'readFile'>, folder: string): P
     list: (path, options) => {
       rules ??= new IgnoreRules(io, folder);
       const absolute = resolve(folder, path);
-      const real = resolveRealPath(folder, path);
-      const stats = real === undefined ? undefined : lstatSync(real);
+      const realPath = resolveRealPath(folder, path);
+      const stats = realPath === undefined ? undefined : lstatSync(realPath);
       if (rules.isExcluded(absolute, stats?.isDirectory() ?? true)) return 'ignored';
-      if (real === undefined || !stats) return 'missing';
-      return new MountScan({ path, absolute, real, stats, rules, ...options });
+      if (realPath === undefined || !stats) return 'missing';
+      return new MountScan({ path, absolute, realPath, stats, rules, ...options });
     },
   };
 }
@@ -84,16 +84,16 @@ function resolveRealPath(folder: string, path: string): string | undefined {
 }
 
 /**
- * `path` is the mounted path as the stack file has it, and `real` is that path with symlinks resolved. `without` lists
+ * `path` is the mounted path as the stack file has it, and `realPath` is that path with symlinks resolved. `excluded` lists
  * the subpaths whose content is mounted from elsewhere.
  */
 interface ScanOptions {
   path: string;
   absolute: string;
-  real: string;
+  realPath: string;
   stats: Stats;
   isWritable: boolean;
-  without: readonly string[];
+  excluded: readonly string[];
   rules: IgnoreRules;
 }
 
@@ -116,11 +116,11 @@ class MountScan implements MountListing {
   #bytes = 0;
 
   constructor(options: ScanOptions) {
-    const { path, real, stats } = options;
+    const { path, realPath, stats } = options;
     this.#options = options;
     this.file = stats.isDirectory() ? '' : basename(path);
     if (this.file !== '') this.#entries.set('', { kind: 'folder', mode: 0o755 });
-    this.#add(this.file, real, stats);
+    this.#add(this.file, realPath, stats);
   }
 
   read(): LocalFileset {
@@ -180,7 +180,7 @@ class MountScan implements MountListing {
   }
 
   #add(innerPath: string, real: string, stats: Stats): void {
-    const isMountPoint = this.#options.without.includes(innerPath);
+    const isMountPoint = this.#options.excluded.includes(innerPath);
     if (isMountPoint) {
       // A mount point gets a fixed mode, since a container may have changed the mode on this machine.
       this.#entries.set(

@@ -7,8 +7,8 @@ import { formatCount } from '../../lib/format.js';
 import type { ClusterBackupFile } from '../../proto/backup-file.js';
 
 /** Describes a backup for the user. The digest has its own line, for scripts. */
-export function describeBackup({ facts, digest }: ClusterBackupFile, headline: string, extraLines = ''): string {
-  const { cluster, created, index, version, contents } = facts;
+export function describeBackup({ header, digest }: ClusterBackupFile, headline: string, extraLines = ''): string {
+  const { cluster, created, index, version, contents } = header;
   const counts = [
     formatCount(contents.nodes, 'node'),
     formatCount(contents.services, 'service'),
@@ -29,15 +29,15 @@ export function describeBackup({ facts, digest }: ClusterBackupFile, headline: s
  * Returns the line that says whether a restore needs an unlock key. `isUnlocked` is true if the user gave a key that
  * opens the backup.
  */
-export function formatSealLine({ facts }: ClusterBackupFile, isUnlocked: boolean): string {
+export function formatSealLine({ header }: ClusterBackupFile, isUnlocked: boolean): string {
   const sealed = isUnlocked
     ? 'yes. This unlock key opens it.'
     : 'yes. To restore it, you need the unlock key that was valid when it was made.';
-  return ` Sealed:   ${facts.sealed ? sealed : 'no'}\n`;
+  return ` Sealed:   ${header.sealed ? sealed : 'no'}\n`;
 }
 
-export function describeSecrecy({ facts }: ClusterBackupFile): string {
-  return facts.sealed
+export function describeSecrecy({ header }: ClusterBackupFile): string {
+  return header.sealed
     ? 'It is sealed with the present unlock key. You need that key to restore it: store it somewhere else.'
     : 'It has the key of the root CA, and all secrets. Whoever reads it can take over the swarm: keep it secret.';
 }

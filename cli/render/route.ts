@@ -115,7 +115,7 @@ const formatProxyNode = ({ node_name, addr }: ProxyReport): string =>
 function describeProxyProblem({ status, absence }: ProxyReport): string {
   if (!status) return `no proxy can be relied on: ${absence}. DNS should not lead there`;
   const problem = toProxyProblem(status);
-  if (problem) return `the proxy ${problem.what}${problem.why && `: ${problem.why}`}`;
+  if (problem) return `the proxy ${problem.summary}${problem.reason && `: ${problem.reason}`}`;
   return status.state === 'starting' ? 'the proxy is still starting' : '';
 }
 

@@ -56,7 +56,7 @@ function runTasks(t: TestContext, { addr, identity }: TestHost): void {
 
 test('a stack is deployed, followed until it runs, and pruned, with its progress as data', async (t) => {
   const host = must((await startCluster(t, ['a']))[0], 'a host');
-  await until('it leads', () => host.manager.standing.leader);
+  await until('it leads', () => host.manager.raftStatus.leader);
   const cluster = host.manager.api;
   const contextOf = (signal = new AbortController().signal): DeployContext => ({
     cluster,

@@ -51,7 +51,10 @@ export async function predictPlanImpact(
   const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
   /** The volumes into which this deploy copies host folders (`--convert-folders`). */
   const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
-  const warnings = await collectWarnings({ services, removed, filled: filledVolumes, networks, forecast }, access);
+  const warnings = await collectWarnings(
+    { services, removed, populatedVolumes: filledVolumes, networks, forecast },
+    access,
+  );
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);

@@ -23,11 +23,11 @@ const clock = new (class extends SystemClock {
 const addr = 'unix:///run/docker.sock';
 const basics = { clock, random: new SystemRandom(), log: createLog('info') };
 const client = new EngineClient(addr);
-const work = new VolumeGuard(client, basics);
-const staging = new StagingVolumeManager(work, basics);
+const volumeGuard = new VolumeGuard(client, basics);
+const staging = new StagingVolumeManager(volumeGuard, basics);
 const backups = new BackupService({
   ...basics,
-  ...{ nodeId, client, work, staging, allowed: [] },
+  ...{ nodeId, client, volumeGuard, staging, allowed: [] },
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,

@@ -7,7 +7,7 @@ import { adviseModules, adviseTool, type DistributionPackaging, type Tool } from
 
 interface OptionalPart {
   /** What happens without this part. */
-  loss: string;
+  impact: string;
   /** What the part needs from the kernel. */
   kernel: string;
   /** Set if `kernel` is a build option of the kernel, which no package of modules can add. */
@@ -23,21 +23,21 @@ interface OptionalPart {
  */
 const PARTS = {
   timeouts: {
-    loss: 'some new connections may hang or break when a task ends or its node fails',
+    impact: 'some new connections may hang or break when a task ends or its node fails',
     kernel: 'the option CONFIG_NF_CONNTRACK_TIMEOUT',
     isBuiltIn: true,
   },
   names: {
-    loss: 'lookups of containers may fail while swarmd restarts',
+    impact: 'lookups of containers may fail while swarmd restarts',
     kernel: 'the modules nft_socket and nft_dup_ipv4',
   },
   resets: {
-    loss: 'idle connections to stopped tasks stay open until they time out',
+    impact: 'idle connections to stopped tasks stay open until they time out',
     kernel: 'chains of the type "route" in nftables',
     isBuiltIn: true,
   },
   tc: {
-    loss: 'large requests may hang where the path to another node has a small MTU',
+    impact: 'large requests may hang where the path to another node has a small MTU',
     kernel: 'the modules sch_ingress, cls_u32 and act_mirred',
     tool: 'tc',
   },

@@ -13,7 +13,7 @@ test(
   async (t) => {
     const host = must((await startCluster(t, ['a']))[0], 'a host');
     const { control } = host;
-    await until('it leads', () => host.manager.standing.leader);
+    await until('it leads', () => host.manager.raftStatus.leader);
 
     const data = Buffer.from('listen 80;');
     const config = await unary(control, 'CreateConfig', { spec: { name: 'conf', data } });
@@ -63,7 +63,7 @@ test(
 
 test('control: a new cluster waits for lost volumes, until a client that knows the setting changes it', async (t) => {
   const host = must((await startCluster(t, ['a']))[0], 'a host');
-  await until('it leads', () => host.manager.standing.leader);
+  await until('it leads', () => host.manager.raftStatus.leader);
   const choose = async (on_loss: OnLoss) =>
     (await updateCluster(host.control, ({ spec }) => ({ spec: { ...spec, on_loss } }))).spec.on_loss;
   assert.equal(await choose('inherit'), 'wait');

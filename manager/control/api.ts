@@ -88,7 +88,7 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions {
   dialer: ManagerDialer;
   logs: LogBroker;
   /** Publishes and receives the audit events for access to containers, such as `swarm exec`. */
-  visits: Pick<TaskContainerAccess, 'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'>;
+  auditEvents: Pick<TaskContainerAccess, 'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'>;
   dial: TaskContainerAccess['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
@@ -416,9 +416,9 @@ function createTaskContainers(options: ClusterApiOptions): TaskContainerAccess {
     findVolumeRefusal: (name) => explainVolumeCopyDenial(store.view, name),
     findNode: (ref) => findNode(store.view, ref),
     dial: options.dial,
-    publishAuditEvent: (event) => options.visits.publishAuditEvent(event),
-    recordImageLoad: (load) => options.visits.recordImageLoad(load),
-    onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
+    publishAuditEvent: (event) => options.auditEvents.publishAuditEvent(event),
+    recordImageLoad: (load) => options.auditEvents.recordImageLoad(load),
+    onAuditEvent: (listener) => options.auditEvents.onAuditEvent(listener),
   };
 }
 

@@ -235,7 +235,7 @@ test('health: a service that is removed between two steps is no problem', async 
       view,
       now: world.clock.now(),
       times: computeAlertTimes(undefined),
-      measured: NO_SAMPLES,
+      samples: NO_SAMPLES,
     });
     let step = work.next();
     for (let i = 0; i < steps && !step.done; i++) step = work.next();

@@ -25,7 +25,7 @@ const LEADER_TIMEOUT_MS = 5_000;
 export interface HealthOptions
   extends
     Pick<LeaderForwardingOptions, 'leaderAddr' | 'leaderLink'>,
-    Pick<HealthContext, 'measured' | 'findSince' | 'wasExplained'> {
+    Pick<HealthContext, 'samples' | 'findSince' | 'wasExplained'> {
   store: Store;
   group: GroupMember;
   clock: Clock;
@@ -33,7 +33,7 @@ export interface HealthOptions
 }
 
 export async function getHealth(options: HealthOptions, { caller, signal }: ClusterCall): Promise<Health> {
-  const { store, group, clock, measured, findSince, wasExplained } = options;
+  const { store, group, clock, samples, findSince, wasExplained } = options;
   /**
    * Why the managers have no quorum, or undefined if they have one. `barrier` is a raft read barrier, which fails
    * without a quorum.
@@ -48,7 +48,7 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const { view } = store;
   /** The input of the health rules. `explainUnmovable` returns why a volume cannot be moved to another node. */
   const input: HealthContext = {
-    ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured, findSince, wasExplained },
+    ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
   };
   const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, quorumLossReason), clock, signal));

@@ -31,7 +31,7 @@ export interface NetworkDiagnostics {
 
 export interface LeaderForwardingOptions {
   /** The implementation of the diagnostics, which is called if this manager is the leader. */
-  questions: NetworkDiagnostics;
+  networkDiagnostics: NetworkDiagnostics;
   /** Returns host:port of the leader, or undefined if this manager is the leader or there is none. */
   leaderAddr: () => string | undefined;
   leaderLink: LeaderLink;
@@ -76,7 +76,7 @@ const DIAGNOSTICS_TIMEOUT_MS = 60_000;
  * the leader yet, and might send it back and forth.
  */
 export function routeDiagnostics(options: LeaderForwardingOptions, caller: Caller): NetworkDiagnostics {
-  const { questions: localDiagnostics } = options;
+  const { networkDiagnostics: localDiagnostics } = options;
   const runOnLeader = async <Result>(
     runLocally: () => Promise<Result>,
     forward: (leader: ControlClient) => Promise<Result>,

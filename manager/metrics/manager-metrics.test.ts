@@ -162,7 +162,7 @@ test('metrics of a manager: backups by outcome', async () => {
 test('metrics of real managers: writes are timed, and a change of leader is counted', async (t) => {
   const [a, b] = await startCluster(t, ['a', 'b']);
   assert.ok(a && b);
-  const scraperOf = ({ manager }: TestHost) => scraper(new ManagerMetrics(manager.probe, new SimClock()));
+  const scraperOf = ({ manager }: TestHost) => scraper(new ManagerMetrics(manager.metricsSource, new SimClock()));
   const ofA = scraperOf(a);
   await b.start();
   await b.manager.waitUntilVoter();

@@ -16,7 +16,7 @@ const MEMORY_NEEDED = 256 * 2 ** 20;
 export class AlertWorld extends DeployWorld {
   /** Every notice that was ever stored. */
   readonly notices: Notice[] = [];
-  readonly #seen = new ProblemTracker();
+  readonly #problemTracker = new ProblemTracker();
   #loop: IncidentLoop | undefined;
 
   static override async start(): Promise<AlertWorld> {
@@ -61,14 +61,14 @@ export class AlertWorld extends DeployWorld {
   }
 
   override api(): ReturnType<DeployWorld['api']> {
-    const { store, clock, random, measured } = this;
+    const { store, clock, random, measured: samples } = this;
     return apiWith({
       store,
       clock,
       random,
-      measured,
-      findSince: this.#seen.findSince,
-      wasExplained: this.#seen.wasExplained,
+      samples,
+      findSince: this.#problemTracker.findSince,
+      wasExplained: this.#problemTracker.wasExplained,
     });
   }
   override async stopLeader(): Promise<void> {
@@ -76,15 +76,15 @@ export class AlertWorld extends DeployWorld {
   }
   override async changeLeader(): Promise<void> {
     await super.changeLeader();
-    const { store, clock, random, measured } = this;
+    const { store, clock, random, measured: samples } = this;
     const log = { ...silentLog, error: (fields: object) => assert.fail(String(Object.values(fields))) };
     this.#loop = new IncidentLoop({
       store,
       clock,
       random,
       log,
-      measured,
-      seen: this.#seen,
+      samples,
+      problemTracker: this.#problemTracker,
       onFatal: (error) => assert.ifError(error),
     });
     this.#loop.start();

@@ -12,7 +12,7 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     log: silentLog,
     barrier: () => Promise.resolve(),
     leaderAddr: () => undefined,
-    measured: NO_SAMPLES,
+    samples: NO_SAMPLES,
     callNode: (node: string) => Promise.reject(swarmError('NODE_CALL_BROKEN', { node, detail: 'it has no agent' })),
     group: { status: () => ({ leader: undefined }) },
   };

@@ -75,7 +75,7 @@ export class DeployWorld extends World {
 
   api(): ClusterApi {
     const { store, clock, random } = this;
-    return apiWith({ store, clock, random, measured: this.measured });
+    return apiWith({ store, clock, random, samples: this.measured });
   }
 
   async stopLeader(): Promise<void> {
@@ -86,11 +86,14 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    const answers = { listPeriods: (id: string) => this.answersOf(id), getCompleteUntil: () => this.knownUntil() };
+    const responseStats = {
+      listPeriods: (id: string) => this.answersOf(id),
+      getCompleteUntil: () => this.knownUntil(),
+    };
     const askProxies: QueryProxies = (...call) => this.askProxies(...call);
     const callNode: CallNode = (...call) => this.callNode(...call);
     this.#loops = [
-      new Deployer({ ...options, answers, askProxies, callNode }),
+      new Deployer({ ...options, responseStats, askProxies, callNode }),
       new RevisionRecorder(options),
       new RemovedStackReaper(options),
     ];

@@ -48,7 +48,7 @@ export class World {
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
   zoneWarning: GetTimeZoneWarning = () => '';
-  answers: CanaryRequestStats | undefined;
+  requestStats: CanaryRequestStats | undefined;
   /** Called after each commit of a decision. */
   afterDecision: () => void = () => undefined;
 
@@ -136,7 +136,12 @@ export class World {
     const wakes: Millis[] = [];
     if (await allocateAll(this.store, this.clock.now())) changed = true;
     for (const id of ids) {
-      const context = { view, now: this.clock.now(), newId: () => generateId(this.random), answers: this.answers };
+      const context = {
+        view,
+        now: this.clock.now(),
+        newId: () => generateId(this.random),
+        requestStats: this.requestStats,
+      };
       const plan = reconcileServiceById(context, id, this.zoneWarning);
       if (plan.wakeAt !== undefined) wakes.push(plan.wakeAt);
       if (plan.changes.length === 0) continue;

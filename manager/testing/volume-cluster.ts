@@ -73,7 +73,7 @@ export class VolumeCluster extends VolumeStore {
   }
   #startLoops(): void {
     const finding = { shared: false, empty: false, modified: 0 };
-    const ask: SurveyNodeFunction = async (nodeId, { names }) => {
+    const surveyNode: SurveyNodeFunction = async (nodeId, { names }) => {
       await this.surveys;
       const has = (name: string): boolean =>
         [...this.view.volumes.byName(name)].some((volume) =>
@@ -82,7 +82,7 @@ export class VolumeCluster extends VolumeStore {
       return { nodeId, found: new Map(names.filter(has).map((name) => [name, finding])) };
     };
     for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, Scheduler]) new Loop(this.options).start();
-    new VolumeSurveyor({ ...this.options, ask, onSkipped: () => undefined }).start();
+    new VolumeSurveyor({ ...this.options, surveyNode, onSkipped: () => undefined }).start();
   }
 
   /** Lets the loops and the nodes work until nothing changes any more, then lets `ms` pass, and does so again. */

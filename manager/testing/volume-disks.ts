@@ -26,10 +26,10 @@ export class VolumeDisks {
 
   start(): void {
     const options = { ...this.#world.options, callNode: this.#call as CallNode };
-    const ask = createSurveyFunction({ ...options, dial: () => Promise.reject(new Error('no test dials')) });
-    const nodes = new NodeSurveyor({ ...options, ask });
+    const surveyNode = createSurveyFunction({ ...options, dial: () => Promise.reject(new Error('no test dials')) });
+    const nodes = new NodeSurveyor({ ...options, ask: surveyNode });
     nodes.start();
-    new VolumeSurveyor({ ...options, ask, onSkipped: (nodeId) => nodes.survey(nodeId) }).start();
+    new VolumeSurveyor({ ...options, surveyNode, onSkipped: (nodeId) => nodes.survey(nodeId) }).start();
   }
 
   get(copy: string): VolumeFinding | undefined {

@@ -15,7 +15,7 @@ export function listRemainingTasks(nodeId: string, tasks: readonly Task[]): Task
 export interface UndrainedService {
   service: string;
   /** Sorted by slot. `reason`: what keeps the task on the node, or undefined if its move has not begun yet. */
-  left: { task: Task; reason: string | undefined }[];
+  remaining: { task: Task; reason: string | undefined }[];
 }
 
 /** Returns the services with remaining tasks, sorted by name. `tasks` must include the replacements. */
@@ -27,7 +27,7 @@ export function listUndrainedServices(
   const byService = groupBy(listRemainingTasks(node.id, tasks), (task) => task.service_name);
   return [...byService].sort().map(([service, left]) => ({
     service,
-    left: left
+    remaining: left
       .sort((a, b) => a.slot - b.slot)
       .map((task) => ({ task, reason: describeDrainWait(task, tasks, getNodeName, node.spec.drain_deadline) })),
   }));
@@ -42,9 +42,9 @@ export function formatDrainProgress(
   tasks: readonly Task[],
   getNodeName: (nodeId: string) => string,
 ): string[] {
-  return listUndrainedServices(node, tasks, getNodeName).flatMap(({ service, left }) => [
-    `${service}: ${formatCount(left.length, 'task')} left`,
-    ...left.flatMap(({ task, reason }) => (reason === undefined ? [] : [`  ${formatTaskName(task)}: ${reason}`])),
+  return listUndrainedServices(node, tasks, getNodeName).flatMap(({ service, remaining }) => [
+    `${service}: ${formatCount(remaining.length, 'task')} left`,
+    ...remaining.flatMap(({ task, reason }) => (reason === undefined ? [] : [`  ${formatTaskName(task)}: ${reason}`])),
   ]);
 }
 

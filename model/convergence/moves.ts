@@ -6,7 +6,7 @@ import type { Task } from '../../proto/types.js';
 export interface MovesByOutcome {
   moved: TaskMove[];
   /** Moves that the managers abandoned: the new node has no room any more, or the replacement failed there. */
-  stayed: TaskMove[];
+  abandoned: TaskMove[];
   waiting: TaskMove[];
 }
 
@@ -16,10 +16,11 @@ export interface MovesByOutcome {
  */
 export function classifyMoves(moves: readonly TaskMove[], tasks: readonly Task[]): MovesByOutcome {
   const byId = new Map(tasks.map((task) => [task.id, task]));
-  const outcomes: MovesByOutcome = { moved: [], stayed: [], waiting: [] };
+  const outcomes: MovesByOutcome = { moved: [], abandoned: [], waiting: [] };
   for (const move of moves) {
     const task = byId.get(move.task_id);
-    const list = !task || !isDesiredToRun(task) ? outcomes.moved : task.relocation ? outcomes.waiting : outcomes.stayed;
+    const list =
+      !task || !isDesiredToRun(task) ? outcomes.moved : task.relocation ? outcomes.waiting : outcomes.abandoned;
     list.push(move);
   }
   return outcomes;

@@ -55,9 +55,9 @@ export interface ProxyNodeAddresses {
   node: Node;
   addresses: string[];
   /** Whether the node's addresses work. */
-  standing: AddressHealth;
+  health: AddressHealth;
   /** Why the node is not `working`, for users. */
-  obstacle: string;
+  reason: string;
 }
 
 /** Returns an entry for each node that runs a proxy. */
@@ -68,7 +68,7 @@ export function listProxyNodeAddresses(nodes: Iterable<Node>): ProxyNodeAddresse
 }
 
 function assessProxyNode({ node, addresses }: Pick<ProxyNodeAddresses, 'node' | 'addresses'>, hasPublicNodes: boolean) {
-  const toResult = (standing: AddressHealth, obstacle: string) => ({ standing, obstacle });
+  const toResult = (health: AddressHealth, reason: string) => ({ health, reason });
   if (addresses.length === 0) return toResult('leaving', `its label ${ADDRESS_LABEL} names no address`);
   // Other nodes have public addresses, and visitors from the internet could not reach this node.
   if (hasPublicNodes && getAddressLabel(node) === '' && addresses.every(isPrivateAddress))
@@ -87,11 +87,9 @@ const WORST_TO_BEST: readonly AddressHealth[] = ['failing', 'leaving', 'working'
  */
 export function computeAddressHealth(nodes: Iterable<Node>): Map<string, AddressHealth> {
   const proxyNodes = listProxyNodeAddresses(nodes).sort(
-    (a, b) => WORST_TO_BEST.indexOf(a.standing) - WORST_TO_BEST.indexOf(b.standing),
+    (a, b) => WORST_TO_BEST.indexOf(a.health) - WORST_TO_BEST.indexOf(b.health),
   );
-  return new Map(
-    proxyNodes.flatMap(({ addresses, standing }) => addresses.map((address) => [address, standing] as const)),
-  );
+  return new Map(proxyNodes.flatMap(({ addresses, health }) => addresses.map((address) => [address, health] as const)));
 }
 
 export const listPublishedAddresses = (addresses: readonly DnsAddress[]): string[] =>

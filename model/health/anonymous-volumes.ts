@@ -11,11 +11,11 @@ import { formatRoundedBytes } from '../usage/disks.js';
 import { CACHE_LABEL, isCacheVolume } from '../volume/anonymous.js';
 import type { HealthContext } from './problem.js';
 
-export function buildAnonymousVolumeNotes({ view, measured }: Pick<HealthContext, 'view' | 'measured'>): string[] {
+export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext, 'view' | 'samples'>): string[] {
   const writtenVolumes = [...view.nodes.values()]
     .filter(({ status }) => status.state !== 'down')
     .flatMap((node) =>
-      (measured.getHostSample(node.id)?.anonymous?.volumes ?? []).map((volume) => ({ ...volume, node })),
+      (samples.getHostSample(node.id)?.anonymous?.volumes ?? []).map((volume) => ({ ...volume, node })),
     )
     .filter(({ service, target }) => {
       const spec = view.services.byName(service)?.spec;

@@ -274,8 +274,8 @@ class CauseTracer {
 
   /** Returns the problem of a wrong clock that locks the node out: the node's own clock, or this manager's. */
   #findClockLockout(nodeId: string): HealthProblem | undefined {
-    const { view, measured } = this.#context;
-    const clock = [nodeId, measured.clocks?.ownId ?? '']
+    const { view, samples } = this.#context;
+    const clock = [nodeId, samples.clocks?.ownId ?? '']
       .flatMap((id) => this.#bySubject.get(toSubjectKey({ kind: 'node', id })) ?? [])
       .find(({ rule }) => rule.topic === 'clock');
     const node = view.nodes.get(nodeId);

@@ -34,7 +34,7 @@ async function status(ahead: Record<string, Millis>, down: string[] = [], downFo
     ...nodes,
   ]);
   const clocks = { ownId: 'h1', getNodeTime: (id: string) => (id in ahead ? NOW + ahead[id]! : undefined) };
-  const facts = { view, now, times: computeAlertTimes(undefined), measured: { ...NO_SAMPLES, clocks } };
+  const facts = { view, now, times: computeAlertTimes(undefined), samples: { ...NO_SAMPLES, clocks } };
   const { troubles } = await runInSlices(buildHealthReport(facts), new SystemClock());
   return troubles.map(({ title, problems }) => `${title}: ${problems[0]?.text}`).join('\n');
 }

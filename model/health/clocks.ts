@@ -19,8 +19,8 @@ import { readCertificateDates, isOutOfService } from './nodes.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 
 export function findWrongClock(node: Node, context: HealthContext): HealthFinding | undefined {
-  const { view, now, measured } = context;
-  const self = view.nodes.get(measured.clocks?.ownId ?? '');
+  const { view, now, samples } = context;
+  const self = view.nodes.get(samples.clocks?.ownId ?? '');
   if (!self) return undefined;
   const ownReading = { host: getNodeName(self), time: now };
   const base = { title: `the clock of ${getNodeName(node)} seems wrong`, since: now, advice: FIX_CLOCK_ADVICE };
@@ -54,8 +54,8 @@ export function isLockedOutByClock(node: Node, context: HealthContext): boolean 
   );
 }
 
-function findSkewedReading(node: Node, { measured, now }: HealthContext): ClockReading | undefined {
-  const time = measured.clocks?.getNodeTime(node.id) ?? now;
+function findSkewedReading(node: Node, { samples, now }: HealthContext): ClockReading | undefined {
+  const time = samples.clocks?.getNodeTime(node.id) ?? now;
   return Math.abs(time - now) > SKEW_MAX ? { host: getNodeName(node), time } : undefined;
 }
 
@@ -67,8 +67,8 @@ const evidenceCache = new WeakMap<HealthContext, ClockReading | undefined>();
  */
 function findOwnSkewEvidence(context: HealthContext): ClockReading | undefined {
   if (evidenceCache.has(context)) return evidenceCache.get(context);
-  const { view, now, measured } = context;
-  const reportingNodes = [...view.nodes.values()].filter(({ id }) => measured.clocks?.getNodeTime(id) !== undefined);
+  const { view, now, samples } = context;
+  const reportingNodes = [...view.nodes.values()].filter(({ id }) => samples.clocks?.getNodeTime(id) !== undefined);
   const skewed = reportingNodes.flatMap((node) => findSkewedReading(node, context) ?? []);
   const evidence =
     2 * skewed.length > reportingNodes.length
@@ -97,7 +97,7 @@ function explainInvalidCertificate(node: Node, context: HealthContext): string |
   // A certificate that is not valid yet counts only with further evidence: the node still reports its time, or this
   // manager's time is before the swarm's creation. Otherwise the node may simply be dead, and may have replaced the
   // stored certificate long ago.
-  const isAlive = context.measured.clocks?.getNodeTime(id) !== undefined;
+  const isAlive = context.samples.clocks?.getNodeTime(id) !== undefined;
   return context.now < dates.start && (isAlive || isBeforeSwarmCreation(context))
     ? `${certificate} is not valid before ${formatUtcMinute(dates.start)}`
     : undefined;

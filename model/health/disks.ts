@@ -27,8 +27,8 @@ const GENERIC_ADVICE =
  * Returns the node's disks, fullest first: the disk with the engine's data, and the disk with swarmd's state.
  * `measured` has the usage samples that nodes report.
  */
-function listDisks(node: Node, { measured }: HealthContext): DiskFill[] {
-  const host = node.status.state === 'down' ? undefined : measured.getHostSample(node.id);
+function listDisks(node: Node, { samples }: HealthContext): DiskFill[] {
+  const host = node.status.state === 'down' ? undefined : samples.getHostSample(node.id);
   return [host?.engine_disk ?? [], host?.state_disk ?? []]
     .flat()
     .sort((a, b) => computeUsedRatio(b) - computeUsedRatio(a));
@@ -78,7 +78,7 @@ export function findNodeNotice(node: Node): HealthFinding | undefined {
  * its node reports.
  */
 export function findUnlimitedLog(node: Node, context: HealthContext): HealthFinding | undefined {
-  const disk = node.status.state === 'down' ? undefined : context.measured.getHostSample(node.id)?.engine_disk;
+  const disk = node.status.state === 'down' ? undefined : context.samples.getHostSample(node.id)?.engine_disk;
   const logs = disk && !isNearlyFull(disk) ? disk.fillers.slice(0, LISTED_FILLERS_MAX) : [];
   if (logs.length === 0) return undefined;
   const name = getNodeName(node);

@@ -21,7 +21,7 @@ async function health(...inputs: Input[]) {
   const clock = new SimClock();
   const cluster = makeCluster({ id: 'c' });
   const { view } = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: cluster }, ...nodes]);
-  const facts = { view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES };
+  const facts = { view, now: clock.now(), times: computeAlertTimes(undefined), samples: NO_SAMPLES };
   const { troubles, notes } = await runInSlices(buildHealthReport(facts), new SystemClock());
   return {
     troubles,

@@ -147,8 +147,8 @@ export function findUnreachableManager(node: Node): HealthFinding | undefined {
   };
 }
 
-export function findFullMemory(node: Node, { measured, now }: HealthContext): HealthFinding | undefined {
-  const { use, memory_total: total } = measured.getHostSample(node.id) ?? {};
+export function findFullMemory(node: Node, { samples, now }: HealthContext): HealthFinding | undefined {
+  const { use, memory_total: total } = samples.getHostSample(node.id) ?? {};
   const fraction = total ? (use?.memory ?? 0) / total : 0;
   if (fraction <= NEARLY_FULL_RATIO || node.status.state === 'down') return undefined;
   const title = `the memory of node ${getNodeName(node)} is nearly full`;

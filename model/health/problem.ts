@@ -71,7 +71,7 @@ export interface HealthContext {
   now: Millis;
   times: AlertTimes;
   /** The nodes' latest measurements. */
-  measured: HealthSamples;
+  samples: HealthSamples;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
   /**
@@ -112,7 +112,7 @@ export interface HealthFinding {
   /** No change of the subject can have caused this problem, so the alert mentions none. */
   isUnrelatedToChange?: boolean;
   /** A sentence to add to the notification that the problem is resolved. */
-  afterwards?: string;
+  resolutionNote?: string;
 }
 
 export interface HealthRule<Input> {

@@ -23,11 +23,11 @@ export const createProxyRule =
   (node: Node): HealthFinding | undefined => {
     const problem = findProxyProblem(node);
     if (problem?.kind !== kind) return undefined;
-    const title = `the proxy of node ${getNodeName(node)} ${problem.what}`;
+    const title = `the proxy of node ${getNodeName(node)} ${problem.summary}`;
     return {
       title,
       text: `${title}. ${EFFECTS[kind]}`,
-      detail: problem.why,
+      detail: problem.reason,
       since: parseTime(node.updated_at),
       advice: 'Use "swarm route ls" to see why',
     };

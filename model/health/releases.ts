@@ -87,7 +87,7 @@ export function findRolledBackUpdate({ service }: ServiceHealth, context: Health
     since: parseTime(rollback.at),
     until: isOver ? parseTime(status.completed_at) : undefined,
     advice: adviseCheckingLogs(service),
-    afterwards: ROLLED_BACK_NOTE,
+    resolutionNote: ROLLED_BACK_NOTE,
   };
 }
 
@@ -156,14 +156,14 @@ export function findHalfAbortedDeploy(
 
 export function findFaultyDeploy(
   { name, history }: StackHealthInput,
-  { view, measured }: HealthContext,
+  { view, samples }: HealthContext,
 ): HealthFinding | undefined {
   const last = history.at(-1);
   if (!last?.fault || !isLastRevisionLive(history, view)) return undefined;
   const { kind, service, text, at } = last.fault;
   // If the fault was error responses and the proxies' request metrics show that these have ended, report nothing,
   // although the recorded fault stays for a few more minutes.
-  if (kind !== 'crashes' && findErrorsEnd(measured.listRequestPeriods(view.services.byName(service)?.id ?? '')))
+  if (kind !== 'crashes' && findErrorsEnd(samples.listRequestPeriods(view.services.byName(service)?.id ?? '')))
     return undefined;
   const title = `the last release of stack ${name} is faulty`;
   return {
@@ -191,7 +191,7 @@ export function findRolledBackDeploy(
     since: parseTime(failed.fault?.at ?? failed.ended_at),
     until: isRevisionInProgress(last) ? undefined : parseTime(last.ended_at),
     advice: adviseCheckingHistory(name),
-    afterwards: ROLLED_BACK_NOTE,
+    resolutionNote: ROLLED_BACK_NOTE,
   };
 }
 

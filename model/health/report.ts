@@ -90,7 +90,7 @@ function toReportEntry(
 ): TroubleMessage | undefined {
   const summary = summarizeProblems(problems, context);
   if (!summary) return undefined;
-  const { lead: mainProblem, others, title, severity, before = '', advice, wayBack } = summary;
+  const { primary: mainProblem, others, title, severity, before = '', advice, wayBack } = summary;
   const until = findProblemsEnd(problems) && findProblemsEnd(summary.titled);
   return {
     title,

@@ -73,11 +73,8 @@ const hasHighErrorRate = (period: RequestPeriod | undefined): boolean =>
   period !== undefined && computeErrorRate(combineVersions(period)) >= SOME_FAIL_RATE;
 
 /** Returns a service's periods, without those before a rollback that fixed the errors. */
-export function listPeriodsSinceFix(
-  { id, spec }: Service,
-  { view, measured }: HealthContext,
-): readonly RequestPeriod[] {
-  const periods = measured.listRequestPeriods(id);
+export function listPeriodsSinceFix({ id, spec }: Service, { view, samples }: HealthContext): readonly RequestPeriod[] {
+  const periods = samples.listRequestPeriods(id);
   const deploys = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '');
   const rollbacks = [...view.serviceRevisions.byService(id), ...deploys].filter(({ cause }) => cause === 'rolled_back');
   const rollbackTimes = rollbacks.map(({ created_at }) => parseTime(created_at));

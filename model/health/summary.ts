@@ -18,7 +18,7 @@ import { findEarliest } from './tasks.js';
 
 export interface ProblemSummary extends ProblemDiagnosis {
   /** The most informative problem. */
-  lead: HealthProblem;
+  primary: HealthProblem;
   severity: Incident['severity'];
   /** The problems that the title covers. */
   titled: HealthProblem[];
@@ -35,13 +35,13 @@ export function summarizeProblems(
   // service's failures also says how many tasks it has.
   const toLineKey = ({ subject, rule }: HealthProblem): string =>
     toSubjectKey(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
-  const [lead, ...others] = [...groupBy(problems, toLineKey).values()].flatMap((sameLine) => sameLine.slice(0, 1));
-  if (!lead) return undefined;
+  const [primary, ...others] = [...groupBy(problems, toLineKey).values()].flatMap((sameLine) => sameLine.slice(0, 1));
+  if (!primary) return undefined;
   return {
-    ...diagnoseProblems(lead, problems, context),
-    lead,
+    ...diagnoseProblems(primary, problems, context),
+    primary,
     severity: problems.some(({ rule }) => rule.severity === 'critical') ? 'critical' : 'warning',
-    titled: lead.rule.topic === 'lost' ? problems.filter(({ rule }) => rule.topic === 'lost') : [lead],
+    titled: primary.rule.topic === 'lost' ? problems.filter(({ rule }) => rule.topic === 'lost') : [primary],
     others,
   };
 }
@@ -50,9 +50,9 @@ export function summarizeProblems(
  * Returns when the problems in the title began. The stored incident may know an earlier time, since the tasks that
  * showed the problem may be gone.
  */
-export function findSummaryStart({ lead, titled }: ProblemSummary, incident: Incident | undefined): Millis {
+export function findSummaryStart({ primary, titled }: ProblemSummary, incident: Incident | undefined): Millis {
   const isSameProblem =
-    incident?.titled.includes(lead.key) && (incident.rule === lead.rule.code || lead.rule.topic === 'lost');
+    incident?.titled.includes(primary.key) && (incident.rule === primary.rule.code || primary.rule.topic === 'lost');
   return findEarliest([
     ...titled.map(({ since }) => since),
     ...(incident && isSameProblem ? [parseTime(incident.since)] : []),
@@ -70,12 +70,12 @@ export function findProblemsEnd(problems: readonly HealthProblem[]): Millis | un
  * other problems as fit.
  */
 export function formatAlertText(summary: ProblemSummary): string {
-  const { lead, before, others } = summary;
+  const { primary, before, others } = summary;
   const maxBytes = limits.notice_text_bytes_max;
   const advice = `\n${truncateToBytes(summary.advice, maxBytes / 2)}.`;
   const formatOverflow = (count: number): string => (count > 0 ? `\n- and ${count} more: see "swarm status"` : '');
   const availableBytes = maxBytes - Buffer.byteLength(advice + formatOverflow(others.length));
-  let text = truncateToBytes(before === undefined ? `${lead.text}.` : `${lead.text}. ${before}.`, availableBytes);
+  let text = truncateToBytes(before === undefined ? `${primary.text}.` : `${primary.text}. ${before}.`, availableBytes);
   let listedCount = 0;
   for (const other of others) {
     const longer = `${text}\n- ${other.text}`;
@@ -87,7 +87,7 @@ export function formatAlertText(summary: ProblemSummary): string {
 
 /** Returns the sentence to add to the message that the problems are over, if any of them has one. */
 export const findResolutionNote = (problems: readonly HealthProblem[]): string | undefined =>
-  problems.find(({ afterwards }) => afterwards !== undefined)?.afterwards;
+  problems.find(({ resolutionNote }) => resolutionNote !== undefined)?.resolutionNote;
 
 /** Returns the title and text of the message that an incident is over. */
 export function formatAllClear({ title, afterwards }: Incident, durationMs: Millis): { title: string; text: string } {

@@ -13,9 +13,9 @@ export interface AlertTimes {
   /** The unit of the rules' delays. */
   delay: Millis;
   /** How long a new leader gives nodes and tasks to come back, before the delay of any rule begins. */
-  settle: Millis;
+  leaderGrace: Millis;
   /** How long a problem must be absent to count as resolved. */
-  calm: Millis;
+  resolveAfter: Millis;
   /**
    * How long a one-time event counts as a problem. This is long enough for a leader that is elected right after the
    * event.
@@ -25,7 +25,7 @@ export interface AlertTimes {
 
 export function computeAlertTimes(cluster: Cluster | undefined): AlertTimes {
   const delay = nanosToMillis(cluster?.spec.alert_delay || DEFAULT_DELAY);
-  return { delay, settle: 2 * delay, calm: 4 * delay, event: 10 * delay };
+  return { delay, leaderGrace: 2 * delay, resolveAfter: 4 * delay, event: 10 * delay };
 }
 
 /** Throws INVALID_FIELD. */

@@ -44,7 +44,7 @@ export function summarizeCanaryTrial(service: Service, context: HealthContext): 
   // Only periods after the start of the update count, since an earlier one may include the canaries of the previous
   // update.
   const startedAt = parseTime(status?.started_at ?? '');
-  const periods = context.measured.listRequestPeriods(id).filter(({ at }) => at - SAMPLE_INTERVAL >= startedAt);
+  const periods = context.samples.listRequestPeriods(id).filter(({ at }) => at - SAMPLE_INTERVAL >= startedAt);
   const { stable, canary } = sumByVersion(periods);
   const spanMs = periods.length * SAMPLE_INTERVAL;
   return { ...trial, stable: toResponseStats(stable, spanMs), canary: toResponseStats(canary, spanMs) };

@@ -53,10 +53,10 @@ export const findCriticalSplit = (volume: Volume, context: HealthContext): Healt
  */
 export function findShadowedVolume(
   { id, name, node_id }: Volume,
-  { view, measured, now }: HealthContext,
+  { view, samples, now }: HealthContext,
 ): HealthFinding | undefined {
   const node = view.nodes.get(node_id);
-  const anonymous = measured.getHostSample(node_id)?.anonymous?.volumes ?? [];
+  const anonymous = samples.getHostSample(node_id)?.anonymous?.volumes ?? [];
   if (!node || node.status.state === 'down' || anonymous.length === 0) return undefined;
   const tasks = [...view.tasks.byNode(node_id)].filter(
     ({ status, run, job_iteration }) => status.state === 'running' && !run && job_iteration === null,

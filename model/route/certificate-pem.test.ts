@@ -13,7 +13,7 @@ const other = await ownCertificate([SHOP], NOW, 90 * DAY);
 function faultOf(text: string | Buffer, host = SHOP, now = NOW): string {
   const result = validateSitePem(Buffer.from(text), host, now);
   if ('pem' in result) return '';
-  assert.ok(!result.why.includes(key.split('\n')[1] ?? ''));
+  assert.ok(!result.reason.includes(key.split('\n')[1] ?? ''));
   return result.fault;
 }
 

@@ -35,7 +35,7 @@ export interface PemFault {
     | 'expired'
     | 'not_yet_valid';
   /** A clause for users, such as "it has no private key: …". It never quotes the key. */
-  why: string;
+  reason: string;
 }
 
 const PEM_BLOCK_PATTERN = /-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----)[^])*)-----END \1-----/g;
@@ -61,11 +61,11 @@ export function validateSitePem(data: Uint8Array, host: string, now: Millis): Si
   const site = readSitePem(data);
   if ('fault' in site) return site;
   if (!certificateCoversHost(site.leaf, host))
-    return { fault: 'other_host', why: `its certificate is not for ${host}: ${describeSubjectAltNames(site.leaf)}` };
+    return { fault: 'other_host', reason: `its certificate is not for ${host}: ${describeSubjectAltNames(site.leaf)}` };
   if (now >= site.notAfter)
-    return { fault: 'expired', why: `its certificate expired at ${formatRfc3339(site.notAfter)}` };
+    return { fault: 'expired', reason: `its certificate expired at ${formatRfc3339(site.notAfter)}` };
   if (now < site.notBefore)
-    return { fault: 'not_yet_valid', why: `its certificate is not valid before ${formatRfc3339(site.notBefore)}` };
+    return { fault: 'not_yet_valid', reason: `its certificate is not valid before ${formatRfc3339(site.notBefore)}` };
   return site;
 }
 
@@ -95,24 +95,24 @@ function parseSitePem(data: Uint8Array): SitePem | PemFault {
   const blocks = Array.from(text.matchAll(PEM_BLOCK_PATTERN), ([, label = '', body = '']) => ({ label, body }));
   const beginCount = text.split('-----BEGIN ').length - 1;
   if (beginCount === 0)
-    return { fault: 'not_pem', why: 'it is not in the format PEM: convert a .pfx, .p12 or .der file with openssl' };
-  if (beginCount > blocks.length) return { fault: 'damaged', why: 'a BEGIN line has no matching END line' };
+    return { fault: 'not_pem', reason: 'it is not in the format PEM: convert a .pfx, .p12 or .der file with openssl' };
+  if (beginCount > blocks.length) return { fault: 'damaged', reason: 'a BEGIN line has no matching END line' };
   const certificates = blocks.filter(({ label }) => label === 'CERTIFICATE');
   const [key, otherKey] = blocks.filter(({ label }) => label.endsWith('PRIVATE KEY'));
   const combineAdvice =
     'put the certificate, its chain and its key into one file, as by "cat fullchain.pem privkey.pem > site.pem"';
-  if (certificates.length === 0) return { fault: 'no_certificate', why: `it has no certificate: ${combineAdvice}` };
-  if (!key) return { fault: 'no_key', why: `it has no private key: ${combineAdvice}` };
-  if (otherKey) return { fault: 'several_keys', why: 'it has several private keys: keep that of the certificate' };
+  if (certificates.length === 0) return { fault: 'no_certificate', reason: `it has no certificate: ${combineAdvice}` };
+  if (!key) return { fault: 'no_key', reason: `it has no private key: ${combineAdvice}` };
+  if (otherKey) return { fault: 'several_keys', reason: 'it has several private keys: keep that of the certificate' };
   if (key.label.startsWith('ENCRYPTED') || key.body.includes('Proc-Type:'))
-    return { fault: 'encrypted_key', why: 'its key has a password: remove that with "openssl pkey"' };
+    return { fault: 'encrypted_key', reason: 'its key has a password: remove that with "openssl pkey"' };
   try {
     return buildSitePem(
       certificates.map((block) => new X509Certificate(normalizePemBlock(block))),
       createPrivateKey(normalizePemBlock(key)),
     );
   } catch {
-    return { fault: 'damaged', why: 'a certificate or the key is damaged' };
+    return { fault: 'damaged', reason: 'a certificate or the key is damaged' };
   }
 }
 
@@ -121,12 +121,12 @@ const normalizePemBlock = ({ label, body }: { label: string; body: string }): st
 
 function buildSitePem(certificates: readonly X509Certificate[], key: KeyObject): SitePem | PemFault {
   if (!isStrongKey(key)) {
-    const why = `its key must be of RSA with ${RSA_BITS_MIN} bits or more, or on the curve P-256, P-384 or P-521`;
-    return { fault: 'weak_key', why };
+    const reason = `its key must be of RSA with ${RSA_BITS_MIN} bits or more, or on the curve P-256, P-384 or P-521`;
+    return { fault: 'weak_key', reason };
   }
   const matchingKey = certificates.filter((certificate) => certificate.checkPrivateKey(key));
   const [leaf] = matchingKey.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
-  if (!leaf) return { fault: 'other_key', why: 'its key belongs to none of its certificates' };
+  if (!leaf) return { fault: 'other_key', reason: 'its key belongs to none of its certificates' };
   const others = certificates.filter((certificate) => !matchingKey.includes(certificate));
   const chain = [leaf, ...buildIssuerChain(leaf, others)].map((certificate) => certificate.toString()).join('');
   const pem = chain + key.export({ type: 'pkcs8', format: 'pem' }).toString();

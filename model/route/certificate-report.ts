@@ -54,7 +54,7 @@ function reportSecretCertificate(
   const secret = view.secrets.get(id);
   if (!secret) return { ...EMPTY_REPORT, problem: `the secret ${name} does not exist` };
   const sitePem = readSitePem(secret.spec.data);
-  if ('fault' in sitePem) return { ...EMPTY_REPORT, problem: `the secret ${name} cannot be used: ${sitePem.why}` };
+  if ('fault' in sitePem) return { ...EMPTY_REPORT, problem: `the secret ${name} cannot be used: ${sitePem.reason}` };
   const state = computeCertificateState(now, computeUserCertificateOverdueTime(sitePem), sitePem.notAfter);
   const problem = state === 'valid' ? '' : `nothing renews the secret ${name}: deploy a new certificate`;
   return {

@@ -9,9 +9,9 @@ export interface ProxyProblem {
    */
   kind: 'failed' | 'outdated' | 'blocked';
   /** A phrase that continues "its proxy". */
-  what: string;
+  summary: string;
   /** The reason, which may quote the proxy or the engine. */
-  why: string;
+  reason: string;
 }
 
 export const BLOCKED_SUMMARY = 'is closed to visitors';
@@ -28,12 +28,13 @@ export function toProxyProblem(proxy: ProxyStatus): ProxyProblem | undefined {
   const { obstacle } = proxy;
   if (proxy.state !== 'failed' && proxy.problem === '')
     return obstacle?.may_be_intended === false
-      ? { kind: 'blocked', what: BLOCKED_SUMMARY, why: `${obstacle.cause}. ${obstacle.advice}` }
+      ? { kind: 'blocked', summary: BLOCKED_SUMMARY, reason: `${obstacle.cause}. ${obstacle.advice}` }
       : undefined;
   return proxy.state === 'serving'
-    ? { kind: 'outdated', what: 'serves an outdated configuration', why: proxy.problem }
-    : { kind: 'failed', what: 'has failed', why: proxy.problem };
+    ? { kind: 'outdated', summary: 'serves an outdated configuration', reason: proxy.problem }
+    : { kind: 'failed', summary: 'has failed', reason: proxy.problem };
 }
 
 /** Returns "its proxy has failed: port 80 is in use". */
-export const describeProxyProblem = ({ what, why }: ProxyProblem): string => `its proxy ${what}${why && `: ${why}`}`;
+export const describeProxyProblem = ({ summary, reason }: ProxyProblem): string =>
+  `its proxy ${summary}${reason && `: ${reason}`}`;

@@ -88,7 +88,7 @@ export const formatTlsOption = ({ tls, secret_name }: Route): string =>
 
 export interface RouteProblem {
   route: Route;
-  why: string;
+  reason: string;
 }
 
 /** What the validation of routes needs to know about their service. */
@@ -107,14 +107,14 @@ export function findServiceRoutesProblem(
   const firstByHost = new Map<string, Route>();
   for (const route of routes) {
     const first = firstByHost.get(route.host) ?? route;
-    const why =
+    const reason =
       findServiceProblem(route, service) ??
       findRouteProblem(route) ??
       (keys.has(getRouteKey(route)) ? `the service has two routes for ${getRouteKey(route)}: keep one` : undefined) ??
       (formatTlsOption(route) === formatTlsOption(first)
         ? undefined
         : describeTlsMismatch(first, 'another of its routes'));
-    if (why !== undefined) return { route, why };
+    if (reason !== undefined) return { route, reason };
     keys.add(getRouteKey(route));
     firstByHost.set(route.host, first);
   }

@@ -29,7 +29,7 @@ async function storeServices(specs: readonly ServiceSpec[]) {
     return listAmbiguousNameWarnings({ services, ...more }, { cluster: api, call });
   };
   const { view } = store;
-  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
   const health = await runInSlices(buildHealthReport(facts), clock);
   return { ask, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
 }

@@ -27,7 +27,7 @@ interface UsedResource {
  * request fails because the manager is older or the caller is not an administrator.
  */
 export async function listComposeWarnings(
-  { services, forecast, filled = [] }: ProposedChanges,
+  { services, forecast, populatedVolumes = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'findComposeProjects'>,
 ): Promise<string[]> {
   const stack = services[0]?.spec.labels[STACK_LABEL];
@@ -44,7 +44,7 @@ export async function listComposeWarnings(
     /** If nothing is new, the managers wait only briefly for the nodes' answers. */
     const is_quick = addedResources.length === 0 && !hasNewService;
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
-    const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
+    const missing = volumes.filter((name) => !existing_volumes.includes(name) && !populatedVolumes.includes(name));
     const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
     // The Compose project with the stack's name is checked against all resources that the services use. Another project
     // may share a folder on purpose, so it is checked only against the resources that this deploy adds.

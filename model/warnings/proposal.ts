@@ -14,7 +14,7 @@ export interface ProposedChanges {
   /** Names of the services that are removed. */
   removed?: readonly string[];
   /** Names of the new volumes that get their data before any task starts. */
-  filled?: readonly string[];
+  populatedVolumes?: readonly string[];
   /** New networks. */
   networks?: readonly NetworkSpec[];
   /**

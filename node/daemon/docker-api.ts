@@ -64,7 +64,7 @@ export function createDockerApiPart(
   const getApiForReads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
     // A manager that is no voter rejects calls: it is still joining the raft group, or leaving it.
-    return remote?.api && !(hasManager && manager?.standing.voter) ? remote.api : getLocalManagerApi();
+    return remote?.api && !(hasManager && manager?.raftStatus.voter) ? remote.api : getLocalManagerApi();
   };
 
   return {

@@ -10,8 +10,8 @@ import type { SwarmdOptions } from './options.js';
 /**
  * Returns the component of the daemon that serves Prometheus metrics if `swarmd --metrics` is set. Otherwise the
  * metrics code is not even loaded. While this host runs a manager, the exporter also reads that manager's metrics,
- * through `manager.probe`. `membership` is this host's membership in the swarm, and reports when its manager starts or
- * stops. `faults` collects the daemon's problems, which are reported to the managers.
+ * through `manager.metricsSource`. `membership` is this host's membership in the swarm, and reports when its manager
+ * starts or stops. `faults` collects the daemon's problems, which are reported to the managers.
  */
 export function createMetricsPart(
   { metricsAt: listenAddress, version, clock, log }: SwarmdOptions,
@@ -24,7 +24,7 @@ export function createMetricsPart(
   membership.watch({
     onManager: (current) => {
       manager = current;
-      running?.exporter.setManagerProbe(manager?.probe);
+      running?.exporter.setManagerProbe(manager?.metricsSource);
     },
   });
   return {
@@ -32,7 +32,7 @@ export function createMetricsPart(
       const { MetricsExporter } = await import('../metrics/exporter.js');
       const { MetricsServer } = await import('../metrics/server.js');
       const exporter = new MetricsExporter(() => ({ version, member: membership.member }), clock);
-      exporter.setManagerProbe(manager?.probe);
+      exporter.setManagerProbe(manager?.metricsSource);
       /** Gets the error of each attempt to listen, or "" on success. A lasting error raises an alert. */
       const onOutcome = (err: string): void => faults.reportError(createListenerFault('--metrics'), err);
       running = {

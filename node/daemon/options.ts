@@ -36,7 +36,7 @@ export interface SwarmdOptions {
   /** The privileges that the administrator allows tasks on this host, beyond a plain container (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */
-  shortcomings?: FindShortcomings;
+  findShortcomings?: FindShortcomings;
   /** Measures the resource usage of the host and its containers. Default: no samples are taken. */
   meter?: UsageMeter;
   /** Runs the programs that set up networks. */

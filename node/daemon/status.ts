@@ -4,7 +4,7 @@ import type { HostMembership } from '../membership/membership.js';
 
 /**
  * Returns the status from the host's membership in a swarm:
- * - `member`: the running agent and manager, if this host is in a swarm. Its `manager.standing` is the local manager's
+ * - `member`: the running agent and manager, if this host is in a swarm. Its `manager.raftStatus` is the local manager's
  *   raft status.
  * - `blocked`: the error that keeps the daemon from rejoining its swarm after a start.
  * - `isChanging`: a command such as `join` or `leave` is running.
@@ -29,6 +29,6 @@ export function buildLocalStatus(
     role,
     advertise_addr: member.state.advertiseAddr,
     managers: member.state.managers,
-    manager: member.manager?.standing ?? null,
+    manager: member.manager?.raftStatus ?? null,
   };
 }

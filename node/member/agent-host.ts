@@ -101,7 +101,7 @@ export class AgentHost implements LifecyclePart, AgentOwner {
       sendProbe,
       sendSyn,
       /** Returns the requirements for being a node that this host fails to meet. */
-      shortcomings: options.shortcomings,
+      findShortcomings: options.findShortcomings,
       disk: readDiskSpace,
       meter: createMeter(options),
       logHost: createLogHost(options.stateDir, options),

@@ -39,7 +39,7 @@ export interface MemberDependencies {
   /** Runs the programs that set up networks. */
   commands: CommandRunner;
   /** Lists the system requirements that this host fails to meet. */
-  shortcomings?: FindShortcomings | undefined;
+  findShortcomings?: FindShortcomings | undefined;
   /** The daemon's faults (problems that raise an alert), which the agent reports along with its own. */
   faults?: FaultTracker | undefined;
   /** Measures the resource usage of the host and its containers. */

@@ -128,13 +128,13 @@ async function ignoreDamagedFile<T>(reading: Promise<T>): Promise<T | undefined>
  * Whether this is one of several managers, and so counts toward their quorum. `standing` is the manager's raft status.
  */
 function isOneOfSeveralManagers({ manager, state }: SwarmMember): boolean {
-  return manager ? manager.standing.managers > 1 : state.role === 'manager';
+  return manager ? manager.raftStatus.managers > 1 : state.role === 'manager';
 }
 
 /** Throws LAST_MANAGER or LEAVE_AS_MANAGER on a manager. */
 function assertMayLeave({ manager, state, identity }: SwarmMember): void {
   if (state.role !== 'manager') return;
-  const raftStatus = manager?.standing;
+  const raftStatus = manager?.raftStatus;
   if (raftStatus?.managers === 1) throw swarmError('LAST_MANAGER', {});
   const quorumWarning = raftStatus === undefined ? 'The others count on it.' : describeQuorumAfterLeave(raftStatus);
   throw swarmError('LEAVE_AS_MANAGER', { outlook: quorumWarning, id: identity.current.nodeId });

@@ -64,7 +64,7 @@ export class SharedWebUi {
      */
     const tlsTermination =
       tls.by === 'proxy' ? createProxyExposure(tls.subnets, names) : ({ kind: 'tls', names } as const);
-    this.#listener = new WebUiListener({ entrance: tlsTermination, getServer: () => this.#requireServer(), log });
+    this.#listener = new WebUiListener({ exposure: tlsTermination, getServer: () => this.#requireServer(), log });
     this.#listener.server.on('error', ({ message }) =>
       log.debug({ reason: message }, "the web UI's port has an error"),
     );

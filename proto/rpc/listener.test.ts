@@ -31,9 +31,9 @@ test('listener: a node of the next root is trusted by the issuer that it present
   const cert = `${other.certificatePem}\n${await root.crossSign(next)}`;
   const client = tls.connect({ ...parseAddr(listener.addr), cert, key: other.keyPem, rejectUnauthorized: false });
   t.after(() => client.on('error', () => undefined).destroy());
-  const { socket, certificate, between } = await accepted;
+  const { socket, certificate, intermediates } = await accepted;
   t.after(() => socket.destroy());
-  assert.equal(verifyNodeCertificate(certificate!, own, clock.now(), between).nodeId, 'n2');
+  assert.equal(verifyNodeCertificate(certificate!, own, clock.now(), intermediates).nodeId, 'n2');
   assert.throws(() => verifyNodeCertificate(certificate!, own, clock.now()), { code: 'CERTIFICATE_REFUSED' });
 });
 

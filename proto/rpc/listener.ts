@@ -45,7 +45,7 @@ export interface AcceptedConnection {
   /**
    * Intermediate certificates: the issuer of `certificate`, which links it to a trusted root during a root CA rotation.
    */
-  between?: readonly X509Certificate[];
+  intermediates?: readonly X509Certificate[];
 }
 
 export interface RpcListener {
@@ -123,13 +123,13 @@ export async function listenTls(
       return void socket.destroy();
     }
     handshakingPeers.delete(peer);
-    const [certificate, ...between] = getPeerChain(socket);
+    const [certificate, ...intermediates] = getPeerChain(socket);
     accept({
       socket,
       ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
       peer,
       certificate,
-      between,
+      intermediates,
     });
   });
   tlsServer.on('tlsClientError', (error: Error & { reason?: string }, socket) => {

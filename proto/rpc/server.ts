@@ -191,14 +191,14 @@ export class RpcServer {
             this.#clock.now() + ANONYMOUS_LIFETIME_MS,
           );
     if (!connection.certificate) return acceptAnonymous(undefined);
-    const verified = this.#tryVerify(connection.certificate, connection.between, identity);
+    const verified = this.#tryVerify(connection.certificate, connection.intermediates, identity);
     if (verified instanceof SwarmError) {
-      const ignoringDates = this.#tryVerify(connection.certificate, connection.between, identity, verifyOrigin);
+      const ignoringDates = this.#tryVerify(connection.certificate, connection.intermediates, identity, verifyOrigin);
       const isNotYetValid = !(ignoringDates instanceof SwarmError) && this.#clock.now() < ignoringDates.notBefore;
       return acceptAnonymous(verified, isNotYetValid ? ignoringDates : undefined);
     }
     const { nodeId, clusterId, role, notAfter } = verified;
-    const { certificate, between: intermediates, tunnel } = connection;
+    const { certificate, intermediates: intermediates, tunnel } = connection;
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
       !(this.#tryVerify(certificate, intermediates, identity) instanceof SwarmError);
@@ -224,11 +224,11 @@ export class RpcServer {
 
   /**
    * Returns the certificate's content, or the error if it is invalid. `intermediates` are the intermediate certificates
-   * that the peer has sent, which a connection has in its field `between`.
+   * that the peer has sent, which a connection has in its field `intermediates`.
    */
   #tryVerify(
     certificate: X509Certificate,
-    intermediates: AcceptedConnection['between'],
+    intermediates: AcceptedConnection['intermediates'],
     identity: LiveIdentity,
     verify = verifyNodeCertificate,
   ): ReturnType<typeof verifyNodeCertificate> | SwarmError {

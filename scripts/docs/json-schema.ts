@@ -97,7 +97,7 @@ function recordKeywords({ fields }: RecordForm): Schema {
   };
 }
 
-function fieldSchema({ form, about, isIgnored }: FieldForm): Schema {
+function fieldSchema({ form, description: about, isIgnored }: FieldForm): Schema {
   const schema = buildSchema(either(form, nothing));
   if (isIgnored) return { description: `Ignored. ${sentence(about)}`, doNotSuggest: true, ...schema };
   if (form.kind !== 'refused') return { description: about, ...schema };

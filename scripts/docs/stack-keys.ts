@@ -63,7 +63,7 @@ export function stackKeysPage(file: RecordForm): string {
           .map((key) => [
             code(key.path.slice(path === '' ? 0 : path.length + 1)),
             formInWords(key.form, sections),
-            key.isRequired ? `${key.about} Required.` : key.about,
+            key.isRequired ? `${key.description} Required.` : key.description,
           ]),
       ),
     ]),
@@ -74,9 +74,9 @@ export function unsupportedKeysPage(file: RecordForm): string {
   const all = [...buildSections(file).values()].flatMap(({ keys }) => keys);
   // Keys with the same reason share a row.
   const reasons = (keys: Key[]): string[][] =>
-    [...new Set(keys.map(({ about }) => about))].map((reason) => [
+    [...new Set(keys.map(({ description }) => description))].map((reason) => [
       keys
-        .filter(({ about }) => about === reason)
+        .filter(({ description }) => description === reason)
         .map(({ path }) => code(path))
         .join(', '),
       sentence(reason),

@@ -40,7 +40,7 @@ export class Cluster {
       network: this.network,
       listeners: new Map(),
       certify: (host) => this.#certify(host),
-      onManager: ({ id }, { probe: { store, raft } }) => {
+      onManager: ({ id }, { metricsSource: { store, raft } }) => {
         this.#latest ??= { view: store.view, index: store.view.index };
         raft.onLeadership((leads) => leads && trace(`${id} leads`));
         const restores = this.#restores;
@@ -71,7 +71,7 @@ export class Cluster {
     return this.hosts.flatMap(({ manager, isStalled }) => (manager && !isStalled ? manager : []));
   }
   get leader(): Host | undefined {
-    return this.hosts.find(({ manager, isStalled }) => !isStalled && manager?.standing.leader);
+    return this.hosts.find(({ manager, isStalled }) => !isStalled && manager?.raftStatus.leader);
   }
   /** How often the managers were restored from a backup. */
   get restores(): number {
@@ -82,7 +82,7 @@ export class Cluster {
   isConnected({ id, ip, daemon, engine }: Host): boolean {
     const serving = this.hosts.find(({ addr }) => addr === daemon?.inbox.session?.addr);
     const reaches = (other: Host | undefined): boolean =>
-      other?.manager?.standing.quorum === true && !other.isStalled && !this.network.isCut(ip, other.ip);
+      other?.manager?.raftStatus.quorum === true && !other.isStalled && !this.network.isCut(ip, other.ip);
     const answers = engine.isUp && !engine.isHanging && !daemon?.isStalled;
     return answers && this.view.nodes.get(id) !== undefined && reaches(serving) && reaches(this.leader);
   }
@@ -142,7 +142,7 @@ export class Cluster {
 
   #certify({ id, ip }: Machine): NodeRole {
     const signs = (host: Host): boolean =>
-      host.manager?.standing.quorum === true && !host.isStalled && !this.network.isCut(ip, host.ip);
+      host.manager?.raftStatus.quorum === true && !host.isStalled && !this.network.isCut(ip, host.ip);
     if (!this.hosts.some(signs)) throw swarmError('UNREACHABLE', { addr: 'any manager', detail: 'none can sign' });
     const node = this.view.nodes.get(id);
     if (!node) throw swarmError('NODE_REMOVED', { id });

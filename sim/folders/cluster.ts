@@ -86,10 +86,10 @@ export class FolderCluster extends VolumeStore {
       ...[Orchestrator, Allocator, TaskReaper, VolumeTracker, Scheduler, RevisionRecorder, Deployer].map(
         (Loop) => new Loop(options),
       ),
-      new VolumeSurveyor({ ...options, ask, onSkipped: () => undefined }),
+      new VolumeSurveyor({ ...options, surveyNode: ask, onSkipped: () => undefined }),
       new NodeSurveyor({ ...options, ask }),
       new VolumeOperationLoop({ ...options, procedures }),
-      new BackupSetLoop({ ...options, cache: { supply: { options: {} } } as ImageCache, filesets, nodeId: 'h1' }),
+      new BackupSetLoop({ ...options, cache: { layerSupply: { options: {} } } as ImageCache, filesets, nodeId: 'h1' }),
     ];
   }
 

@@ -57,8 +57,8 @@ export class FolderNode {
     this.#options = options;
     this.engine = new FakeEngine(t, '', FAST_DISK);
     this.#dependencies = new NodeDependencyTracker(store.view, id);
-    const { work } = this.engine.copies;
-    const volumes = new SeededVolumeManager(work, host);
+    const { volumeGuard } = this.engine.copies;
+    const volumes = new SeededVolumeManager(volumeGuard, host);
     const fetch: FetchFileset = async ({ fileset, save }) => {
       assert.ok(mayReadFileset(store.view, id, fileset), `${id} may not read the files that it needs`);
       await save((await disk.openPacked(fileset)).content);
@@ -67,17 +67,17 @@ export class FolderNode {
       ...host,
       folder: join(this.engine.root, 'project'),
       fetch,
-      engine: work.engine,
+      engine: volumeGuard.engine,
       volumes,
     });
-    this.staging = new StagingVolumeManager(work, host);
-    const sender = new VolumeSender(work, host.clock);
+    this.staging = new StagingVolumeManager(volumeGuard, host);
+    const sender = new VolumeSender(volumeGuard, host.clock);
     this.calls = {
-      ...createSurveyHandlers(work, host.clock, (volume) => volumes.isWritten(volume)),
+      ...createSurveyHandlers(volumeGuard, host.clock, (volume) => volumes.isWritten(volume)),
       ...volumes.calls,
       ...this.staging.calls,
       ...sender.calls,
-      ...createReceiverHandlers(this.staging, work.engine, host.clock),
+      ...createReceiverHandlers(this.staging, volumeGuard.engine, host.clock),
     };
     t.after(() => [this.#mounts, this.staging, sender].forEach((part) => part.close()));
   }
@@ -112,7 +112,7 @@ export class FolderNode {
     if (state === 'assigned') return this.#mounts.prepare(task, spec, HOST).then(() => 'ready');
     if (state === 'ready' && task.desired_state !== 'ready') {
       for (const [name, mark] of Object.entries(task.volume_marks))
-        if (!task.expected_volumes.includes(name)) await this.engine.copies.work.mark(name, mark);
+        if (!task.expected_volumes.includes(name)) await this.engine.copies.volumeGuard.mark(name, mark);
       await this.#mounts.beforeStart(task, spec, task.id, HOST);
       await this.#mounts.desiredFiles.addRunningTask(task);
       return 'running';

@@ -69,7 +69,7 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
       engineNetwork: findHostOrNoneNetwork(service, project),
     });
     if (!routesProblem) return serviceRoutes;
-    serviceRoutes.find(({ route }) => route === routesProblem.route)?.refuse('VALUE', routesProblem.why);
+    serviceRoutes.find(({ route }) => route === routesProblem.route)?.refuse('VALUE', routesProblem.reason);
     return [];
   });
   for (const hostRoutes of groupBy(allRoutes, ({ route }) => route.host).values()) checkHost(hostRoutes);
@@ -178,7 +178,7 @@ function listSecretUses(located: LocatedRoute): SecretUse[] {
 function findPemProblem(data: Buffer, host: string): string | undefined {
   const parsed = readSitePem(data);
   const site = 'fault' in parsed ? parsed : validateSitePem(data, host, parsed.notBefore);
-  return 'fault' in site ? site.why : undefined;
+  return 'fault' in site ? site.reason : undefined;
 }
 
 function findUsersProblem(data: Buffer): string | undefined {

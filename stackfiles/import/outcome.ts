@@ -35,7 +35,7 @@ export interface DeployOutcome {
 
 export interface OutcomeDifference {
   /** Where the outcomes differ, such as "command of shop_web". */
-  place: string;
+  location: string;
   /** Absent for settings that may contain the value of a sealed (secret) variable. */
   values?: Pick<SettingDifference, 'old' | 'new'>;
 }
@@ -159,23 +159,23 @@ const NODE_FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task
 /** Returns the differences between two outcomes. `before` must have no problems. */
 export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): OutcomeDifference[] {
   if (after.problems.length > 0)
-    return after.problems.map(({ file, line }) => ({ place: `${file}:${line} (a deploy would refuse it)` }));
+    return after.problems.map(({ file, line }) => ({ location: `${file}:${line} (a deploy would refuse it)` }));
   const listKeys = (...maps: ReadonlyMap<string, unknown>[]) => [...new Set(maps.flatMap((map) => [...map.keys()]))];
   const serviceChanges = listKeys(before.services, after.services).flatMap((name): OutcomeDifference[] => {
     const [old, next] = [before.services.get(name), after.services.get(name)];
-    if (!old || !next) return [{ place: `service ${name} (${old ? 'left out' : 'added'})` }];
+    if (!old || !next) return [{ location: `service ${name} (${old ? 'left out' : 'added'})` }];
     const settings = isDeepStrictEqual(old.spec, next.spec) ? [] : compareSettings(old.spec, next.spec);
     const decisions = Object.keys(old.decisions).filter((key) => old.decisions[key] !== next.decisions[key]);
     return [
       ...settings.map(({ key, ...values }) => ({
-        place: `${key} of ${name}`,
+        location: `${key} of ${name}`,
         ...(!NODE_FILLED_KEY.test(key) && { values }),
       })),
-      ...decisions.map((key) => ({ place: `the detected ${key} of ${name}` })),
+      ...decisions.map((key) => ({ location: `the detected ${key} of ${name}` })),
     ];
   });
   const objectChanges = listKeys(before.objects, after.objects)
     .filter((title) => !isDeepStrictEqual(before.objects.get(title), after.objects.get(title)))
-    .map((place) => ({ place }));
+    .map((location) => ({ location }));
   return [...serviceChanges, ...objectChanges];
 }

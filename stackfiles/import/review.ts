@@ -200,10 +200,10 @@ async function isUsedAsPassword(name: string, outcomeInput: OutcomeInput, after:
 const LISTED_DIFFERENCES_MAX = 3;
 
 const formatPlaces = (differences: readonly OutcomeDifference[]): string =>
-  formatShortList([...new Set(differences.map(({ place }) => place))], LISTED_DIFFERENCES_MAX);
+  formatShortList([...new Set(differences.map(({ location }) => location))], LISTED_DIFFERENCES_MAX);
 
-const describeDifference = ({ place, values }: OutcomeDifference): string =>
-  values ? `${place} (${values.old ?? UNSET} -> ${values.new ?? UNSET})` : place;
+const describeDifference = ({ location, values }: OutcomeDifference): string =>
+  values ? `${location} (${values.old ?? UNSET} -> ${values.new ?? UNSET})` : location;
 
 /** Returns the likely reason why even a plain variable differs from its line in the file. */
 function explainValueDifference(name: string, { env }: LoadInput, { text, values }: EnvImport): string {

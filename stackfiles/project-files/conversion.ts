@@ -160,7 +160,7 @@ function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: Con
  */
 function findSocketProblem({ source }: VolumeRoot, { project, reader }: ConversionContext): string | undefined {
   try {
-    const listing = reader.list(toProjectPath(project, source), { isWritable: true, without: [] });
+    const listing = reader.list(toProjectPath(project, source), { isWritable: true, excluded: [] });
     if (typeof listing !== 'object' || listing.hasFiles || listing.localData.length > 0) return undefined;
     return listing.special.length > 0 ? `programs of the host may use ${formatShortList(listing.special)}` : undefined;
   } catch (error) {
@@ -177,7 +177,7 @@ function findUploadProblem(
 ): string | undefined {
   const excludedSubpaths = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
   try {
-    const listing = reader.list(toProjectPath(project, source), { isWritable: false, without: excludedSubpaths });
+    const listing = reader.list(toProjectPath(project, source), { isWritable: false, excluded: excludedSubpaths });
     if (listing === 'missing') return 'it is read-only, and this machine does not have it';
     if (listing === 'ignored') return 'it is read-only, and .swarmignore lists it';
     if (listing.special.length > 0) return `${formatShortList(listing.special)} is a socket, a pipe or a device`;

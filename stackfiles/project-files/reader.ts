@@ -10,12 +10,12 @@ export interface ProjectReader {
    */
   isFile(path: string): boolean | undefined;
   /**
-   * Lists a mounted file or folder. `without`: subpaths to skip, since their content is mounted from elsewhere. Throws
+   * Lists a mounted file or folder. `excluded`: subpaths to skip, since their content is mounted from elsewhere. Throws
    * PROJECT_LINK_LEAVES and FILE_UNREADABLE.
    */
   list(
     path: string,
-    options: { isWritable: boolean; without: readonly string[] },
+    options: { isWritable: boolean; excluded: readonly string[] },
   ): MountListing | 'missing' | 'ignored';
 }
 

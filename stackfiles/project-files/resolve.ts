@@ -348,7 +348,7 @@ function createContentInputFactory(
     try {
       return {
         path,
-        listing: reader.list(path, { isWritable: root !== undefined, without: nestedRootPaths }),
+        listing: reader.list(path, { isWritable: root !== undefined, excluded: nestedRootPaths }),
         deployed: mount,
       };
     } catch (error) {

@@ -40,7 +40,7 @@ export interface RecordForm {
 export interface FieldForm {
   form: ValueForm;
   /** What the key does, or why it is ignored or refused. */
-  about: string;
+  description: string;
   isRequired?: true;
   isIgnored?: true;
 }

@@ -162,21 +162,21 @@ function extendReader<T, Properties extends object>(
 }
 
 /** Defines a key of a record. `about`: what the key does, in Markdown, for the reference and for editors. */
-export function field<T>(reader: ValueReader<T>, about: string): FieldReader<T> {
-  return extendReader(reader, { about });
+export function field<T>(reader: ValueReader<T>, description: string): FieldReader<T> {
+  return extendReader(reader, { description });
 }
 
 /**
  * Documents a key as required wherever its record is written, also in an override file. The record's own reader must
  * check that.
  */
-export function required<T>(reader: ValueReader<T>, about: string): FieldReader<T> {
-  return extendReader(reader, { about, isRequired: true as const });
+export function required<T>(reader: ValueReader<T>, description: string): FieldReader<T> {
+  return extendReader(reader, { description, isRequired: true as const });
 }
 
 /** A key that is accepted, but has no effect in a stack. */
 export function ignored<T>(reader: ValueReader<T>, reason: string): FieldReader<T> {
-  return extendReader(reader, { about: reason, isIgnored: true as const });
+  return extendReader(reader, { description: reason, isIgnored: true as const });
 }
 
 /** Marks a reader whose zero values have a meaning: `replicas: 0`, `init: false`. */
@@ -194,7 +194,7 @@ export function refuse(code: ProblemCode, verdict: string, reason: string): Fiel
   const reader = defineReader<never>({ kind: 'refused' }, (node, context) =>
     context.problems.add(code, node.at, `${node.path} ${verdict}${reason && `: ${reason}`}`),
   );
-  return extendReader(reader, { atKey: true, about: reason || 'services do not support it' });
+  return extendReader(reader, { atKey: true, description: reason || 'services do not support it' });
 }
 
 /** Refuses a key or value that the Compose Specification has, but services do not support. */

@@ -14,7 +14,7 @@ export const includeKeys = record({
 
 export const includeField: FieldForm = {
   form: listOf(either(scalar('path'), includeKeys.form)),
-  about: 'Other stack files whose services, networks, volumes, secrets and configs become part of this stack.',
+  description: 'Other stack files whose services, networks, volumes, secrets and configs become part of this stack.',
 };
 
 export const extendsKeys = record({
@@ -24,5 +24,5 @@ export const extendsKeys = record({
 
 export const extendsField: FieldForm = {
   form: either(scalar('name'), extendsKeys.form),
-  about: 'Another service whose keys this one inherits and may override.',
+  description: 'Another service whose keys this one inherits and may override.',
 };

@@ -29,7 +29,7 @@ export type StackBackupConfig = NonNullable<ReturnType<typeof policyKeys>>;
 
 export const stackBackupField: FieldForm = {
   form: either(policyKeys.form, anything),
-  about:
+  description:
     'Backs up the whole stack: its volumes, project folders, services, secrets and built images. With a YAML anchor or with `method`, it is only a template for volumes.',
 };
 

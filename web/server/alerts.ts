@@ -44,7 +44,7 @@ export const alertHandlers: CallHandlerMap<AlertCalls> = {
     emptySchema,
     async (_, { cluster, call }) => {
       const times = computeAlertTimes(await cluster.getCluster({}, call));
-      return { rules: describeRules(times), calm: formatSpan(times.calm) };
+      return { rules: describeRules(times), calm: formatSpan(times.resolveAfter) };
     },
     { minMs: 10_000, maxMs: 10_000 },
   ),

@@ -15,7 +15,7 @@ export interface WebUiCallContext extends WebUiBackend {
   /** The server's cached copy of the cluster state, which all tabs share. */
   mirror: ClusterMirror;
   /** Publishes the cluster summary that every tab keeps. */
-  picture: ClusterSummaryPublisher;
+  summaryPublisher: ClusterSummaryPublisher;
 }
 
 /** Returns a context whose signal is never aborted, for work that must not be left half done when a tab disconnects. */

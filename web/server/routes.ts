@@ -78,5 +78,5 @@ function toRouteSummary(report: RouteState, inMaintenance: ReadonlySet<string>):
 function toProxySummary({ node_id: nodeId, addr: address, status, absence }: ProxyReport): ProxySummary {
   if (!status) return { nodeId, address, state: 'absent', why: absence, image: '' };
   const problem = toProxyProblem(status);
-  return { nodeId, address, state: problem?.kind ?? status.state, why: problem?.why ?? '', image: status.image };
+  return { nodeId, address, state: problem?.kind ?? status.state, why: problem?.reason ?? '', image: status.image };
 }

@@ -20,7 +20,7 @@ const HANDLERS: ReadonlyMap<string, AnyCallHandler> = new Map(Object.entries(cal
 
 interface SharedCache {
   mirror: ClusterMirror;
-  picture: ClusterSummaryPublisher;
+  summaryPublisher: ClusterSummaryPublisher;
   stop: AbortController;
 }
 
@@ -43,13 +43,13 @@ export class TabRegistry {
   /** Serves the socket of a user who is signed in, until it closes. */
   serve(socket: WebSocket, user: GrantHolder): void {
     this.#cancelLinger?.();
-    const { mirror, picture } = (this.#cache ??= this.#startCache());
+    const { mirror, summaryPublisher } = (this.#cache ??= this.#startCache());
     this.#sockets.add(socket);
     socket.on('close', () => {
       if (this.#sockets.delete(socket) && this.size === 0)
         this.#cancelLinger = this.#backend.clock.after(LINGER_MS, () => this.#stopCache());
     });
-    new TabConnection(socket, { ...this.#backend, user, mirror, picture }, HANDLERS).start(this.#serverInfo);
+    new TabConnection(socket, { ...this.#backend, user, mirror, summaryPublisher }, HANDLERS).start(this.#serverInfo);
   }
 
   close(): void {
@@ -61,14 +61,14 @@ export class TabRegistry {
 
   #startCache(): SharedCache {
     const mirror = new ClusterMirror();
-    const picture = new ClusterSummaryPublisher(this.#backend, mirror);
+    const summaryPublisher = new ClusterSummaryPublisher(this.#backend, mirror);
     const stop = new AbortController();
-    for (const loop of [picture.run(stop.signal), mirror.run(this.#backend, stop.signal)]) {
+    for (const loop of [summaryPublisher.run(stop.signal), mirror.run(this.#backend, stop.signal)]) {
       loop.catch((error: unknown) => {
         if (!stop.signal.aborted) this.#backend.log.error({ err: error }, 'the web UI no longer follows the cluster');
       });
     }
-    return { mirror, picture, stop };
+    return { mirror, summaryPublisher, stop };
   }
 
   #stopCache(): void {

@@ -24,7 +24,7 @@ export class DnsFallback {
   readonly #commands: CommandRunner;
   /**
    * Logs that these rules cannot be installed. Networking still works without them, so they are listed in
-   * OPTIONAL_PARTS, under the key `names` (for DNS names). `loss` is the text that says what does not work then.
+   * OPTIONAL_PARTS, under the key `names` (for DNS names). `impact` is the text that says what does not work then.
    */
   readonly #warning: DedupedWarning;
   /** The table as the kernel listed it after this process had created it. */
@@ -36,7 +36,7 @@ export class DnsFallback {
   constructor({ commands, faults, log }: { commands: CommandRunner; faults: FaultTracker; log: Log }) {
     this.#faults = faults;
     this.#commands = commands;
-    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.names.loss);
+    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.names.impact);
   }
 
   /**

@@ -31,8 +31,8 @@ function setUp(t: TestContext) {
     t.after(() => made.close());
     return made;
   };
-  const ask = async (nameservers: number[], query = example, overTcp = false, asker = 'a'): Promise<string> => {
-    const outcome = await forwarder.forward(query, { asker, nameservers: nameservers.map(local), overTcp });
+  const ask = async (nameservers: number[], query = example, overTcp = false, containerId = 'a'): Promise<string> => {
+    const outcome = await forwarder.forward(query, { containerId, nameservers: nameservers.map(local), overTcp });
     if ('err' in outcome) return outcome.err;
     assert.equal(decode(outcome.reply).id, 0xbeef);
     return told(outcome.reply);

@@ -23,7 +23,7 @@ const UPSTREAM_TIMEOUT: Millis = 2_000;
 
 export interface ForwardContext {
   /** The id of the container that sent the query. Each container may have only a share of the open queries. */
-  asker: string;
+  containerId: string;
   nameservers: readonly string[];
   overTcp: boolean;
 }
@@ -46,13 +46,13 @@ export class DnsForwarder {
 
   /** Resolves with `err` if no server has answered, which clients see as SERVFAIL. */
   async forward(query: DnsQuery, context: ForwardContext): Promise<DnsExchangeResult> {
-    const { asker, nameservers, overTcp } = context;
-    const clientCount = this.#openByClient.get(asker) ?? 0;
+    const { containerId, nameservers, overTcp } = context;
+    const clientCount = this.#openByClient.get(containerId) ?? 0;
     const totalMax = getConnectionLimit('nameForwards');
     if (clientCount >= Math.min(limits.name_forwards_per_asker_max, totalMax / 2) || this.#openCount >= totalMax)
       return { err: `too many open DNS queries: ${clientCount} from this container, ${this.#openCount} in all` };
     this.#openCount++;
-    this.#openByClient.set(asker, clientCount + 1);
+    this.#openByClient.set(containerId, clientCount + 1);
     try {
       const result = await this.#tryServersInOrder(query, nameservers, overTcp);
       if (!('reply' in result)) return result;
@@ -60,9 +60,9 @@ export class DnsForwarder {
       return { reply: overTcp || reply.length <= query.udpBytes ? reply : buildTruncatedReply(query, reply) };
     } finally {
       this.#openCount--;
-      const remaining = (this.#openByClient.get(asker) ?? 1) - 1;
-      if (remaining === 0) this.#openByClient.delete(asker);
-      else this.#openByClient.set(asker, remaining);
+      const remaining = (this.#openByClient.get(containerId) ?? 1) - 1;
+      if (remaining === 0) this.#openByClient.delete(containerId);
+      else this.#openByClient.set(containerId, remaining);
     }
   }
   close(): void {

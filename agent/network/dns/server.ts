@@ -141,7 +141,7 @@ export class NameServer {
     if (byNode.length === 0 && byEngine.length > 0) return buildReply(query, rcodes.SERVFAIL);
     const candidates = byNode.length > 0 ? byNode : await this.#resolvConf.getNameservers();
     const nameservers = candidates.filter((address) => !this.#listeners.has(address));
-    const result = await this.#forwarder.forward(query, { asker: id, nameservers, overTcp });
+    const result = await this.#forwarder.forward(query, { containerId: id, nameservers, overTcp });
     if ('reply' in result) return result.reply;
     this.#log.debug({ asker: id, name: query.name, err: result.err }, 'no name server answered a question');
     return buildReply(query, rcodes.SERVFAIL);

@@ -209,11 +209,11 @@ const isBroken = ({ state, path }: WatchedPath): boolean => state.verdict === 'b
 function computePathStatus(paths: readonly WatchedPath[]): PathStatus | undefined {
   const broken = paths.filter(isBroken).slice(0, limits.network_paths_reported_max);
   /**
-   * Whether nothing at all gets through. `carried` is the size of the largest packet that does. `isConclusive` is false
-   * if a firewall may merely drop the ICMP replies to the probes.
+   * Whether nothing at all gets through. `maxPacketSize` is the size of the largest packet that does. `isConclusive` is
+   * false if a firewall may merely drop the ICMP replies to the probes.
    */
   const isDead = ({ state, isConclusive }: WatchedPath): boolean =>
-    state.verdict === 'broken' && state.carried === 0 && isConclusive;
+    state.verdict === 'broken' && state.maxPacketSize === 0 && isConclusive;
   const reaches_nobody =
     paths.some(isDead) && paths.every((watched) => isDead(watched) || watched.state.verdict === 'unknown');
   return broken.length > 0 || reaches_nobody

@@ -21,9 +21,9 @@ const PRECISION_BYTES = 10;
 export interface PathState {
   verdict: 'unknown' | 'healthy' | 'broken';
   /** For a broken path, the largest packet size that gets through; 0 if none does. */
-  carried: number;
+  maxPacketSize: number;
   /** For a broken path, the number of consecutive answers to full-size probes. */
-  answers: number;
+  consecutiveReplies: number;
   /** Set while unanswered full-size probes are being investigated. */
   search?: SizeSearch;
 }
@@ -36,11 +36,12 @@ interface SizeSearch {
   smallestLost: number;
 }
 
-export const UNKNOWN_PATH_STATE: PathState = { verdict: 'unknown', carried: 0, answers: 0 };
+export const UNKNOWN_PATH_STATE: PathState = { verdict: 'unknown', maxPacketSize: 0, consecutiveReplies: 0 };
 const HEALTHY: PathState = { ...UNKNOWN_PATH_STATE, verdict: 'healthy' };
 
 /** Whether the path is "suspect": its verdict may be about to change. Such a path is probed in every round. */
-export const isSuspect = ({ search, answers }: PathState): boolean => search !== undefined || answers > 0;
+export const isSuspect = ({ search, consecutiveReplies }: PathState): boolean =>
+  search !== undefined || consecutiveReplies > 0;
 
 export const markSuspect = (state: PathState, mtu: number): Required<PathState> => ({
   ...state,
@@ -60,8 +61,10 @@ const computeMidpoint = ({ largestAnswered, smallestLost }: SizeSearch): number 
   Math.floor((largestAnswered + smallestLost) / 2 / PRECISION_BYTES) * PRECISION_BYTES;
 
 /** Returns the state after a full-size probe was answered. */
-export function recordAnswer({ verdict, carried, answers }: PathState): PathState {
-  return verdict === 'broken' && answers + 1 < ANSWERS_TO_HEAL ? { verdict, carried, answers: answers + 1 } : HEALTHY;
+export function recordAnswer({ verdict, maxPacketSize, consecutiveReplies }: PathState): PathState {
+  return verdict === 'broken' && consecutiveReplies + 1 < ANSWERS_TO_HEAL
+    ? { verdict, maxPacketSize, consecutiveReplies: consecutiveReplies + 1 }
+    : HEALTHY;
 }
 
 /**
@@ -70,12 +73,12 @@ export function recordAnswer({ verdict, carried, answers }: PathState): PathStat
  */
 export function recordMiss(state: PathState, largest: number, mtu: number): PathState {
   /** A broken path is unchanged if it still drops all packets, or still drops only the large ones. */
-  const isUnchanged = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
-  if (isUnchanged && !state.search) return { ...state, answers: 0 };
+  const isUnchanged = state.verdict === 'broken' && (largest === 0) === (state.maxPacketSize === 0);
+  if (isUnchanged && !state.search) return { ...state, consecutiveReplies: 0 };
   const search = narrowSearch(markSuspect(state, mtu).search, largest);
   const roundsToFail = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW_PATH : ROUNDS_TO_FAIL;
-  if (search.rounds < roundsToFail) return { ...state, answers: 0, search };
-  return { verdict: 'broken', carried: search.largestAnswered, answers: 0 };
+  if (search.rounds < roundsToFail) return { ...state, consecutiveReplies: 0, search };
+  return { verdict: 'broken', maxPacketSize: search.largestAnswered, consecutiveReplies: 0 };
 }
 
 function narrowSearch(search: SizeSearch, largest: number): SizeSearch {
@@ -92,6 +95,6 @@ function narrowSearch(search: SizeSearch, largest: number): SizeSearch {
 /** Returns the largest packet size that gets through, as the result of a test. Undefined if it is too early to say. */
 export function getWorkingSize(state: PathState, mtu: number): number | undefined {
   if (state.search) return state.search.rounds < ROUNDS_TO_FAIL ? undefined : state.search.largestAnswered;
-  if (state.answers > 0 || state.verdict === 'unknown') return undefined;
-  return state.verdict === 'healthy' ? mtu : state.carried;
+  if (state.consecutiveReplies > 0 || state.verdict === 'unknown') return undefined;
+  return state.verdict === 'healthy' ? mtu : state.maxPacketSize;
 }

@@ -48,7 +48,7 @@ export class WatchedPath {
     return !this.#mayLackIcmp || this.path.isFallback;
   }
   /** `carried` is the largest packet size that gets through; 0 if none does. */
-  toReport(carried = this.#state.carried): NetworkPath {
+  toReport(carried = this.#state.maxPacketSize): NetworkPath {
     const { peer, port, encrypted, mtu } = this.path;
     return { node_id: peer.node_id, port, encrypted, mtu, carried, may_lack_icmp: this.#mayLackIcmp };
   }

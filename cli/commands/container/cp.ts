@@ -34,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
         const engine = new NodeEngineClient(app);
         const resolveTaskPath = async ({ task, path }: TaskPath): Promise<ContainerPath> => ({
           engine,
-          place: await findContainer(app, engine, task),
+          location: await findContainer(app, engine, task),
           path,
         });
         const progress = new CopyProgress(app.io, { quiet });

@@ -75,12 +75,10 @@ function createColumns(nodeNames: ReadonlyMap<string, string>): ListColumn<TaskM
   ];
 }
 
-/**
- * Waits until the tasks have moved. The exit code is 1 if a task could not be moved, and has `stayed` on its old node.
- */
+/** Waits until the tasks have moved. The exit code is 1 if a move was abandoned. */
 async function waitForMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags): Promise<ExitCode> {
   const services = moves.map(({ service_id }) => service_id);
-  let progress: MovesByOutcome = { moved: [], stayed: [], waiting: [] };
+  let progress: MovesByOutcome = { moved: [], abandoned: [], waiting: [] };
   const outcome = await poll(app, chooseDisplay(app, flags), async () => {
     progress = classifyMoves(moves, await listTasksOfServices(app, services));
     const done = progress.waiting.length === 0;
@@ -91,9 +89,9 @@ async function waitForMoves(app: App, moves: readonly TaskMove[], flags: WaitFla
     app.io.err('Operation continuing in background.\nUse `swarm service ps` to check progress.\n');
     return exitCodes.interrupted;
   }
-  for (const move of progress.stayed)
+  for (const move of progress.abandoned)
     app.io.err(`Error: ${formatTaskName(move)} was not moved: its new node could not run it\n`);
-  return progress.stayed.length === 0 ? exitCodes.done : exitCodes.failed;
+  return progress.abandoned.length === 0 ? exitCodes.done : exitCodes.failed;
 }
 
 const formatTaskName = ({ service_name, slot }: TaskMove): string => `${service_name}.${slot}`;

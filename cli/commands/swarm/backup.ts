@@ -36,7 +36,7 @@ export const addCommand: AddCommand = (command, app) => {
           io.err(describeBackup(backup, 'Backup written to standard output'));
         } else {
           await writePrivateFile(resolve(io.cwd, file), bytes, '"swarm backup -" writes to standard output');
-          app.result.add({ file, bytes: bytes.length, sealed: backup.facts.sealed });
+          app.result.add({ file, bytes: bytes.length, sealed: backup.header.sealed });
           io.out(describeBackup(backup, `Backup written to ${file}`));
         }
         io.err(`${describeSecrecy(backup)}\n`);

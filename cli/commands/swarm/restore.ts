@@ -1,6 +1,6 @@
 /**
  * `swarm restore`: rebuilds a swarm from a file of `swarm backup`, with this host as its only manager. A "sealed" file
- * is encrypted with the unlock key of its swarm. The file's metadata (`facts`) can be read without that key.
+ * is encrypted with the unlock key of its swarm. The file's metadata (`header`) can be read without that key.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
@@ -50,14 +50,14 @@ export const addCommand: AddCommand = (command, app) => {
       const bytes = await readBackup(resolve(io.cwd, file));
       const backup = decodeBackup(bytes, file); // validates the file before a daemon starts
       if (options.verify) {
-        const checksKey = backup.facts.sealed && options.checkKey === true;
+        const checksKey = backup.header.sealed && options.checkKey === true;
         if (checksKey) await promptForUnlockKey(backup, file);
         io.out(describeBackup(backup, `${file} is a complete backup`, formatSealLine(backup, checksKey)));
         return;
       }
       const request = {
         file,
-        unlock_key: backup.facts.sealed ? await promptForUnlockKey(backup, file) : '',
+        unlock_key: backup.header.sealed ? await promptForUnlockKey(backup, file) : '',
         ...toAddressFields(options),
         data_path_port: parseDataPathPort(options.dataPathPort),
       };

@@ -42,8 +42,7 @@ export async function serveLocally(
     host: endpoint.isLocal ? hostname() : endpoint.addr,
     version,
   });
-  /** `entrance` says how browsers reach the server: here, over the loopback address. */
-  const listener = new WebUiListener({ entrance: LOOPBACK, getServer: () => webUi, log });
+  const listener = new WebUiListener({ exposure: LOOPBACK, getServer: () => webUi, log });
   try {
     const port = await listenOnVerifiedPort(listener.server, ports, clock);
     const printLink = (): void =>

@@ -64,21 +64,21 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     ...parts,
     features,
     leaderAddr: () => undefined,
-    measured: NO_SAMPLES,
+    samples: NO_SAMPLES,
     group: {
       status: () => ({ id: 'a', role: 'leader', leader: 'a', commit, membership: { members: ['a'] } }),
       readBarrier: barrier,
     },
     registry: { distribution: unused },
-    logs: new LogBroker({ store, clock, lines: { read: unused }, callNode: unused }),
+    logs: new LogBroker({ store, clock, logReader: { read: unused }, callNode: unused }),
     dial: unused,
     timeline: unused,
     getUsage: unused,
     callNode: unused,
     uploads: { listMissing: unused, receive: unused, preload: unused, load: unused },
-    visits: { publishAuditEvent: unused, onAuditEvent: unused, recordImageLoad: unused },
+    auditEvents: { publishAuditEvent: unused, onAuditEvent: unused, recordImageLoad: unused },
     filesets: unused,
-    questions: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
+    networkDiagnostics: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
   });
   const server = new RpcServer(parts);
   server.addService(Control.service, createControlHandlers(api));

@@ -48,7 +48,7 @@ interface ReplacingRequest {
 }
 
 const toStoredSpec = (kind: string, type: string, { spec }: { spec: { name: string } }): StoredSpec => ({
-  what: `${kind} ${spec.name}`,
+  subject: `${kind} ${spec.name}`,
   type,
   spec,
 });
@@ -82,10 +82,10 @@ export const REPLACED_SPECS: Readonly<Record<string, (view: StoreView, request: 
   UpdateDnsZone: (view, { ref = '' }) => [toStoredSpec('DNS zone', 'DnsZoneSpec', resolveDnsZone(view, ref))],
   UpdateNode: (view, { ref = '' }) => {
     const node = resolveNode(view, ref);
-    return [{ what: `node ${getNodeDisplayName(node)}`, type: 'NodeSpec', spec: node.spec }];
+    return [{ subject: `node ${getNodeDisplayName(node)}`, type: 'NodeSpec', spec: node.spec }];
   },
   UpdateCluster: (view, { spec }) =>
-    spec ? [{ what: 'the swarm', type: 'ClusterSpec', spec: view.cluster()?.spec ?? {} }] : [],
+    spec ? [{ subject: 'the swarm', type: 'ClusterSpec', spec: view.cluster()?.spec ?? {} }] : [],
 };
 
 /**

@@ -57,7 +57,7 @@ export async function openBackup(
   const objects = readBackupObjects(backup, path, unlockKey);
   const store = new MemoryStore({ clock });
   try {
-    await store.restore(backup.facts.index, [objects]);
+    await store.restore(backup.header.index, [objects]);
   } catch (error) {
     throw swarmError('BACKUP_FOREIGN', { path, detail: `its objects cannot be read: ${getErrorMessage(error)}` });
   }

@@ -181,7 +181,7 @@ test('recovery: refused without a state to continue from', async (t) => {
 test("recovery: a backup's content is restored, with this manager alone; versions continue from there", async (t) => {
   const kept = await clusterOf();
   const opened = await openBackup(Buffer.concat(await createManagerBackup(kept, 'm3', clock)), { path: 'FILE', clock });
-  const { node, index, contents, sealed } = opened.facts;
+  const { node, index, contents, sealed } = opened.header;
   assert.deepEqual([node, index, sealed], ['m3', kept.view.index, false]);
   assert.deepEqual(contents, { nodes: 4, services: 1, tasks: 1, secrets: 0, configs: 0 });
   const offline = await options(t);
@@ -212,10 +212,10 @@ test('recovery: with autolock, a backup opens only with the unlock key', async (
 
 test('recovery: a backup without a cluster is refused', async () => {
   const file = Buffer.concat(await createManagerBackup(await clusterOf(), 'm1', clock));
-  const { facts } = await openBackup(file, { path: 'FILE', clock });
+  const { header } = await openBackup(file, { path: 'FILE', clock });
 
-  const empty = await backupFile(facts, new Uint8Array());
+  const empty = await backupFile(header, new Uint8Array());
   await assert.rejects(openBackup(empty, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN' });
-  const noise = await backupFile(facts, Buffer.from('ffffffffffffffffffff', 'hex'));
+  const noise = await backupFile(header, Buffer.from('ffffffffffffffffffff', 'hex'));
   await assert.rejects(openBackup(noise, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN', message: /FILE/ });
 });

@@ -48,8 +48,8 @@ async function served(t: TestContext) {
     onFatal: (error) => assert.ifError(error),
   });
   const { sessions, dispatcher } = agents;
-  const lines = new PublishedLineReader({ store, agents, random });
-  const logs = new LogBroker({ store, clock, lines, callNode: () => assert.fail('no search') });
+  const logReader = new PublishedLineReader({ store, agents, random });
+  const logs = new LogBroker({ store, clock, logReader, callNode: () => assert.fail('no search') });
   sessions.start();
   dispatcher.start();
 
@@ -65,7 +65,7 @@ async function served(t: TestContext) {
   const server = new Server();
   server.addService(DispatcherClient.service, {
     Session: createSessionRpcHandler(sessions),
-    PublishLogs: createPublishLogsHandler(lines),
+    PublishLogs: createPublishLogsHandler(logReader),
   });
   const insecure = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
     interceptor,

@@ -39,7 +39,7 @@ import { computeNextRunTime, computeWaitDuration } from './schedule.js';
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
   /** This manager's node, and a function that returns its state in the file format of `swarm backup`. */
-  own: { nodeId: string; backup: () => Promise<BufferList> };
+  localManager: { nodeId: string; backup: () => Promise<BufferList> };
 }
 
 /** The agent of a new leader needs a moment to connect to it. */
@@ -97,10 +97,10 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
    * repository if that is due.
    */
   async #backUp(callNode: CallNode, target: BackupTarget, began: Millis): Promise<void> {
-    const { store, clock, log, own } = this.options;
+    const { store, clock, log, localManager } = this.options;
     const { id, spec, managers_status: previousStatus } = target;
     const repository = getOwnRepository(store.view, target, MANAGERS_VOLUME_ID);
-    const caller = { callNode, clock, nodeId: own.nodeId, signal: this.jobs.signal };
+    const caller = { callNode, clock, nodeId: localManager.nodeId, signal: this.jobs.signal };
     const limit = createBackupTimeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
     const { backup, warnings } = await runWithTimeout(clock, limit, async (signal) => {
       const snapshot = await this.#uploadState(
@@ -110,7 +110,7 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
         signal,
       );
       const request = { repository, snapshot, keep: getRetention(spec.managers_keep) };
-      return callNode(own.nodeId, 'backup-confirm', request, { signal });
+      return callNode(localManager.nodeId, 'backup-confirm', request, { signal });
     });
     await this.#updateStatus(id, (status) => ({
       ...withGoodBackup(withRepository(status, repository), backup, began),
@@ -134,10 +134,12 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     create: boolean,
     signal: AbortSignal,
   ): Promise<string> {
-    const { store, own } = this.options;
-    const node = formatNodeName(store.view, own.nodeId);
+    const { store, localManager } = this.options;
+    const node = formatNodeName(store.view, localManager.nodeId);
     const request = { repository, create, source: { kind: 'upload' } as const, node, generation: 0 };
-    return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: await own.backup() })).snapshot;
+    return (
+      await callNode(localManager.nodeId, 'backup-store', request, { signal, upload: await localManager.backup() })
+    ).snapshot;
   }
 
   #updateStatus(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {

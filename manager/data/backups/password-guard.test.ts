@@ -58,7 +58,7 @@ const whoGot = ({ nodes }: BackupWorld, password: string): string[] =>
 
 /** Returns what `swarm status` says about passwords. */
 function reported({ cluster: { view, clock } }: BackupWorld): string {
-  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
   const found = runToCompletion(runHealthRules(facts)).problems.filter(({ rule }) => rule.topic === 'password');
   return found.map(({ title, advice }) => `${title}. ${advice}`).join('\n');
 }

@@ -41,7 +41,7 @@ export class VolumeBackup {
   readonly plan: BackupPlan;
   readonly warnings: string[] = [];
   readonly #callNode: CallNode;
-  readonly #began: Millis;
+  readonly #startedAt: Millis;
   #lastPassResult: NodeCallResult<'backup-store'> | undefined;
   /** The good backups that the repository had before this one. */
   #earlierGoodBackups: StoredBackup[] = [];
@@ -50,7 +50,7 @@ export class VolumeBackup {
     this.run = run;
     this.plan = plan;
     this.#callNode = callNode;
-    this.#began = run.clock.now();
+    this.#startedAt = run.clock.now();
   }
 
   /**
@@ -120,8 +120,8 @@ export class VolumeBackup {
    */
   withResult(volume: Volume, backup: ConfirmedBackup): Volume {
     const status = backup.suspect
-      ? withSuspectBackup(volume.backup_status, backup, this.#began)
-      : { ...withGoodBackup(volume.backup_status, backup, this.#began), empty_accepted: isEmptyBackup(backup) };
+      ? withSuspectBackup(volume.backup_status, backup, this.#startedAt)
+      : { ...withGoodBackup(volume.backup_status, backup, this.#startedAt), empty_accepted: isEmptyBackup(backup) };
     const next = withBaseBackup(withBackupStatus(volume, status), backup.base);
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;
   }

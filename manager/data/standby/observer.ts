@@ -23,9 +23,9 @@ import { listStandbyTasks } from './service.js';
 
 export interface StandbyObserverOptions extends LoopOptions {
   /** Provides the latest resource measurements of the nodes. */
-  measured?: Pick<HealthSamples, 'getHostSample'>;
+  samples?: Pick<HealthSamples, 'getHostSample'>;
   /** Reads the log of a task. */
-  lines?: { read(task: Task, query: typeof LOG_QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
+  logReader?: { read(task: Task, query: typeof LOG_QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
 }
 const LOG_QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
@@ -68,12 +68,12 @@ export class StandbyObserver {
     if (examination?.history) this.history = examination.history;
     this.#dataBytes = examination?.dataBytes || this.#dataBytes;
     const freeBytes = (nodeId: string): number => {
-      const disk = this.#options.measured?.getHostSample(nodeId)?.engine_disk;
+      const disk = this.#options.samples?.getHostSample(nodeId)?.engine_disk;
       return disk ? disk.total - disk.used : Infinity;
     };
     const neededBytes = this.#dataBytes * limits.standby_room_factor;
     return {
-      found: examination,
+      examination: examination,
       freeBytes,
       neededBytes,
       failure: await this.#detectFailure(volume, examination, signal),
@@ -84,7 +84,7 @@ export class StandbyObserver {
    * Returns the value of `history` (the primary's WAL position and checksum) that the cluster store should have. A new
    * value is stored only at intervals, but at once if the primary has stopped (there is no examination).
    */
-  chooseHistoryToStore({ history }: StandbyStatus, { found: examination }: StandbyObservation): string {
+  chooseHistoryToStore({ history }: StandbyStatus, { examination: examination }: StandbyObservation): string {
     const now = this.#options.clock.monotonic();
     if (history === this.history || (examination && now - this.#storedAt < limits.standby_history_ms)) return history;
     this.#storedAt = now;
@@ -131,14 +131,14 @@ export class StandbyObserver {
    * cluster forbids quoting tasks' logs (`areLastLinesOff`).
    */
   async #readLogError(task: Task, stopping: AbortSignal): Promise<string> {
-    const { lines, clock, store, log } = this.#options;
-    if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
+    const { logReader, clock, store, log } = this.#options;
+    if (!logReader || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
     const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
     try {
       const parts = await runWithTimeout(
         clock,
         { ms: limits.standby_interval_ms, createTimeoutError, signal: stopping },
-        (signal) => collectItems(lines.read(task, LOG_QUERY, signal)),
+        (signal) => collectItems(logReader.read(task, LOG_QUERY, signal)),
       );
       return extractLastErrors(parts.flat().map(({ data }) => data.toString()));
     } catch (error) {

@@ -62,7 +62,7 @@ export function gatherPairInput(
   observation: StandbyObservation,
   context: StandbyContext,
 ): StandbyPairInput {
-  const { found: examination } = observation;
+  const { examination: examination } = observation;
   /** A forced failover promotes the last clone that has streamed, although it may lack commits. */
   const forcedClone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;

@@ -25,7 +25,7 @@ import { listStandbyTasks } from './service.js';
 /** What the caller has found out from the nodes, in addition to the stored cluster state. */
 export interface StandbyObservation {
   /** The result of examining the primary, if it has answered. */
-  found: PrimaryExamination | undefined;
+  examination: PrimaryExamination | undefined;
   /** Why the standby does not stream. `isLasting` means that it is unlikely to recover on its node. */
   failure: { error: string; isLasting: boolean } | undefined;
   /** Returns the free space on the disk of a node's engine, or Infinity if it has not been measured. */
@@ -56,7 +56,7 @@ export function assessStandby(
   const { node_id, failed_nodes } = getStandbyStatus(volume);
   const [node, service] = [view.nodes.get(node_id), findPrimaryService(view, volume)];
   if (!node || !service || node.spec.availability === 'drain' || !fitsPlacement(node, service)) return 'unfit';
-  if (observation.found?.hasGap) return 'unfit';
+  if (observation.examination?.hasGap) return 'unfit';
   const isNodeDownTooLong = node.status.state === 'down' && computeNodeReturnDeadline(node, now) === undefined;
   const isBlocked = !isAwayForReboot(node) && explainTakeoverObstacle(view, volume, node_id) !== undefined;
   const replacementNode =

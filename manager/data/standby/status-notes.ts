@@ -25,8 +25,8 @@ import { getStandbyStatus, withStandby, withProgressStep } from './record.js';
 export type StandbyNote = Pick<StandbyStatus, 'trouble' | 'waits_for'>;
 
 /**
- * `wait` is the reason that the leader's reconciliation has given for waiting. `observation.found` is the result of
- * querying the primary, if it has answered.
+ * `wait` is the reason that the leader's reconciliation has given for waiting. `observation.examination` is the result
+ * of querying the primary, if it has answered.
  */
 export function describeStandbyWait(
   view: StoreView,
@@ -37,7 +37,8 @@ export function describeStandbyWait(
   if (!shouldHaveStandby(volume)) return { trouble: 'none', waits_for: '' };
   const { node_id, failed_nodes } = getStandbyStatus(volume);
   const obstacle =
-    explainStandbyObstacle(view, volume, observation.found) || explainMissingNode(view, volume, wait, observation);
+    explainStandbyObstacle(view, volume, observation.examination) ||
+    explainMissingNode(view, volume, wait, observation);
   if (obstacle) return { trouble: 'impossible', waits_for: obstacle };
   const takeoverObstacle = view.nodes.get(node_id)?.reboot ? undefined : explainTakeoverObstacle(view, volume, node_id);
   if (takeoverObstacle) return { trouble: 'cannot_take_over', waits_for: takeoverObstacle };
@@ -79,7 +80,7 @@ function explainMissingNode(
 export function withObservation(
   view: StoreView,
   volume: Volume,
-  { found: examination, failure }: StandbyObservation,
+  { examination: examination, failure }: StandbyObservation,
 ): Volume {
   const { node_id, failed_nodes } = getStandbyStatus(volume);
   const examined = examination ? withStreamingProof(view, volume, examination.replica !== undefined) : volume;

@@ -92,7 +92,7 @@ export function listMarkRequests(
 interface AnswerContext {
   answer: VolumeSurveyAnswer;
   /** The records as they were when the node was asked, by id. */
-  asked: ReadonlyMap<string, Volume>;
+  volumesAtRequest: ReadonlyMap<string, Volume>;
   /** An RFC 3339 time. */
   now: string;
 }
@@ -104,7 +104,7 @@ interface AnswerContext {
 export function buildAnswerWrites(
   view: StoreView,
   name: string,
-  { answer, asked, now }: AnswerContext,
+  { answer, volumesAtRequest, now }: AnswerContext,
 ): StoreChange[] | undefined {
   const { nodeId, found } = answer;
   const records = [...view.volumes.byName(name)];
@@ -116,7 +116,7 @@ export function buildAnswerWrites(
   const isCurrent = (volume: Volume): boolean =>
     volume.survey === 'done' &&
     volumeAllows(view, volume, 'survey') &&
-    isUnchangedSinceQuery(volume, asked.get(volume.id), nodeId);
+    isUnchangedSinceQuery(volume, volumesAtRequest.get(volume.id), nodeId);
   if (!affectedRecords.every(isCurrent)) return undefined;
   const mark = found.get(name)?.mark ?? '';
   const owner = findOwningRecord(view, records, nodeId, mark);

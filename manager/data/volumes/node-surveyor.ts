@@ -103,7 +103,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     const outdated = new Set<string>();
     for (const name of new Set([...[...queried.values()].map((volume) => volume.name), ...answer.found.keys()])) {
       const buildWrites = (view: StoreView) =>
-        buildAnswerWrites(view, name, { answer, asked: queried, now: formatRfc3339(clock.now()) });
+        buildAnswerWrites(view, name, { answer, volumesAtRequest: queried, now: formatRfc3339(clock.now()) });
       if (buildWrites(store.view)?.length === 0) continue;
       await store.update((view) => {
         const changes = buildWrites(view);

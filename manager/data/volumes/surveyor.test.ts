@@ -21,13 +21,13 @@ async function surveying(disks: Disks, volume: VolumeInput, service: { on?: stri
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
     return Promise.resolve({ found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [] });
   };
-  const ask = createSurveyFunction({
+  const surveyNode = createSurveyFunction({
     ...world.options,
     callNode: callNode as CallNode,
     dial: () => assert.fail('no tunnel'),
   });
   await world.putService('db', service);
-  new VolumeSurveyor({ ...world.options, ask, onSkipped: () => undefined }).start();
+  new VolumeSurveyor({ ...world.options, surveyNode, onSkipped: () => undefined }).start();
   await world.putVolume({ services: ['db'], in_use: true, survey: 'due', ...volume });
   return world;
 }

@@ -35,7 +35,7 @@ const UNUSED_KEY = 'unused';
 const RETRY_DELAY_MS = 2000;
 
 export interface VolumeSurveyorOptions extends LoopOptions {
-  ask: SurveyNodeFunction;
+  surveyNode: SurveyNodeFunction;
   /** Called for each node whose answer a completed survey did not wait for. */
   onSkipped: (nodeId: string) => void;
 }
@@ -108,13 +108,13 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     volumes: readonly Volume[],
     signal: AbortSignal,
   ): Promise<(volume: Volume) => VolumeSurveyAnswer[]> {
-    const { store, log, ask } = this.options;
+    const { store, log, surveyNode } = this.options;
     const nodes = new Map(volumes.map((volume) => [volume, listNodesToSurvey(store.view, volume)]));
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
     const answers = new Map<string, VolumeSurveyAnswer>();
     await Promise.all(
       [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
-        ask(
+        surveyNode(
           nodeId,
           { names: [...new Set(nodeQuestions.flatMap(({ volume }) => listNamesOnNode(volume, nodeId)))] },
           signal,

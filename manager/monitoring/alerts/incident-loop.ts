@@ -36,7 +36,9 @@ const CHECK_INTERVAL = { least: 500, most: 5_000 };
  * Options: `seen` is the tracker that records, in memory only, when each problem began. `measured` gives the nodes'
  * latest measurements.
  */
-export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'measured'> & { seen: ProblemTracker }> {
+export class IncidentLoop extends KeyedLoop<
+  LoopOptions & Pick<HealthContext, 'samples'> & { problemTracker: ProblemTracker }
+> {
   readonly name = 'incidents';
   #leaderSince: Millis = 0;
 
@@ -46,7 +48,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
   }
   override async stop(): Promise<void> {
     await super.stop();
-    this.options.seen.reset();
+    this.options.problemTracker.reset();
   }
   protected enqueueAll(): void {
     this.enqueue(WORK_QUEUE_KEY);
@@ -54,10 +56,10 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
   protected readonly watches: StoreEventHandlers = { cluster: () => this.enqueue(WORK_QUEUE_KEY) };
 
   protected async reconcile(): Promise<void> {
-    const { store, clock, measured, seen: problemTracker } = this.options;
+    const { store, clock, samples, problemTracker } = this.options;
     if (getClusterLevel(store.view) < MONITORING_LEVEL) return;
     const times = computeAlertTimes(store.view.cluster());
-    const { settle: settleTime, delay: alertDelay } = times;
+    const { leaderGrace: settleTime, delay: alertDelay } = times;
     const timeUntilSettled = this.#leaderSince + settleTime - clock.monotonic();
     // For `settleTime` after an election, nodes are still reconnecting. During that time a new leader opens no
     // incidents, and only checks whether open ones have ended.
@@ -75,7 +77,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
      * external cause was found for it earlier, and `explainUnmovable` why a volume cannot move to another node.
      */
     const healthContext: HealthContext = {
-      ...{ view: store.view, now: clock.now(), times, measured, findSince, wasExplained },
+      ...{ view: store.view, now: clock.now(), times, samples, findSince, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
     };
     try {
@@ -99,20 +101,25 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'm
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => toSubjectKey({ kind: 'service', id }, 'tasks'));
     const incidentKeys = [...healthContext.view.incidents.values()].flatMap(({ problems }) => problems);
-    this.options.seen.record(this.options.clock.monotonic(), ruleResults.problems, incidentKeys, new Set(starting));
+    this.options.problemTracker.record(
+      this.options.clock.monotonic(),
+      ruleResults.problems,
+      incidentKeys,
+      new Set(starting),
+    );
     const tracedProblems = yield* traceProblems(ruleResults, healthContext);
     // A key such as "stack/shop/7" identifies the last deploy or update of the stack or service that has the problem.
-    this.options.seen.recordExplained(
+    this.options.problemTracker.recordExplained(
       tracedProblems.filter(hasLastingExternalCause).map(({ subject }) => getLastChangeKey(subject, healthContext)),
     );
     return tracedProblems;
   }
 
   #decide(tracedProblems: readonly TracedProblem[], healthContext: HealthContext & { view: StoreView }): StoreChange[] {
-    const { random, seen } = this.options;
+    const { random, problemTracker } = this.options;
     return planIncidentChanges(groupProblemsByCause(tracedProblems, healthContext), {
       ...healthContext,
-      seen,
+      problemTracker,
       newId: () => generateId(random),
     });
   }

@@ -3,8 +3,8 @@
  * Pure.
  *
  * An incident groups the lasting problems that have one cause. When it opens, the channels get a "firing" message. When
- * its problems have been absent for a quiet period (`times.calm`), it resolves, and they get a "resolved" message, the
- * all-clear. These messages are stored as notices until they are sent.
+ * its problems have been absent for a quiet period (`times.resolveAfter`), it resolves, and they get a "resolved"
+ * message, the all-clear. These messages are stored as notices until they are sent.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
@@ -40,7 +40,7 @@ export interface IncidentContext extends HealthContext {
    * Remembers how long each problem has existed or been absent. A problem is "unsettled" while it is gone, but the
    * recovery is not certain yet.
    */
-  seen: Pick<ProblemTracker, 'getActiveDuration' | 'getAbsentDuration' | 'isUnsettled'>;
+  problemTracker: Pick<ProblemTracker, 'getActiveDuration' | 'getAbsentDuration' | 'isUnsettled'>;
   newId: () => string;
 }
 
@@ -69,13 +69,13 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
 
 /** Returns the changes for one group of problems. An incident's `afterwards` is a note for its all-clear. */
 function planIncident({ incident: old, problems: allProblems }: ProblemGroup, context: IncidentContext): StoreChange[] {
-  const { seen, times } = context;
+  const { problemTracker, times } = context;
   const problems = allProblems.filter((problem) => !areAlertsDisabled(problem, context));
   const overdueProblems = problems.filter(
-    (problem) => seen.getActiveDuration(problem) >= getAlertDelay(problem, context),
+    (problem) => problemTracker.getActiveDuration(problem) >= getAlertDelay(problem, context),
   );
   if (!old && overdueProblems.length === 0) return [];
-  const recentKeys = (old?.problems ?? []).filter((key) => seen.getAbsentDuration(key) < times.calm);
+  const recentKeys = (old?.problems ?? []).filter((key) => problemTracker.getAbsentDuration(key) < times.resolveAfter);
   const keys = union(
     recentKeys,
     problems.map(({ key }) => key),
@@ -125,10 +125,10 @@ function describeIncident(
   old: Incident | undefined,
   context: HealthContext,
 ): Partial<Incident> {
-  const { lead, severity, title, titled } = summary;
+  const { primary, severity, title, titled } = summary;
   return {
-    rule: lead.rule.code,
-    labels: buildSubjectLabels(lead.subject, context),
+    rule: primary.rule.code,
+    labels: buildSubjectLabels(primary.subject, context),
     titled: union(titled.map(({ key }) => key)).slice(0, limits.incident_problems_max),
     severity: old?.severity === 'critical' ? 'critical' : severity,
     since: formatRfc3339(findSummaryStart(summary, old)),
@@ -144,20 +144,20 @@ function describeIncident(
 function computeEndTime(
   incident: Incident,
   problems: readonly HealthProblem[],
-  { seen, now }: IncidentContext,
+  { problemTracker, now }: IncidentContext,
 ): string {
   // A leader of an older version does not store `titled`, the keys of the problems in the title.
   const keys = incident.titled.length > 0 ? incident.titled : incident.problems;
   const active = problems.filter(({ key }) => keys.includes(key));
   if (active.length === 0)
-    return incident.until || (keys.some((key) => seen.isUnsettled(key)) ? '' : formatRfc3339(now));
+    return incident.until || (keys.some((key) => problemTracker.isUnsettled(key)) ? '' : formatRfc3339(now));
   const end = findProblemsEnd(active);
   return end === undefined ? '' : formatRfc3339(end);
 }
 
 function resolveIncident(incident: Incident, context: IncidentContext): StoreChange[] {
   const { view, now, times } = context;
-  const until = incident.until === '' ? now - times.calm : parseTime(incident.until);
+  const until = incident.until === '' ? now - times.resolveAfter : parseTime(incident.until);
   const allClear = formatAllClear(incident, until - parseTime(incident.since));
   const notifiedIds = incident.channel_ids.filter((id) => view.alertChannels.get(id));
   return [

@@ -35,7 +35,7 @@ async function start() {
     const onLeader = (listener: typeof tell) => ((tell = listener)(undefined), () => undefined);
     const group = { status: () => ({ id: 'n1' }), onLeader };
     const contact = new LeaderContactTracker({ openDb: () => db as HistoryDb, group, clock, onFatal });
-    const loop = new OutageLoop({ store, clock, random, log: silentLog, onFatal, contact });
+    const loop = new OutageLoop({ store, clock, random, log: silentLog, onFatal, leaderContact: contact });
     contact.start();
     const follow = async (leader: string | undefined, ms: Millis): Promise<void> => {
       await loop.stop();

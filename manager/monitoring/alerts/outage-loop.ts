@@ -37,7 +37,7 @@ const OUTAGE_MIN: Millis = 20_000;
 const NOTIFY_DELAY: Millis = 20_000;
 
 export class OutageLoop extends KeyedLoop<
-  LoopOptions & { contact: Pick<LeaderContactTracker, 'getLeaderlessPeriod' | 'clearLeaderlessPeriod'> }
+  LoopOptions & { leaderContact: Pick<LeaderContactTracker, 'getLeaderlessPeriod' | 'clearLeaderlessPeriod'> }
 > {
   readonly name = 'outages';
   /**
@@ -61,10 +61,10 @@ export class OutageLoop extends KeyedLoop<
   }
 
   protected async reconcile(): Promise<void> {
-    const { store, clock, contact } = this.options;
-    const period = await contact.getLeaderlessPeriod();
+    const { store, clock, leaderContact } = this.options;
+    const period = await leaderContact.getLeaderlessPeriod();
     if (period && period.to - period.from >= OUTAGE_MIN) await store.update((view) => planOutageRecord(view, period));
-    contact.clearLeaderlessPeriod();
+    leaderContact.clearLeaderlessPeriod();
     if (store.view.cluster()?.last_outage?.is_told !== false) return;
     const timeLeft = this.#leaderSince + NOTIFY_DELAY - clock.monotonic();
     if (timeLeft > 0) return this.enqueueAfter(WORK_QUEUE_KEY, timeLeft);

@@ -87,7 +87,7 @@ async function cluster(...tasks: StoreChange[]) {
     ...tasks,
   ]);
   const nodes = new Nodes();
-  const logs = new LogBroker({ store, clock, lines: nodes, callNode: () => assert.fail('no search') });
+  const logs = new LogBroker({ store, clock, logReader: nodes, callNode: () => assert.fail('no search') });
   /** Starts a reader. `takes`: whether it accepts more after a message. */
   const read = (selector: LogSelector, options: LogOptions, clients?: LogClientClass) => {
     const stop = new AbortController();

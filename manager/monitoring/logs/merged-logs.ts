@@ -198,7 +198,7 @@ class MergedLogStream {
     const query = resumeAfter === '' ? options : { ...options, since: resumeAfter, tail: -1 };
     const { signal } = this.#subscription;
     const batches = query.follow
-      ? this.#dependencies.lines.read(task, query, signal)
+      ? this.#dependencies.logReader.read(task, query, signal)
       : readExistingLines(this.#dependencies, task, query, signal);
     for await (const lines of batches) {
       this.#unreachableNodeIds.delete(task.node_id);

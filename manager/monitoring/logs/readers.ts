@@ -91,19 +91,19 @@ function createBackpressureWriter<Message>(sink: StreamSink<Message>, signal: Ab
 
 /** Counts things that are in use, up to a limit. */
 class Quota {
-  readonly #what: string;
+  readonly #subject: string;
   readonly #limit: number;
   #used = 0;
 
   /** `what` describes the counted things in the error message. */
   constructor(what: string, limit: number) {
-    this.#what = what;
+    this.#subject = what;
     this.#limit = limit;
   }
 
   /** Takes one unit, and returns the function that releases it, which must be called once. Throws LIMIT_REACHED. */
   acquire(): () => void {
-    if (this.#used >= this.#limit) throw swarmError('LIMIT_REACHED', { what: this.#what, limit: this.#limit });
+    if (this.#used >= this.#limit) throw swarmError('LIMIT_REACHED', { what: this.#subject, limit: this.#limit });
     this.#used++;
     return () => void this.#used--;
   }

@@ -23,7 +23,7 @@ export interface TaskLogReader {
 export interface LogReadDependencies {
   store: Store;
   clock: Clock;
-  lines: TaskLogReader;
+  logReader: TaskLogReader;
 }
 
 /** Without follow, a node that sends nothing for this long is skipped. */
@@ -76,14 +76,14 @@ export class EngineLogReader implements TaskLogReader {
  * IDLE_TIMEOUT.
  */
 export async function* readExistingLines(
-  { clock, lines, store }: LogReadDependencies,
+  { clock, logReader, store }: LogReadDependencies,
   task: Task,
   options: LogOptions,
   signal: AbortSignal,
 ): AsyncGenerator<EngineLogLine[]> {
   const timeout = new AbortController();
   const onTimeout = (): void => timeout.abort(createNodeAwayError(store.view, task.node_id, 'no answer'));
-  const batches = lines.read(task, options, AbortSignal.any([signal, timeout.signal]))[Symbol.asyncIterator]();
+  const batches = logReader.read(task, options, AbortSignal.any([signal, timeout.signal]))[Symbol.asyncIterator]();
   try {
     for (;;) {
       const cancel = clock.after(IDLE_TIMEOUT, onTimeout);

@@ -38,7 +38,14 @@ async function world(t: TestContext, clusterLabels = {}) {
   const notes: TimelineEntry[] = [];
   store.watch((commit) => void notes.push(...(commit.notes ?? [])));
   const onFatal = (error: unknown): void => assert.ifError(error);
-  const loop = new LastLinesLoop({ store, clock, lines, random: new SeededRandom(1), log: silentLog, onFatal });
+  const loop = new LastLinesLoop({
+    store,
+    clock,
+    logReader: lines,
+    random: new SeededRandom(1),
+    log: silentLog,
+    onFatal,
+  });
   loop.start();
   t.after(() => loop.stop());
   const fail = async (id: string, service: string): Promise<void> => {

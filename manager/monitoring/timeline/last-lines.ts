@@ -27,7 +27,7 @@ interface Line {
 }
 
 /** The loop's keys are ids of tasks. */
-export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReader }> {
+export class LastLinesLoop extends KeyedLoop<LoopOptions & { logReader: TaskLogReader }> {
   readonly name = 'last-lines';
   /** When the lines of each service were last requested, in monotonic time. */
   readonly #lastReadAt = new Map<string, Millis>();
@@ -81,7 +81,7 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { lines: TaskLogReade
 
   async #read(task: Task, signal: AbortSignal): Promise<Line[]> {
     let lastLines: Line[] = [];
-    for await (const part of this.options.lines.read(task, LOG_QUERY, signal)) {
+    for await (const part of this.options.logReader.read(task, LOG_QUERY, signal)) {
       const batch = part.map(({ timestamp, data }) => ({
         stamp: parseLogStamp(timestamp) ?? FIRST_STAMP,
         text: truncateToBytes(data.toString(), limits.last_lines_bytes_max / 4),

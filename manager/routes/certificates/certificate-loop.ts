@@ -108,12 +108,12 @@ export class CertificateLoop extends KeyedLoop<Options> {
     if (!config) this.#selfChecker.forget(host);
     const issuer = config && findIssuer(config.directory, store.view);
     /** The certificate that the user supplied before the route switched to an issuer. */
-    const former = config && !record.issued ? findFormerSitePem(host, store.view) : undefined;
+    const previousCustom = config && !record.issued ? findFormerSitePem(host, store.view) : undefined;
     return planCertificateStep({
       record,
       config,
       issuer,
-      former,
+      previousCustom,
       observations: this.#selfChecker.getObservations(host),
       now: clock.now(),
     });

@@ -49,7 +49,7 @@ export interface CertificateSituation {
   /** The issuer that `config` names. */
   issuer: Issuer | undefined;
   /** The user's own certificate that the host had until now. It is only looked up while the record has none. */
-  former: SitePem | undefined;
+  previousCustom: SitePem | undefined;
   observations: HostObservations;
   now: Millis;
 }
@@ -97,7 +97,7 @@ export function planCertificateStep({
   record,
   config,
   issuer,
-  former,
+  previousCustom,
   observations,
   now,
 }: CertificateSituation): CertificateStep {
@@ -106,8 +106,8 @@ export function planCertificateStep({
   if (!config) return planWhenUnused(record, now);
   const matchesConfig = (origin: { issuer_id: string; profile: string }): boolean =>
     origin.issuer_id === issuer?.id && origin.profile === config.profile;
-  if (former && now < former.notAfter)
-    return { do: 'store', record: { ...record, issued: adoptUserCertificate(former) } };
+  if (previousCustom && now < previousCustom.notAfter)
+    return { do: 'store', record: { ...record, issued: adoptUserCertificate(previousCustom) } };
   if (
     issued &&
     issued.issuer_id !== issuer?.id &&
@@ -141,7 +141,7 @@ function planWhenUnused(record: SiteCertificate, now: Millis): CertificateStep {
   const { issued, order, setback, updated_at: changed } = record;
   const retentionEnds = [
     issued ? parseTime(issued.not_after) : 0,
-    order || setback ? parseTime(changed) + VALIDATION_LIMIT.within : 0,
+    order || setback ? parseTime(changed) + VALIDATION_LIMIT.window : 0,
     setback ? parseTime(setback.retry_at) : 0,
   ];
   return now < Math.max(...retentionEnds) ? wait(Math.max(...retentionEnds)) : { do: 'remove', record };
@@ -186,7 +186,7 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
   const { check, staleAt } = lastCheck;
   const delay = listDelays(context, lastCheck).find(({ until }) => now < until);
   if (!delay) return order ? { do: 'continue', ...context, order } : { do: 'begin', ...context, check };
-  const obstacle = [check.obstacle, delay.why].filter(Boolean).join('; ');
+  const obstacle = [check.obstacle, delay.reason].filter(Boolean).join('; ');
   const updated = { ...record, obstacle, node_addresses: check.nodeAddresses };
   return isDeepStrictEqual(updated, record) ? wait(Math.min(delay.until, staleAt)) : { do: 'store', record: updated };
 }
@@ -196,12 +196,12 @@ function planWhenDue(context: IssuanceContext, { lastCheck }: HostObservations, 
  * `blocked` if a validation will fail, and `doubtful` if it probably will. A fully successful check has CLEAR_DIGEST.
  */
 function listDelays({ record, config, issuer }: IssuanceContext, { check, since }: TimedSelfCheck): IssuanceDelay[] {
-  if (check.verdict === 'blocked') return [{ until: Infinity, why: '' }];
+  if (check.verdict === 'blocked') return [{ until: Infinity, reason: '' }];
   const delays: IssuanceDelay[] = [];
   // Even a doubtful host is tried now and then. The self-check may be wrong, because some routers answer requests from
   // inside their own network themselves.
   if (check.verdict === 'doubtful')
-    delays.push({ until: Math.max(since + HOUR, getLastValidationTime(record, issuer) + DAY), why: '' });
+    delays.push({ until: Math.max(since + HOUR, getLastValidationTime(record, issuer) + DAY), reason: '' });
   if (record.order) return delays;
   const { setback } = record;
   // After a failure of DNS-01, HTTP-01 waits for the backoff. Otherwise the two would alternate without any delay.
@@ -209,6 +209,6 @@ function listDelays({ record, config, issuer }: IssuanceContext, { check, since 
     check.proofName !== undefined ||
     (!setback?.by_dns && (check.digest === CLEAR_DIGEST || (setback?.count ?? 0) < EARLY_RETRIES_MAX));
   const hasChanged = mayRetryEarly && check.digest !== setback?.sight;
-  if (!hasChanged) delays.push({ until: getRetryTime(setback, config.digest), why: '' });
+  if (!hasChanged) delays.push({ until: getRetryTime(setback, config.digest), reason: '' });
   return [...delays, findLongestRateLimitDelay(record, issuer)];
 }

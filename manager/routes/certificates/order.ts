@@ -205,7 +205,7 @@ export class AcmeOrderRunner {
     const parsed = readSitePem(Buffer.from(`${chain}\n${this.#order.key}`));
     const unusable = (why: string) =>
       this.#withFailure({ problem: `the answer of the authority cannot be used: ${why}` });
-    if ('fault' in parsed) return unusable(parsed.why);
+    if ('fault' in parsed) return unusable(parsed.reason);
     if (!certificateCoversHost(parsed.leaf, record.host)) return unusable('its certificate is for another name');
     if (now >= parsed.notAfter) return unusable("its certificate has expired. Check the leader's clock");
     const issued = { ...toIssuedCertificate(parsed, this.#order), by_dns: this.#order.proof_name !== '' };

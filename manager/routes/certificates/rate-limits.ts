@@ -13,25 +13,25 @@ import type { Issuer, SiteCertificate } from '../../../proto/types.js';
 
 interface RateLimit {
   count: number;
-  within: Millis;
+  window: Millis;
 }
 /**
  * The authority allows 5 failed validations an hour. Our limit is stricter, since the authority counts each failure a
  * little later than we do.
  */
-export const VALIDATION_LIMIT: RateLimit = { count: 4, within: 65 * MINUTE };
-const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
+export const VALIDATION_LIMIT: RateLimit = { count: 4, window: 65 * MINUTE };
+const ISSUANCE_LIMIT: RateLimit = { count: 5, window: 7 * DAY };
 /**
  * The limit for new ACME orders is a token bucket, as at the authority: all tokens may be used at once, and they come
  * back one by one. An issuer's `orders_paid_at` is the time at which its bucket is full again.
  */
-const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
+const ORDER_LIMIT: RateLimit = { count: 300, window: 3 * HOUR };
 /** The time in which one token comes back. */
-const TOKEN_REFILL_TIME = ORDER_LIMIT.within / ORDER_LIMIT.count;
+const TOKEN_REFILL_TIME = ORDER_LIMIT.window / ORDER_LIMIT.count;
 
 export interface IssuanceDelay {
   until: Millis;
-  why: string;
+  reason: string;
 }
 
 const parseTimeOrZero = (text: string | undefined): Millis => (text ? parseTime(text) : 0);
@@ -42,9 +42,9 @@ const listEventTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]
  * Returns when the limit allows the next event, given the times of the earlier ones. 0 if there are too few to reach
  * the limit.
  */
-function computeNextAllowedTime(times: readonly Millis[], { count, within }: RateLimit): Millis {
+function computeNextAllowedTime(times: readonly Millis[], { count, window }: RateLimit): Millis {
   const oldest = times.at(-count);
-  return oldest === undefined ? 0 : oldest + within;
+  return oldest === undefined ? 0 : oldest + window;
 }
 
 export const getLastValidationTime = (record: SiteCertificate, issuer: Issuer): Millis =>
@@ -61,15 +61,15 @@ export function findLongestRateLimitDelay(record: SiteCertificate, issuer: Issue
   const delays: [IssuanceDelay, ...IssuanceDelay[]] = [
     {
       until: computeNextAllowedTime(listEventTimes(issuer, validations), VALIDATION_LIMIT),
-      why: `it waits, since ${VALIDATION_LIMIT.count} validations have failed within an hour`,
+      reason: `it waits, since ${VALIDATION_LIMIT.count} validations have failed within an hour`,
     },
     {
       until: Math.min(computeNextAllowedTime(issuances, ISSUANCE_LIMIT), regularRenewalAt),
-      why: `it waits, since it got ${ISSUANCE_LIMIT.count} certificates within a week`,
+      reason: `it waits, since it got ${ISSUANCE_LIMIT.count} certificates within a week`,
     },
     {
-      until: isRenewal ? 0 : parseTimeOrZero(issuer.orders_paid_at) + TOKEN_REFILL_TIME - ORDER_LIMIT.within,
-      why: `it waits for its turn, since the authority allows ${ORDER_LIMIT.count} new orders in 3 hours`,
+      until: isRenewal ? 0 : parseTimeOrZero(issuer.orders_paid_at) + TOKEN_REFILL_TIME - ORDER_LIMIT.window,
+      reason: `it waits for its turn, since the authority allows ${ORDER_LIMIT.count} new orders in 3 hours`,
     },
   ];
   return delays.reduce((longest, delay) => (delay.until > longest.until ? delay : longest));
@@ -84,7 +84,7 @@ export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
  * Records an event that counts toward a rate limit. Keeps, for each issuer, as many events as the largest limit counts.
  */
 export function withRateLimitEvent(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
-  const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.within);
+  const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.window);
   const issuerExpenses = [
     ...recent.filter(({ issuer_id }) => issuer_id === issuerId),
     { issuer_id: issuerId, at: formatRfc3339(now) },

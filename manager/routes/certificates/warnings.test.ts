@@ -22,7 +22,7 @@ const SHOP = 'shop.example.com';
 /** Returns the lines of each trouble. */
 function troublesIn({ store: { view }, clock }: World): string[][] {
   const { troubles } = runToCompletion(
-    buildHealthReport({ view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES }),
+    buildHealthReport({ view, now: clock.now(), times: computeAlertTimes(undefined), samples: NO_SAMPLES }),
   );
   return troubles
     .map(({ problems }) => problems.filter(({ rule }) => rule.startsWith('site_')))

@@ -45,7 +45,7 @@ interface ProviderState {
  * one.
  */
 const getNodeInputs = (node: Node) =>
-  listProxyNodeAddresses([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
+  listProxyNodeAddresses([node]).map(({ addresses, reason }) => [addresses, reason]);
 /** What a round needs of a service: the hosts of its routes, and those of them that an administrator has approved. */
 const getServiceInputs = (service: Service) => [
   getServedRoutes(service).map(({ host }) => host),

@@ -56,8 +56,8 @@ export class DnsZoneApi {
    */
   list(): MethodResponse<'listDnsZones'> {
     const { dnsZones, nodes } = this.#options.store.view;
-    const reports = listProxyNodeAddresses(nodes.values()).map(({ node, addresses, obstacle }) => {
-      return { node_id: node.id, node_name: getNodeName(node), addresses, obstacle };
+    const reports = listProxyNodeAddresses(nodes.values()).map(({ node, addresses, reason }) => {
+      return { node_id: node.id, node_name: getNodeName(node), addresses, obstacle: reason };
     });
     return {
       zones: [...dnsZones.values()].map(redactDnsZone).sort((a, b) => compareNaturally(a.spec.name, b.spec.name)),

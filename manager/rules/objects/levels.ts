@@ -79,7 +79,7 @@ export function checkStateReadable(cluster: Pick<Cluster, 'feature_level'> | und
 
 export interface StoredSpec {
   /** The object that has the specification, such as "service web". */
-  what: string;
+  subject: string;
   /** The specification's message name in the .proto files. */
   type: string;
   spec: object;
@@ -90,11 +90,11 @@ export interface StoredSpec {
  * specification with the caller's copy, which would drop those features. The manager does not merge them back in, since
  * an older client cannot know how its change affects features that it cannot see.
  */
-export function checkCallerLevel(features: FeatureDetector, level: number, { what, type, spec }: StoredSpec): void {
+export function checkCallerLevel(features: FeatureDetector, level: number, { subject, type, spec }: StoredSpec): void {
   const unknown = features.findUsedAbove(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);
   const needed = unknown[0]?.level;
   if (needed !== undefined)
-    throw swarmError('CALLER_TOO_OLD', { what, features: formatFeatureNames(unknown), level, needed });
+    throw swarmError('CALLER_TOO_OLD', { what: subject, features: formatFeatureNames(unknown), level, needed });
 }
 
 export const getNodeDisplayName = (node: Node): string => getNodeName(node) || node.id;

@@ -32,7 +32,7 @@ export function computeFinalOutcome(clusterState: StoreMoment, service: Service)
 export function computeCurrentOutcome(
   clusterState: StoreMoment,
   service: Service,
-): { outcome: RevisionOutcome; again?: Millis } {
+): { outcome: RevisionOutcome; recheckAt?: Millis } {
   const { view, now } = clusterState;
   if (isJobService(service)) return { outcome: computeFinalOutcome(clusterState, service) };
   const isUpdateAboutToStart = service.update_status === null && hasOutdatedTasks(clusterState, service);
@@ -47,8 +47,8 @@ export function computeCurrentOutcome(
   // Normally the version is `untried` until one task is proven. If its update was paused by a failure, `outcome` is
   // returned as it is: it is `failed` until all tasks are proven.
   return isUpdatePaused(service) || provenTimes.some((at) => at <= now)
-    ? { outcome, again: recheckAt }
-    : { outcome: 'untried', again: recheckAt };
+    ? { outcome, recheckAt }
+    : { outcome: 'untried', recheckAt };
 }
 
 const hasOutdatedTasks = ({ view }: StoreMoment, service: Service): boolean =>

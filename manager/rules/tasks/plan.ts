@@ -21,7 +21,7 @@ export interface ReconcileContext extends StoreMoment {
   /** Creates the id of a new object. */
   newId: () => string;
   /** Request statistics for judging canaries. Without them, canaries are judged by their health alone. */
-  answers?: CanaryRequestStats | undefined;
+  requestStats?: CanaryRequestStats | undefined;
 }
 
 /**
@@ -96,7 +96,7 @@ export class ReconcilePlan implements ReconcileContext {
   readonly view: StoreView;
   readonly now: Millis;
   readonly newId: () => string;
-  readonly answers: CanaryRequestStats | undefined;
+  readonly requestStats: CanaryRequestStats | undefined;
   readonly changes: StoreChange[] = [];
   /** When to reconcile again. If undefined, only the next change triggers a reconciliation. */
   wakeAt: Millis | undefined;
@@ -131,11 +131,11 @@ export class ReconcilePlan implements ReconcileContext {
   #lastStarted: { task: Task | undefined } | undefined;
   #outage: { waits: StartBlocker | undefined } | undefined;
 
-  constructor({ view, now, newId, answers }: ReconcileContext, template?: TaskSpec) {
+  constructor({ view, now, newId, requestStats }: ReconcileContext, template?: TaskSpec) {
     this.view = view;
     this.now = now;
     this.newId = newId;
-    this.answers = answers;
+    this.requestStats = requestStats;
     this.#template = template;
   }
   /** Whether the transaction is full. Later reconciliations make the remaining changes. */

@@ -25,7 +25,7 @@ export function checkRoutes(spec: ServiceSpec): void {
     isJob: isJob(spec),
     engineNetwork: findHostOrNoneNetwork(spec),
   });
-  if (problem) throwIfProblem(problem.route, problem.why);
+  if (problem) throwIfProblem(problem.route, problem.reason);
 }
 
 /**
@@ -109,6 +109,6 @@ function findCertificateProblem(
   const data = view.secrets.get(secret_id)?.spec.data;
   const validation = data && validateSitePem(data, host, now);
   return validation && 'fault' in validation
-    ? `the secret ${secret_name} cannot be used: ${validation.why}`
+    ? `the secret ${secret_name} cannot be used: ${validation.reason}`
     : undefined;
 }

@@ -30,13 +30,13 @@ import { listPathDataNodes, findCurrentNode, listPathSharers, type PathSharer } 
 
 export interface PathRequirement extends HostBind {
   /**
-   * What the task needs at the path. `homes` are the nodes with the path's data.
+   * What the task needs at the path. `nodesWithPath` are the nodes with the path's data.
    * - `any`: the path only has to exist.
-   * - `home`: the task needs the data on one of `homes`.
-   * - `copy`: a copy of that data is enough, since the task only reads, or its constraints exclude `homes`.
+   * - `home`: the task needs the data on one of `nodesWithPath`.
+   * - `copy`: a copy of that data is enough, since the task only reads, or its constraints exclude `nodesWithPath`.
    */
   needs: 'any' | 'home' | 'copy';
-  homes: readonly Node[];
+  nodesWithPath: readonly Node[];
 }
 
 /**
@@ -106,11 +106,11 @@ export class HostPathPlacement {
 
   /** Objects of this class with the same key reject the same nodes, with the same messages. */
   get key(): string {
-    const parts = this.requirements.map(({ path, creates, needs, homes }) => [
+    const parts = this.requirements.map(({ path, creates, needs, nodesWithPath }) => [
       path,
       creates,
       needs,
-      homes.map(({ id }) => id),
+      nodesWithPath.map(({ id }) => id),
     ]);
     return JSON.stringify([this.#dataBinds.length > 0 ? this.#service?.id : '', parts]);
   }
@@ -135,8 +135,8 @@ export class HostPathPlacement {
     const view = this.#view;
     const allowed = [...view.nodes.values()].filter((node) => this.allows(node));
     const isLocal = (node: Node, path: string): boolean => !getHostPathState(node, path).shared;
-    const dataNodes = this.requirements.flatMap(({ path, homes: dataNodes }) =>
-      dataNodes.filter((node) => isLocal(node, path)),
+    const dataNodes = this.requirements.flatMap(({ path, nodesWithPath }) =>
+      nodesWithPath.filter((node) => isLocal(node, path)),
     );
     const localBinds = this.#dataBinds.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
     const sharers = localBinds.flatMap(({ path, writes }) =>
@@ -166,15 +166,15 @@ export class HostPathPlacement {
    * that writes, the first match wins: the service's own data, then the data of other services that write there, then
    * any data at the path.
    */
-  #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'homes'> {
+  #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'nodesWithPath'> {
     const view = this.#view;
     const filterFitting = (nodes: readonly Node[]): Node[] => nodes.filter((node) => fitsPlacement(node, service));
     const listWriterNodes = (includes: (other: Service) => boolean): Node[] => {
       const writers = listPathSharers(view, service, path).filter((other) => other.writes && includes(other.service));
       return filterFitting([...new Set(writers.flatMap((other) => listPathDataNodes(view, other.service, path)))]);
     };
-    const toRequirement = (needs: PathRequirement['needs'], homes: Node[]) =>
-      homes.length > 0 ? { needs, homes } : undefined;
+    const toRequirement = (needs: PathRequirement['needs'], nodesWithPath: Node[]) =>
+      nodesWithPath.length > 0 ? { needs, nodesWithPath } : undefined;
     if (!writes)
       return (
         toRequirement(
@@ -211,13 +211,13 @@ export class HostPathPlacement {
   }
 
   #findRejectionCause(
-    { path, creates, writes, needs, homes }: PathRequirement,
+    { path, creates, writes, needs, nodesWithPath }: PathRequirement,
     node: Node,
   ): PathRejection['cause'] | undefined {
     const pathState = getHostPathState(node, path);
     const isMissing = pathState.content === 'missing' && !creates;
     if (needs === 'any') return isMissing ? 'missing' : undefined;
-    if (homes.some(({ id }) => id === node.id)) {
+    if (nodesWithPath.some(({ id }) => id === node.id)) {
       if (isMissingOrEmpty(pathState) && !pathState.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
@@ -226,7 +226,8 @@ export class HostPathPlacement {
     // that only reads, a folder that a task has written to does not count, since it may be an outdated leftover.
     const isLeftover = !writes && (findHostPathEntry(node, path)?.written ?? false);
     const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && !isLeftover;
-    if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), pathState))) return 'elsewhere';
+    if (!isCopy && !nodesWithPath.some((home) => mayReachSameData(getHostPathState(home, path), pathState)))
+      return 'elsewhere';
     return isMissing ? 'missing' : undefined;
   }
 
@@ -242,7 +243,7 @@ export class HostPathPlacement {
   }
 }
 
-const NO_DATA_NEEDED = { needs: 'any', homes: [] } as const;
+const NO_DATA_NEEDED = { needs: 'any', nodesWithPath: [] } as const;
 
 /** Whether the node has data at the path. Its last report may be older than what a task wrote there. */
 function holdsData(node: Node, path: string): boolean {
@@ -263,10 +264,10 @@ function createSharerPredicate({ service, task }: PathSharer, view: StoreView): 
 }
 
 /** Describes why one node is rejected, for `task why` and similar output. */
-export function describePathRejection({ term: { path, needs, homes }, cause }: PathRejection): string {
+export function describePathRejection({ term: { path, needs, nodesWithPath }, cause }: PathRejection): string {
   if (cause === 'missing') return `it has no ${path}`;
   if (cause === 'unmounted') return `it lacks the network file system that other nodes have at ${path}`;
-  const where = `the data in ${path} is on ${formatShortList(homes.map(getNodeName).sort())}`;
+  const where = `the data in ${path} is on ${formatShortList(nodesWithPath.map(getNodeName).sort())}`;
   return needs === 'copy' ? `${where}, and this node has no copy` : where;
 }
 

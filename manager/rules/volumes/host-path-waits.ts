@@ -37,7 +37,7 @@ export function explainHostPathWait(
   const nodes = task.node_id === '' ? [...view.nodes.values()] : [view.nodes.get(task.node_id) ?? []].flat();
   const pinned = placement.requirements.filter(({ needs }) => needs === 'home');
   const dataNodes = pinned.flatMap((term) =>
-    term.homes.flatMap((node) => (nodes.includes(node) ? { term, node } : [])),
+    term.nodesWithPath.flatMap((node) => (nodes.includes(node) ? { term, node } : [])),
   );
   const awaitedDataNode = dataNodes.find(({ node }) => placement.allows(node) || node.status.state !== 'ready');
   const eligible = nodes.filter((node) => listOtherRejections(node).length === 0);
@@ -80,7 +80,7 @@ export function explainStrandedByFolder(task: Task, view: StoreView): TaskError 
   const placement = findHostPathPlacement(task, view);
   const node = view.nodes.get(task.node_id);
   const term = placement?.requirements.find(
-    ({ needs, homes }) => needs === 'home' && homes.some(({ id }) => id === node?.id),
+    ({ needs, nodesWithPath }) => needs === 'home' && nodesWithPath.some(({ id }) => id === node?.id),
   );
   if (!placement || !node || !term) return undefined;
   const hasOtherNode = [...view.nodes.values()].some((other) => other !== node && placement.allows(other));
@@ -128,7 +128,7 @@ function describeMissingPath(
   view: StoreView,
   { term, cause, lacking, home, othersOn }: MissingPath,
 ): string {
-  const { path, homes } = term;
+  const { path, nodesWithPath } = term;
   const [firstNode, secondNode] = lacking;
   const names = formatNodeNames(lacking);
   const copyAdvice = formatFolderCopySteps(task.service_name, path, {
@@ -143,10 +143,10 @@ function describeMissingPath(
       ? `To go on with the files that ${names} has, add a constraint for that node`
       : `To move it, ${copyAdvice}`;
     const suffix = prefix === '' ? `, and not on ${names}` : '';
-    return `${prefix}the data in ${path} is on ${formatNodeNames(homes)}${suffix}. ${remedy}`;
+    return `${prefix}the data in ${path} is on ${formatNodeNames(nodesWithPath)}${suffix}. ${remedy}`;
   }
   const missing = `${prefix}bind source path does not exist on ${names}: ${path}`;
-  if (homes.some((node) => lacking.includes(node)))
+  if (nodesWithPath.some((node) => lacking.includes(node)))
     return `${missing}. The service had its data there. Mount its disk, or if the data is elsewhere, ${formatFolderCopySteps(task.service_name, path, { needsConstraint: true })}`;
   const others = task.slot === 0 ? [] : listCandidateNodes(task, view).filter((node) => !lacking.includes(node));
   const nodeWithPath = others.find((node) => pathExists(getHostPathState(node, path)));

@@ -3,7 +3,7 @@
  * disk: filesets (the files that a deploy has uploaded for tasks to mount), and the layers of images that come from no
  * registry. The backup's manifest lists its services and images. `StackOperationRun` is the context of a running backup
  * or restore. Its `cache` is this manager's image cache, in which an image is "complete" if all its layers are stored,
- * and `cache.supply` transfers layers between it and the nodes' engines.
+ * and `cache.layerSupply` transfers layers between it and the nodes' engines.
  */
 import type { TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { AddFile } from '../../../engine/archives/write-tar.js';
@@ -67,7 +67,7 @@ export async function collectImages(
   for (const name of listUnpulledImages(services)) {
     let reason = "the leader's engine does not have it for a single platform";
     if (cache.listComplete(name).length === 0)
-      await cache.supply
+      await cache.layerSupply
         .withNode(nodeId, signal, (localEngine) =>
           cache.fetchFromManager(localEngine, name, signal, progress.beginStep(`reading the image ${name}`)),
         )
@@ -85,7 +85,7 @@ export async function packArtifacts(
   add: AddFile,
   progress: BackupImageProgress,
 ): Promise<void> {
-  const { layers } = cache.supply.options;
+  const { layers } = cache.layerSupply.options;
   for (const [name, fileset] of mapFilesetEntries(manifest.services)) {
     await filesets.fetch(fileset);
     await add({ name, ...(await filesets.disk.openPacked(fileset)) });
@@ -111,7 +111,7 @@ export async function unpackArtifacts(
   entries: AsyncIterable<TarEntry>,
 ): Promise<void> {
   const { cache, filesets } = operation.options;
-  const { layers } = cache.supply.options;
+  const { layers } = cache.layerSupply.options;
   const [expectedFilesets, expectedLayers] = [mapFilesetEntries(manifest.services), mapLayerEntries(manifest.images)];
   for await (const { name, content } of entries) {
     const [fileset, layer] = [expectedFilesets.get(name), expectedLayers.get(name)];
@@ -156,12 +156,12 @@ export async function loadImages(
         warnings.push(`the image ${name} has changed since the backup, and stays as it is now`);
       continue;
     }
-    for (const config of configs) cache.supply.assemble([{ name }], config, { isTrusted: true });
+    for (const config of configs) cache.layerSupply.assemble([{ name }], config, { isTrusted: true });
     /** One build for each platform of the image. */
     const builds = cache.listComplete(name).map(({ build }) => build);
     await mapConcurrently(nodes, limits.image_copies_max, async ({ id, description }) => {
       const build = choosePlatformImage(builds, getHostPlatform(description))?.build;
-      if (build) await cache.supply.load(id, cache.get(name, build), signal);
+      if (build) await cache.layerSupply.load(id, cache.get(name, build), signal);
     });
   }
   return warnings;

@@ -36,7 +36,7 @@ import { findRecordsUsingBackupSets, writeStackRecord } from './record.js';
 interface FoundRepository {
   repository: ResticRepository;
   /** The repository's entry in the response. Its `volume` is "" for the repository of the sets. */
-  shown: DeleteStackBackupsResponse['repositories'][number];
+  responseEntry: DeleteStackBackupsResponse['repositories'][number];
 }
 
 /**
@@ -63,9 +63,9 @@ export async function deleteStackBackups(
   // The repository of the backup sets sorts first, and so is deleted first. An interruption then leaves no backup set
   // whose volume backups are missing.
   const chosen = ownRepositories
-    .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
-    .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
-  const volumeIds = chosen.flatMap(({ shown }) => shown.volume || []);
+    .filter(({ responseEntry }) => confirmed.length === 0 || confirmed.includes(responseEntry.address))
+    .sort((a, b) => a.responseEntry.volume.localeCompare(b.responseEntry.volume));
+  const volumeIds = chosen.flatMap(({ responseEntry }) => responseEntry.volume || []);
   const isWalArchivingFinished = (): boolean =>
     volumeIds.every((id) => findReceiverNode(view.volumes.get(id)) === undefined);
   checkUnused(view, stack, volumeIds);
@@ -79,7 +79,7 @@ export async function deleteStackBackups(
       });
       await callNode(nodeId, 'backup-delete', { repository, stack }, { signal });
     }
-  return { repositories: chosen.map(({ shown }) => shown), kept: keptNotes };
+  return { repositories: chosen.map(({ responseEntry }) => responseEntry), kept: keptNotes };
 }
 
 /**
@@ -126,8 +126,13 @@ async function searchTarget(
       const { parts } = isBackupSetRepository
         ? { parts: [] }
         : await callNode(nodeId, 'archive-list', { repository: toArchiveRepository(repository) }, { signal });
-      const shown = { address, volume: isBackupSetRepository ? '' : volumeId, snapshots, wal_parts: parts.length };
-      if (snapshots + stacks.length + parts.length > 0) ownRepositories.push({ repository, shown });
+      const responseEntry = {
+        address,
+        volume: isBackupSetRepository ? '' : volumeId,
+        snapshots,
+        wal_parts: parts.length,
+      };
+      if (snapshots + stacks.length + parts.length > 0) ownRepositories.push({ repository, responseEntry });
     } else if (error) keptNotes.push(`${address} stays, since it cannot be read: ${getErrorMessage(error)}`);
     else if (ownership !== 'foreign' && snapshots > 0)
       keptNotes.push(`The backups of the volume ${volumeId} stay, since ${ownership.staysSince}`);

@@ -34,7 +34,7 @@ const RECHECK_INTERVAL: Millis = 1_000;
 export interface DeployDecision {
   changes: StoreChange[];
   /** Decide again at this time, even if no event occurs. */
-  again?: Millis | undefined;
+  recheckAt?: Millis | undefined;
   /** The ids of the services for which the proxies' latest request counts may let the deploy end early. */
   servicesToQuery?: string[] | undefined;
   /** The revision whose host folders must be copied into volumes now (`--convert-folders`). */
@@ -61,7 +61,7 @@ export function decideDeploy(
   /** The revision that records the stack's removal, if its services are gone and no request has recorded that. */
   const removalRecord = recordMissedRemoval(context, stack);
   if (removalRecord.length > 0) return { changes: removalRecord };
-  const { surplus: revisionsToPrune, again } = findSurplusRevisions(context, history);
+  const { surplus: revisionsToPrune, recheckAt } = findSurplusRevisions(context, history);
   if (revisionsToPrune.length > 0)
     return { changes: revisionsToPrune.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
@@ -70,7 +70,7 @@ export function decideDeploy(
    * routes, or back after a failed update.
    */
   const routeWrites = planRouteMoves(context.view, last);
-  if (routeWrites.length > 0) return { changes: [...routeWrites], again: context.now };
+  if (routeWrites.length > 0) return { changes: [...routeWrites], recheckAt: context.now };
   /** Marks a revision as failed that had already succeeded, if it has turned out to be faulty since. */
   const lateFailureWrite = recordLateFailure(context.view, history);
   if (lateFailureWrite) return { changes: [lateFailureWrite] };
@@ -79,7 +79,7 @@ export function decideDeploy(
     const withFormerFiles = withRevertedFolders(context, last);
     if (withFormerFiles) return { changes: [writeRevision('update', withFormerFiles)] };
     const releaseWatch = watchRelease(context, history);
-    return { changes: releaseWatch.changes, again: releaseWatch.again ?? again };
+    return { changes: releaseWatch.changes, recheckAt: releaseWatch.recheckAt ?? recheckAt };
   }
   /** The revision with the error counts from before its deploy, or undefined if those are not known yet. */
   const withBaseline = withErrorBaseline(context, last);
@@ -95,7 +95,7 @@ export function decideDeploy(
     : '';
   if (last.cause === 'deployed' && last.message !== message)
     return { changes: [writeRevision('update', { ...last, message })] };
-  if (monitoredRevision) return { changes: [], again: context.now + RECHECK_INTERVAL };
+  if (monitoredRevision) return { changes: [], recheckAt: context.now + RECHECK_INTERVAL };
   if (isAwaitingFolderCopy(last))
     return {
       changes: withBaseline && withBaseline !== last ? [writeRevision('update', withBaseline)] : [],
@@ -109,7 +109,7 @@ export function decideDeploy(
         : { changes: [] };
     if (steps.changes.length > 0) return steps;
     if (revision !== last) return { changes: [writeRevision('update', revision)] };
-    return withBaseline ? steps : { changes: [], again: context.now + RECHECK_INTERVAL };
+    return withBaseline ? steps : { changes: [], recheckAt: context.now + RECHECK_INTERVAL };
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
     return { changes: endDeploy(context, last, { state: 'failed', message: error.message }) };
@@ -133,7 +133,7 @@ function decideByHttpResponses(
   if (verdict === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
     const hasChanged = withBaseline !== stored || stored.settled_at === '';
     const changes = hasChanged ? [writeRevision('update', revision)] : [];
-    return { changes, again: now + RECHECK_INTERVAL, servicesToQuery: listServicesToQuery(evidence, revision) };
+    return { changes, recheckAt: now + RECHECK_INTERVAL, servicesToQuery: listServicesToQuery(evidence, revision) };
   }
   const fault = verdict === 'open' ? null : verdict;
   if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)

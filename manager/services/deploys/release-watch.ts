@@ -22,7 +22,10 @@ type History = readonly StackRevision[];
  * `history` lists the stack's revisions, oldest first, and must have none in progress. If `again` is set, call this
  * again at that time. Does nothing until the cluster's feature level (version) supports recording faults.
  */
-export function watchRelease(evidence: ReleaseEvidence, history: History): { changes: StoreChange[]; again?: Millis } {
+export function watchRelease(
+  evidence: ReleaseEvidence,
+  history: History,
+): { changes: StoreChange[]; recheckAt?: Millis } {
   const { view, now } = evidence;
   const last = history.at(-1);
   if (!last || getClusterLevel(view) < FAULTS_LEVEL) return { changes: [] };
@@ -32,10 +35,10 @@ export function watchRelease(evidence: ReleaseEvidence, history: History): { cha
   if (last.fault) {
     const isRecovered = hasRecovered(evidence, last, last.fault);
     const changes = isRecovered ? [writeRevision('update', { ...last, fault: null })] : clearFormerLogins(history);
-    return { changes, again: now + SAMPLE_INTERVAL };
+    return { changes, recheckAt: now + SAMPLE_INTERVAL };
   }
   const fault = findLaterFault(evidence, last);
-  if (!fault) return { changes: clearFormerLogins(history.slice(0, -1)), again: now + SAMPLE_INTERVAL };
+  if (!fault) return { changes: clearFormerLogins(history.slice(0, -1)), recheckAt: now + SAMPLE_INTERVAL };
   const faultWrite = writeRevision('update', { ...last, fault, former_logins: {} });
   return {
     changes: shouldRollBack(history, last, fault)

@@ -46,7 +46,7 @@ function isRemovedWithoutRecord(view: StoreView, history: History): boolean {
 export function findSurplusRevisions(
   { view, now }: StoreMoment,
   history: History,
-): { surplus: History; again?: Millis } {
+): { surplus: History; recheckAt?: Millis } {
   const last = history.at(-1);
   if (!last) return { surplus: [] };
   const orphaned = listOrphanedRevisions(view, history);
@@ -71,7 +71,7 @@ export function findSurplusRevisions(
   const surplus = history.slice(0, -limits.revisions_kept).filter((revision) => !isNeeded(revision));
   if (isRevisionInProgress(last) || removals.length > 0 || hasObjects(view, last.stack)) return { surplus };
   const expiresAt = parseTime(last.ended_at) + RESULT_RETENTION_MS;
-  return expiresAt > now ? { surplus, again: expiresAt } : { surplus: history };
+  return expiresAt > now ? { surplus, recheckAt: expiresAt } : { surplus: history };
 }
 
 /**

@@ -51,11 +51,11 @@ export function planNextSteps(
   context: StepContext,
   revision: StackRevision,
   unsettledServices: ReadonlySet<string>,
-): { changes: StoreChange[]; again?: Millis } {
+): { changes: StoreChange[]; recheckAt?: Millis } {
   const pendingSteps = revision.steps.slice(revision.steps_done);
   if (pendingSteps[0]?.port_givers.some((name) => unsettledServices.has(name))) return { changes: [] };
   const waitUntil = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
-  if (waitUntil !== undefined) return { changes: [], again: waitUntil };
+  if (waitUntil !== undefined) return { changes: [], recheckAt: waitUntil };
   const draft = createStoreDraft(context.view);
   /**
    * The changes of each step. A step that may have to wait always begins a new transaction. The first group also

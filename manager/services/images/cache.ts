@@ -14,28 +14,28 @@ import { getImageStack, type LayerSupply, type StoredImage } from './supply.js';
 
 /** All image names include their tags. */
 export class ImageCache {
-  readonly supply: LayerSupply;
+  readonly layerSupply: LayerSupply;
   /** Reads in progress, so that concurrent copies of an image to several nodes share one read. */
   readonly #pendingReads = new Map<string, Promise<unknown>>();
 
   constructor(supply: LayerSupply) {
-    this.supply = supply;
+    this.layerSupply = supply;
   }
 
   /** Returns the image's catalog entries for which all layers are stored. */
   listComplete(name: string): CatalogEntry[] {
-    const { catalog, layers } = this.supply.options;
+    const { catalog, layers } = this.layerSupply.options;
     return catalog.list(name).filter((entry) => entry.layers.every((id) => layers.has(getImageStack(name), id)));
   }
 
   /** Whether `fetchFromWorker` can verify the image's content. */
   canVerify(name: string): boolean {
-    return isNamedByContent(name) || this.supply.options.catalog.list(name).length > 0;
+    return isNamedByContent(name) || this.layerSupply.options.catalog.list(name).length > 0;
   }
 
   /** Throws IMAGE_NOT_FOUND, LAYER_MISSING. */
   get(name: string, platformImage: PlatformImage): StoredImage {
-    return this.supply.assemble([{ name }], this.#requireEntry(name, platformImage).config, { isTrusted: true });
+    return this.layerSupply.assemble([{ name }], this.#requireEntry(name, platformImage).config, { isTrusted: true });
   }
 
   /**
@@ -48,21 +48,21 @@ export class ImageCache {
     signal: AbortSignal,
     onBytes?: (count: number) => void,
   ): Promise<StoredImage | undefined> {
-    const { supply } = this;
+    const { layerSupply } = this;
     const inspected = await source.inspect(name);
     if (!inspected?.Id || listPlatformImages(inspected).length > 1) return undefined;
     const [id, stack] = [inspected.Id, getImageStack(name)];
-    const missingLayers = supply.listMissingLayers(stack, inspected.RootFS?.Layers ?? []);
-    if (missingLayers.length > 0 || supply.findConfig(id) === undefined) {
+    const missingLayers = layerSupply.listMissingLayers(stack, inspected.RootFS?.Layers ?? []);
+    if (missingLayers.length > 0 || layerSupply.findConfig(id) === undefined) {
       // Prefer this manager's own engine, which avoids sending an uncompressed image over the network.
       await this.#deduplicate(`${stack} ${id}`, () =>
-        supply.withNode(supply.options.nodeId, signal, async (localEngine) =>
-          supply.fetch((await localEngine.inspect(id)) ? localEngine : source, id, stack, missingLayers, onBytes),
+        layerSupply.withNode(layerSupply.options.nodeId, signal, async (localEngine) =>
+          layerSupply.fetch((await localEngine.inspect(id)) ? localEngine : source, id, stack, missingLayers, onBytes),
         ),
       );
     }
-    const image = supply.assemble([{ name }], supply.findConfig(id) ?? '', { isTrusted: true });
-    supply.options.catalog.add({ name, config: image.config, ids: [id, ...computeImageIds(image)] });
+    const image = layerSupply.assemble([{ name }], layerSupply.findConfig(id) ?? '', { isTrusted: true });
+    layerSupply.options.catalog.add({ name, config: image.config, ids: [id, ...computeImageIds(image)] });
     return image;
   }
 
@@ -71,20 +71,21 @@ export class ImageCache {
    * its configuration in the catalog. Throws IMAGE_NOT_AS_NAMED or LAYER_MISSING if it does not.
    */
   async fetchFromWorker(source: NodeImageClient, name: string, platformImage: PlatformImage): Promise<StoredImage> {
-    const { supply } = this;
+    const { layerSupply } = this;
     const stack = getImageStack(name);
-    const read = (ids: readonly string[]) => supply.read(source, name, stack, supply.listMissingLayers(stack, ids));
+    const read = (ids: readonly string[]) =>
+      layerSupply.read(source, name, stack, layerSupply.listMissingLayers(stack, ids));
     await this.#deduplicate(`${name} ${platformImage.platform.architecture}`, async () => {
       if (!isNamedByContent(name)) return read(this.#requireEntry(name, platformImage).layers);
       const claimedLayers = (await source.inspect(name))?.RootFS?.Layers ?? [];
       const config = await read(claimedLayers.slice(0, limits.image_layers_max));
-      return supply.assemble([{ name }], config ?? '', { isTrusted: false });
+      return layerSupply.assemble([{ name }], config ?? '', { isTrusted: false });
     });
     return this.get(name, platformImage);
   }
 
   #requireEntry(image: string, platformImage: PlatformImage): CatalogEntry {
-    const entry = this.supply.options.catalog.find(image, platformImage);
+    const entry = this.layerSupply.options.catalog.find(image, platformImage);
     if (entry) return entry;
     throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the manager does not know its content' });
   }

@@ -304,7 +304,7 @@ test('images: a task that finds its image pruned waits only if there is a source
 test('images: one without any source is a problem before a task needs it, until it is back', async (t) => {
   const { clock, store, create, images } = await setUp(t, { m: built() });
   const advice = (): string[] => {
-    const facts = { view: store.view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES };
+    const facts = { view: store.view, now: clock.now(), times: computeAlertTimes(undefined), samples: NO_SAMPLES };
     return runToCompletion(runHealthRules(facts)).problems.flatMap(({ subject, advice }) =>
       subject.kind === 'service' ? advice : [],
     );

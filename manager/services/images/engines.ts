@@ -25,11 +25,11 @@ const WHOLE_COPY_ERRORS = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABL
 export const requiresWholeCopy = (error: unknown): boolean => WHOLE_COPY_ERRORS.some((code) => hasCode(error, code));
 
 /**
- * `cache` is this manager's image cache, and `cache.supply` transfers layers between the cache and the nodes. A copy's
- * `kind` says whether its source is that cache, a manager or a worker.
+ * `cache` is this manager's image cache, and `cache.layerSupply` transfers layers between the cache and the nodes. A
+ * copy's `kind` says whether its source is that cache, a manager or a worker.
  */
 export function createImageEngines(cache: ImageCache, onCopied: TaskContainerAccess['recordImageLoad']): ImageEngines {
-  const { supply: layerTransfer } = cache;
+  const { layerSupply: layerTransfer } = cache;
 
   async function send({ image, build, kind: sourceKind, from, to }: ImageCopy, signal: AbortSignal): Promise<void> {
     const name = withTag(image);

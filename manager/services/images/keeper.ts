@@ -4,7 +4,7 @@
  * rollbacks. It runs on every manager, since any of them may become the leader. An image is "lost" if the leader finds
  * no node that has it. This loop then loads it from the cache into this manager's engine.
  *
- * The cache consists of a catalog of image configurations and a store of layers. `cache.supply` transfers images
+ * The cache consists of a catalog of image configurations and a store of layers. `cache.layerSupply` transfers images
  * between the cache and the engines. A `build` is an image's variant for one platform.
  */
 import { choosePlatformImage, listPlatformImages, getHostPlatform } from '../../../engine/images/platforms.js';
@@ -44,7 +44,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
 
   protected async reconcile(): Promise<void> {
     const { store, cache, log } = this.options;
-    const { catalog, nodeId } = cache.supply.options;
+    const { catalog, nodeId } = cache.layerSupply.options;
     const serviceImages = new Set([...store.view.services.values()].flatMap(({ spec }) => getUnpulledImages(spec)));
     // Images with a digest are skipped, since an archive does not preserve the registry's digest.
     const images = [...serviceImages, ...listRevisionImages(store.view)].filter(
@@ -64,7 +64,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
         continue;
       try {
         await this.jobs.runWithTimeout(limits.image_copy_ms, (signal) =>
-          cache.supply.withNode(nodeId, signal, (localEngine) =>
+          cache.layerSupply.withNode(nodeId, signal, (localEngine) =>
             this.#cacheImage(localEngine, image, lost.has(image), signal),
           ),
         );
@@ -82,7 +82,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
    * Tells the layer store which layers are needed. Those of running services have a higher rank, and are evicted last.
    */
   #pinLayers(images: readonly string[], serviceImages: ReadonlySet<string>): void {
-    const { catalog, layers } = this.options.cache.supply.options;
+    const { catalog, layers } = this.options.cache.layerSupply.options;
     layers.pin(
       images.flatMap((image) => {
         const [stack, rank] = [
@@ -104,7 +104,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
 
   async #cacheImage(localEngine: NodeImageClient, image: string, isLost: boolean, signal: AbortSignal): Promise<void> {
     const { cache, clock } = this.options;
-    const { catalog } = cache.supply.options;
+    const { catalog } = cache.layerSupply.options;
     const name = withTag(image);
     const inspected = await localEngine.inspect(name);
     const id = inspected?.Id;
@@ -129,11 +129,11 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
    */
   async #loadIntoEngine(name: string, signal: AbortSignal): Promise<void> {
     const { cache, store } = this.options;
-    const { nodeId } = cache.supply.options;
+    const { nodeId } = cache.layerSupply.options;
     const builds = cache.listComplete(name).map(({ build }) => build);
     const build =
       choosePlatformImage(builds, getHostPlatform(store.view.nodes.get(nodeId)?.description ?? null))?.build ??
       builds[0];
-    if (build) await cache.supply.load(nodeId, cache.get(name, build), signal);
+    if (build) await cache.layerSupply.load(nodeId, cache.get(name, build), signal);
   }
 }

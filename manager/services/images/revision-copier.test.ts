@@ -56,7 +56,7 @@ async function setUp(t: TestContext) {
     return { use: null, engine_disk: disk, state_disk: disk };
   };
   const options = { store, clock, random: new SeededRandom(1), log: silentLog, onFatal: assert.ifError };
-  const copier = new RevisionImageCopier({ ...options, engines, measured: { getHostSample: ofNode } });
+  const copier = new RevisionImageCopier({ ...options, engines, samples: { getHostSample: ofNode } });
   copier.start();
   t.after(() => copier.stop());
   await clock.advance(HOUR);

@@ -51,7 +51,7 @@ const isFound = (finding: ImageFinding): boolean => typeof finding === 'object';
 interface Options extends LoopOptions {
   engines: ImageEngines;
   /** The nodes' latest measurements, for their free disk space. */
-  measured: Pick<RecentUsage, 'getHostSample'>;
+  samples: Pick<RecentUsage, 'getHostSample'>;
 }
 
 export class RevisionImageCopier extends KeyedLoop<Options> {
@@ -169,8 +169,8 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
   }
 
   async #copy(copy: ImageCopy): Promise<void> {
-    const { engines, measured } = this.options;
-    const disk = measured.getHostSample(copy.to)?.engine_disk;
+    const { engines, samples } = this.options;
+    const disk = samples.getHostSample(copy.to)?.engine_disk;
     // Postpone the copy if the disk is nearly full: somebody may have removed these images to free space.
     if (disk && isNearlyFull(disk)) this.#shouldCopyToAll = true;
     else await this.jobs.runWithTimeout(limits.image_copy_ms, (signal) => engines.copy(copy, signal));

@@ -23,7 +23,7 @@ import { getImageStack, type LayerSupply } from './supply.js';
 
 interface Options {
   /** Transfers layers between this manager's layer store and the engines of nodes. */
-  supply: LayerSupply;
+  layerSupply: LayerSupply;
   /**
    * Returns the checker for users who are restricted to some stacks. A "holder" is the user who holds a client
    * certificate or a sign-in to the web UI.
@@ -47,23 +47,23 @@ export class LayerUploads implements ImageUploads {
    * own engine already has.
    */
   async listMissing({ image, layers }: MissingLayersRequest, call: ClusterCall): Promise<string[]> {
-    const { supply } = this.#options;
-    const { nodeId, log } = supply.options;
+    const { layerSupply } = this.#options;
+    const { nodeId, log } = layerSupply.options;
     const stack = this.#authorizeStack(image, call);
-    const missingLayers = supply.listMissingLayers(stack, layers);
+    const missingLayers = layerSupply.listMissingLayers(stack, layers);
     if (missingLayers.length === 0) return [];
     const stacks = findRestrictedHolder(call.caller)?.stacks;
     try {
-      await supply.withNode(nodeId, call.signal, async (localEngine) => {
+      await layerSupply.withNode(nodeId, call.signal, async (localEngine) => {
         const { present, image: id } = await localEngine.findPresentLayers({ layers, ...(stacks && { stacks }) });
         const wanted = layers.slice(0, present).filter((layer) => missingLayers.includes(layer));
-        if (wanted.length > 0) await supply.fetch(localEngine, id, stack, wanted);
+        if (wanted.length > 0) await layerSupply.fetch(localEngine, id, stack, wanted);
       });
     } catch (error) {
       call.signal.throwIfAborted();
       log.info({ image, reason: getErrorMessage(error) }, "the layers in this manager's engine cannot be used");
     }
-    return supply.listMissingLayers(stack, layers);
+    return layerSupply.listMissingLayers(stack, layers);
   }
 
   async receive(
@@ -71,7 +71,7 @@ export class LayerUploads implements ImageUploads {
     gzipped: AsyncIterable<Buffer>,
     call: ClusterCall,
   ): Promise<void> {
-    const { layers } = this.#options.supply.options;
+    const { layers } = this.#options.layerSupply.options;
     const actualId = await layers.add(this.#authorizeStack(image, call), gzipped, (actualId) => actualId === id);
     if (actualId !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found: actualId });
   }
@@ -82,15 +82,15 @@ export class LayerUploads implements ImageUploads {
     call: ClusterCall,
     onNode: (result: NodeLoadResult) => void,
   ): Promise<void> {
-    const { supply, random } = this.#options;
-    const layers = supply.requireLayers(this.#authorizeStack(image, call), config, count);
+    const { layerSupply, random } = this.#options;
+    const layers = layerSupply.requireLayers(this.#authorizeStack(image, call), config, count);
     const ids = layers.map(({ bytes }) => bytes);
     const partial = {
       names: [formatPartialImageName(generateId(random))],
       config: buildPartialImageConfig(config, ids),
       layers,
     };
-    await this.#loadOnNodes(nodes, call, onNode, (node, signal) => supply.preload(node, partial, signal));
+    await this.#loadOnNodes(nodes, call, onNode, (node, signal) => layerSupply.preload(node, partial, signal));
   }
 
   async load(
@@ -101,9 +101,9 @@ export class LayerUploads implements ImageUploads {
     const stacks = new Set(names.map(({ name }) => this.#authorizeStack(name, call)));
     if (stacks.size !== 1)
       throw swarmError('BODY_UNREADABLE', { problem: 'an image needs at least one name, and all of one stack' });
-    const { supply } = this.#options;
-    const image = supply.assemble(names, config, { isTrusted: !findRestrictedHolder(call.caller) });
-    await this.#loadOnNodes(nodes, call, onNode, (node, signal) => supply.load(node, image, signal));
+    const { layerSupply } = this.#options;
+    const image = layerSupply.assemble(names, config, { isTrusted: !findRestrictedHolder(call.caller) });
+    await this.#loadOnNodes(nodes, call, onNode, (node, signal) => layerSupply.load(node, image, signal));
   }
 
   async #loadOnNodes(

@@ -18,7 +18,7 @@ async function holding(canary: CanaryInput = {}, failure_action: UpdateConfig['f
   const w = await canaryWorld(2, { tasks: 1, traffic: 10, ...canary }, more);
   await w.setNode('n1', WITH_PROXY);
   const recent = new RecentUsage({ view: w.store.view, clock: w.clock });
-  w.answers = recent.requests;
+  w.requestStats = recent.requests;
   recent.start();
   await pass(w, MINUTE);
   await setImage(w, 'v2');

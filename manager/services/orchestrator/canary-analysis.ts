@@ -24,12 +24,15 @@ export type CanaryAnalysis = CanaryVerdict & { knownUntil: Millis };
  * has no canaries that get HTTP requests, or its update continues despite failures.
  */
 export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAnalysis | undefined {
-  const { answers } = plan;
+  const { requestStats } = plan;
   const { spec } = service;
   const getsRequests = isAwaitingPromotion(service) && spec.canary?.traffic !== 0 && listRoutePorts(spec).length > 0;
-  if (!answers || !getsRequests || getUpdateRules(service).failureAction === 'continue') return undefined;
+  if (!requestStats || !getsRequests || getUpdateRules(service).failureAction === 'continue') return undefined;
   plan.scheduleWakeup(plan.now + RECHECK_INTERVAL);
-  return { ...evaluateCanaries(answers.getPeriodsSinceUpdate(service)), knownUntil: answers.getCompleteUntil() };
+  return {
+    ...evaluateCanaries(requestStats.getPeriodsSinceUpdate(service)),
+    knownUntil: requestStats.getCompleteUntil(),
+  };
 }
 
 /**

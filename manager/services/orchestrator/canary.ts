@@ -247,7 +247,7 @@ function findStartTimeout(plan: ReconcilePlan, tasks: readonly Task[]): UpdateFa
   if (!hasElapsed(plan, { since: task.created_at }, timeout)) return undefined;
   const reason = task.status.err || `it is ${task.status.state}`;
   const because = `because canary ${task.id} has not started within ${formatDuration(timeout * 1e6)}: ${reason}`;
-  return { culprit: task, because, reason_code: 'task_failed' };
+  return { failedTask: task, because, reason_code: 'task_failed' };
 }
 
 /** Whether `duration` has passed after `since`. If not, schedules a reconciliation for that time. */

@@ -43,7 +43,7 @@ const CONCURRENT_SERVICES = 64;
  */
 const HEALTH_FIELDS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
-export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'answers'>;
+export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'requestStats'>;
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
@@ -72,11 +72,11 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   }
 
   protected async reconcile(serviceId: string): Promise<void> {
-    const { store, clock, random, answers } = this.options;
+    const { store, clock, random, requestStats } = this.options;
     let plan: ReconcilePlan | undefined;
     await commitFirstBatch(store, (view) => {
       plan = reconcileServiceById(
-        { view, now: clock.now(), newId: () => generateId(random), answers },
+        { view, now: clock.now(), newId: () => generateId(random), requestStats },
         serviceId,
         this.#checkTimeZone,
       );

@@ -22,19 +22,19 @@ import { getUpdateRules } from '../../rules/tasks/update-rules.js';
  */
 export interface UpdateFailure {
   /** The task that caused the failure. Undefined if no single task did. */
-  culprit?: Task;
+  failedTask?: Task;
   because: string;
   reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
 }
 
-export function toUpdateFailure(culprit: Task): UpdateFailure {
-  const { id, status } = culprit;
-  if (isPortOverdue(culprit))
-    return { culprit, reason_code: 'port_overdue', because: `since task ${id} is not ready: ${status.err}` };
-  const because = isRunningButNotReady(culprit)
+export function toUpdateFailure(failedTask: Task): UpdateFailure {
+  const { id, status } = failedTask;
+  if (isPortOverdue(failedTask))
+    return { failedTask, reason_code: 'port_overdue', because: `since task ${id} is not ready: ${status.err}` };
+  const because = isRunningButNotReady(failedTask)
     ? `since task ${id} is ${status.err}`
     : `due to failure or early termination of task ${id}`;
-  return { culprit, reason_code: 'task_failed', because };
+  return { failedTask, reason_code: 'task_failed', because };
 }
 
 /**
@@ -44,7 +44,7 @@ export function toUpdateFailure(culprit: Task): UpdateFailure {
 export function pauseOrRollBack(
   plan: ReconcilePlan,
   service: Service,
-  { culprit, because, reason_code }: UpdateFailure,
+  { failedTask, because, reason_code }: UpdateFailure,
 ): void {
   const { previous_spec: previous } = service;
   /** A database schema migration is never rolled back automatically, since the schema may already be newer. */
@@ -65,10 +65,10 @@ export function pauseOrRollBack(
      * The node rejected the task before the new version could run, as after a failed pull. A `final` rejection means
      * that the version itself is invalid.
      */
-    const isUntried = culprit?.status.state === 'rejected' && !culprit.status.final;
+    const isUntried = failedTask?.status.state === 'rejected' && !failedTask.status.final;
     /** Tells the periodic check for newer images whether to try this image again, or to skip it. */
     const auto_update_status = isUntried
-      ? buildStatusAfterFailedPull(service, culprit.status.err, plan.now)
+      ? buildStatusAfterFailedPull(service, failedTask.status.err, plan.now)
       : buildStatusAfterRollback(service, previous);
     const restored: Service = {
       ...service,

@@ -37,7 +37,7 @@ test('stop: is refused while an older manager would drop it', async () => {
 test('stop: an update keeps a service stopped, and a new service of a stopped stack is stopped too', async (t) => {
   const [host] = await startCluster(t, ['a']);
   const { control, manager } = host!;
-  await until('it leads', () => manager.standing.leader);
+  await until('it leads', () => manager.raftStatus.leader);
   const specOf = (name: string, image = 'v1') => ({
     name,
     labels: { [STACK_LABEL]: 'shop' },

@@ -31,7 +31,7 @@ export class RevisionRecorder extends KeyedLoop {
     let recheckAt: Millis | undefined;
     await store.update((view) => {
       const decision = decideHistoryChanges({ view, now: clock.now() }, serviceId);
-      recheckAt = decision.again;
+      recheckAt = decision.recheckAt;
       return decision.changes;
     });
     if (recheckAt !== undefined) this.enqueueAfter(serviceId, recheckAt - clock.now());
@@ -63,7 +63,7 @@ export class RevisionRecorder extends KeyedLoop {
 function decideHistoryChanges(
   storeAtTime: StoreMoment,
   serviceId: string,
-): { changes: StoreChange[]; again?: Millis | undefined } {
+): { changes: StoreChange[]; recheckAt?: Millis | undefined } {
   const history = storeAtTime.view.serviceRevisions.byService(serviceId);
   const service = storeAtTime.view.services.get(serviceId);
   if (!service) return { changes: history.map(toRemoval) };
@@ -73,12 +73,12 @@ function decideHistoryChanges(
   if (refreshed)
     return {
       changes: [...changes, { action: 'update', kind: 'service_revision', object: refreshed }],
-      again: storeAtTime.now,
+      recheckAt: storeAtTime.now,
     };
   if (current?.outcome === 'well') return { changes };
-  const { outcome, again: recheckAt } = computeCurrentOutcome(storeAtTime, service);
+  const { outcome, recheckAt } = computeCurrentOutcome(storeAtTime, service);
   const outcomeWrite = buildOutcomeWrite(service, history, outcome);
-  return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, again: recheckAt };
+  return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, recheckAt };
 }
 
 /**

@@ -56,7 +56,7 @@ export function* previewDrain(
       successors.set(task, createSuccessor(task, service, view, now, index));
     const newTasks = leaving.flatMap((task) => successors.get(task) ?? []);
     return [
-      { service, succession: { restarted: leaving, stopped: [], leaving, coming: newTasks, created: newTasks.length } },
+      { service, taskChanges: { restarted: leaving, stopped: [], leaving, added: newTasks, created: newTasks.length } },
     ];
   });
   for (const task of successors.keys()) schedulerState.resetTask(task.id, undefined);

@@ -87,8 +87,8 @@ export function* simulateChanges(
     const taskChanges = isSkipped
       ? predictRemoval(service, view)
       : yield* predictTaskChanges(service, view, now, Math.max(1, replicaBudget));
-    replicaBudget -= Math.max(0, taskChanges.coming.length - taskChanges.restarted.length);
-    const change = { service, succession: taskChanges };
+    replicaBudget -= Math.max(0, taskChanges.added.length - taskChanges.restarted.length);
+    const change = { service, taskChanges };
     proposed.push(change);
     stopFirstCounts.set(service, countStopFirstTasks(state, change, action));
     downtimes.push(...predictUpdateDowntime(state, change, action));
@@ -98,10 +98,10 @@ export function* simulateChanges(
   for (const { id } of reserved) state.resetTask(id, undefined);
   const removals = remove_services.flatMap((name) => {
     const service = view.services.byName(name);
-    return service ? [{ service, succession: predictRemoval(service, view) }] : [];
+    return service ? [{ service, taskChanges: predictRemoval(service, view) }] : [];
   });
   const allChanges = [...proposed, ...removals];
-  for (const { succession: taskChanges } of allChanges)
+  for (const { taskChanges } of allChanges)
     yield* forEachInSteps(taskChanges.leaving, ({ id }) => state.resetTask(id, undefined));
   for (const { service } of proposed) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
@@ -109,11 +109,11 @@ export function* simulateChanges(
     downtimes.push(...predictScheduledDowntime(draft, service, view.services.get(service.id)?.spec)),
   );
   yield* addDraftVolumes(draft, allChanges);
-  for (const task of allChanges.flatMap(({ succession: taskChanges }) => taskChanges.leaving))
+  for (const task of allChanges.flatMap(({ taskChanges }) => taskChanges.leaving))
     if (runsKnownServer(task, view)) draft.tasks.put(toStopped(task));
-  const leaving = new Set(allChanges.flatMap(({ succession: taskChanges }) => taskChanges.leaving.map(({ id }) => id)));
-  for (const { service, succession: taskChanges } of allChanges)
-    yield* forEachInSteps(taskChanges.coming, (task) =>
+  const leaving = new Set(allChanges.flatMap(({ taskChanges }) => taskChanges.leaving.map(({ id }) => id)));
+  for (const { service, taskChanges } of allChanges)
+    yield* forEachInSteps(taskChanges.added, (task) =>
       state.resetTask(task.id, attachToOwner(task, service, draft, leaving)),
     );
   const decisions = yield* scheduleForPreview(state, now);
@@ -125,7 +125,7 @@ export function* simulateChanges(
     (downtime) => downtime.action !== action || !unschedulable.includes(downtime.service),
   );
   return {
-    services: yield* mapInSteps(allChanges, ({ service, succession: taskChanges }) => ({
+    services: yield* mapInSteps(allChanges, ({ service, taskChanges }) => ({
       ...toServicePreview(service.spec.name, taskChanges, decisions),
       stopped_first_tasks: stopFirstCounts.get(service) ?? 0,
     })),
@@ -162,9 +162,9 @@ export function* scheduleForPreview(state: ClusterState, now: Millis): PausableW
 export function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedServiceUpdate[]): PausableWork {
   if (!tracksVolumes(draft.cluster())) return;
   const names = new Set<string>();
-  for (const { service, succession: taskChanges } of changes) {
-    const { leaving, restarted, coming } = taskChanges;
-    const [stopping, starting] = [leaving.filter(hasVolumes), coming.filter(hasVolumes)];
+  for (const { service, taskChanges } of changes) {
+    const { leaving, restarted, added } = taskChanges;
+    const [stopping, starting] = [leaving.filter(hasVolumes), added.filter(hasVolumes)];
     for (const task of stopping) {
       if (restarted.includes(task) && startsBesideOld([task], service, draft)) continue;
       draft.tasks.put(toStopped(task));
@@ -206,7 +206,7 @@ function buildProposedService(view: StoreView, spec: ServiceSpec, index: number)
 
 function predictRemoval(service: Service, view: StoreView): PredictedTaskChanges {
   const leaving = [...view.tasks.byService(service.id)].filter((task) => !hasTerminated(task));
-  return { restarted: [], stopped: leaving.filter(isDesiredToRun), leaving, coming: [], created: 0 };
+  return { restarted: [], stopped: leaving.filter(isDesiredToRun), leaving, added: [], created: 0 };
 }
 
 function toServicePreview(
@@ -214,7 +214,7 @@ function toServicePreview(
   taskChanges: PredictedTaskChanges,
   decisions: ReadonlyMap<string, SchedulingDecision>,
 ): Omit<ServicePreview, 'stopped_first_tasks'> {
-  const unplaced = taskChanges.coming.filter((task) => decisions.get(task.id)?.node === undefined);
+  const unplaced = taskChanges.added.filter((task) => decisions.get(task.id)?.node === undefined);
   return {
     name,
     created_tasks: taskChanges.created,
@@ -231,11 +231,11 @@ function toServicePreview(
  * Tasks without a slot stay on their node.
  */
 function listMovedTasks(
-  { restarted, coming }: PredictedTaskChanges,
+  { restarted, added }: PredictedTaskChanges,
   decisions: ReadonlyMap<string, SchedulingDecision>,
 ): Task[] {
   if (restarted.length === 0) return [];
-  const nodes = new Map(coming.map((task) => [task.slot, decisions.get(task.id)?.node?.id]));
+  const nodes = new Map(added.map((task) => [task.slot, decisions.get(task.id)?.node?.id]));
   return restarted.filter(
     (task) => task.slot > 0 && (nodes.get(task.slot) ?? getDataNodeId(task)) !== getDataNodeId(task),
   );

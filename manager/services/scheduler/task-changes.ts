@@ -23,7 +23,7 @@ export interface PredictedTaskChanges {
   /** All tasks that free their resources. */
   leaving: Task[];
   /** New tasks that need a node as soon as the change is made. */
-  coming: Task[];
+  added: Task[];
   /** The number of all tasks that the change creates. For a job, this can be more than run at once. */
   created: number;
   /**
@@ -42,8 +42,7 @@ export function* predictTaskChanges(
   newTasksMax: number,
 ): PausableWork<PredictedTaskChanges> {
   const isScheduledForLater = service.spec.schedule !== '' && !service.job_status;
-  if (isScheduledForLater || service.stopped)
-    return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
+  if (isScheduledForLater || service.stopped) return { restarted: [], stopped: [], leaving: [], added: [], created: 0 };
   switch (getServiceMode(service.spec)) {
     case 'replicated':
       return yield* predictForReplicas(service, view, now, newTasksMax);
@@ -96,11 +95,11 @@ function* predictForReplicas(
     numbers.push(number);
   }
   const tasksBySlot = new Map(slots.map(({ place, tasks }) => [place.slot, tasks]));
-  const coming = yield* mapInSteps(numbers.entries(), ([index, slot]) =>
+  const added = yield* mapInSteps(numbers.entries(), ([index, slot]) =>
     createPreviewTask(service, view, now, index, { slot }, tasksBySlot.get(slot)),
   );
   const untried = replicas - simulatedCount;
-  return { restarted, stopped, leaving: [...leaving, ...stopped], coming, created: coming.length + untried, untried };
+  return { restarted, stopped, leaving: [...leaving, ...stopped], added, created: added.length + untried, untried };
 }
 
 /**
@@ -114,7 +113,7 @@ function* predictForNodes(
   isOld: (task: Task) => boolean,
 ): PausableWork<PredictedTaskChanges> {
   const byNode = groupBy(view.tasks.byService(service.id), (task) => task.node_id);
-  const result: PredictedTaskChanges = { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
+  const result: PredictedTaskChanges = { restarted: [], stopped: [], leaving: [], added: [], created: 0 };
   const isJob = getServiceMode(service.spec) === 'global_job';
   for (const node of [...view.nodes.values()]) {
     yield;
@@ -129,11 +128,11 @@ function* predictForNodes(
     if (live.length === 0 && isJob && tasks.some((task) => !isOld(task))) continue;
     result.restarted.push(...live.slice(-1));
     result.leaving.push(...live);
-    result.coming.push(createPreviewTask(service, view, now, result.coming.length, { node_id: node.id }));
+    result.added.push(createPreviewTask(service, view, now, result.added.length, { node_id: node.id }));
   }
   result.stopped = [...byNode.values()].flat().filter(isLive);
   result.leaving.push(...result.stopped);
-  result.created = result.coming.length;
+  result.created = result.added.length;
   return result;
 }
 
@@ -147,20 +146,20 @@ function* predictForReplicatedJob(
   const tasks = [...view.tasks.byService(service.id)];
   // An execution of the job that is in progress continues unchanged.
   if (tasks.some((task) => task.job_iteration?.index === getJobIteration(service))) {
-    return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
+    return { restarted: [], stopped: [], leaving: [], added: [], created: 0 };
   }
   const initialCount = Math.min(concurrent, total);
   const leaving = tasks.filter(isLive);
   const indexes = Array<undefined>(Math.min(initialCount, newTasksMax)).keys();
-  const coming = yield* mapInSteps(indexes, (index) =>
+  const added = yield* mapInSteps(indexes, (index) =>
     createPreviewTask(service, view, now, index, { slot: index + 1 }),
   );
-  const untried = initialCount - coming.length;
+  const untried = initialCount - added.length;
   return {
     restarted: leaving.slice(0, total),
     stopped: leaving.slice(total),
     leaving,
-    coming,
+    added,
     created: total,
     untried,
   };

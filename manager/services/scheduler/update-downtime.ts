@@ -19,7 +19,7 @@ export interface PredictedServiceUpdate {
    * The tasks that the change affects: old tasks that are `restarted` or `stopped` without a successor, all that free
    * their resources (`leaving`), and the new ones (`coming`).
    */
-  succession: PredictedTaskChanges;
+  taskChanges: PredictedTaskChanges;
 }
 
 type UpdateAction = 'update' | 'rollback';
@@ -30,12 +30,12 @@ type UpdateAction = 'update' | 'rollback';
  */
 export function countStopFirstTasks(
   state: ClusterState,
-  { service, succession }: PredictedServiceUpdate,
+  { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): number {
-  if (succession.coming.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
-  const writers = succession.restarted.filter((task) => findStopFirstReason(task, service, state.view));
-  return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
+  if (taskChanges.added.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
+  const writers = taskChanges.restarted.filter((task) => findStopFirstReason(task, service, state.view));
+  return writers.length > 0 ? writers.length : countWithoutRoom(state, taskChanges);
 }
 
 /**
@@ -44,12 +44,12 @@ export function countStopFirstTasks(
  */
 export function predictUpdateDowntime(
   state: ClusterState,
-  { service, succession }: PredictedServiceUpdate,
+  { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): ServiceDowntime[] {
-  const { restarted, stopped, leaving, coming } = succession;
+  const { restarted, stopped, leaving, added } = taskChanges;
   // Canaries (trial tasks of the new version) start beside the old tasks, and serve while the others are replaced.
-  if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
+  if (added.length === 0 || (action === 'update' && service.spec.canary)) return [];
   const stopping = new Set(stopped);
   const serving = listServingTasks(state.view, service).filter((task) => !stopping.has(task));
   if (serving.length === 0) {
@@ -59,23 +59,23 @@ export function predictUpdateDowntime(
     return predictDowntime(state.view, service, action, stopped, overrides);
   }
   const replaced = leaving.filter((task) => !stopping.has(task));
-  const lacksRoom = countWithoutRoom(state, succession) === restarted.length;
+  const lacksRoom = countWithoutRoom(state, taskChanges) === restarted.length;
   return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
 }
 
 /** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
 export function fitsNowhere(
-  { succession }: PredictedServiceUpdate,
+  { taskChanges }: PredictedServiceUpdate,
   decisions: ReadonlyMap<string, SchedulingDecision>,
   view: StoreView,
 ): boolean {
-  const { restarted, stopped, coming } = succession;
-  if (stopped.length > 0 || coming.some(({ id }) => decisions.get(id)?.node)) return false;
-  return !restarted.some((old, index) => coming[index] && fitsOnNode(view, coming[index], old.node_id, old));
+  const { restarted, stopped, added } = taskChanges;
+  if (stopped.length > 0 || added.some(({ id }) => decisions.get(id)?.node)) return false;
+  return !restarted.some((old, index) => added[index] && fitsOnNode(view, added[index], old.node_id, old));
 }
 
 /** Returns for how many restarted tasks a successor does not fit beside them. */
-function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: PredictedTaskChanges): number {
+function countWithoutRoom(state: ClusterState, { restarted, added: [first] }: PredictedTaskChanges): number {
   if (!first || restarted.length === 0) return 0;
   const requirements = TaskRequirements.forTask(first, state.view);
   const fitsOnNode = (nodeId: string): boolean => {
@@ -92,11 +92,11 @@ function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: P
  */
 export function reserveRoom(
   state: ClusterState,
-  { service, succession }: PredictedServiceUpdate,
+  { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): Task[] {
-  const { restarted, coming } = succession;
-  const first = service.spec[`${action}_config`]?.order === 'start_first' ? coming[0] : coming[restarted.length];
+  const { restarted, added } = taskChanges;
+  const first = service.spec[`${action}_config`]?.order === 'start_first' ? added[0] : added[restarted.length];
   if (!first?.spec.resources?.reservations) return [];
   const requirements = TaskRequirements.forTask(first, state.view);
   const node = [...state.nodes.values()].find(

@@ -20,7 +20,7 @@ export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () =
     const unanswered = (): Error => swarmError('UNREACHABLE', { addr: 'the managers', detail: 'no answer' });
     const cancel = clock.after(PATIENCE, () => late.abort(unanswered()));
     try {
-      const managers = cluster.managers.filter(({ standing }) => standing.quorum);
+      const managers = cluster.managers.filter(({ raftStatus }) => raftStatus.quorum);
       if (managers.length === 0) throw unanswered();
       const { signal } = late;
       if (sink) call.signal.addEventListener('abort', () => late.abort(call.signal.reason));

@@ -48,6 +48,6 @@ export async function rebootHosts({ cluster, io }: App, site: DisruptionSite, ho
 }
 
 function getStatus({ id, daemon, manager, recordedRole: role }: Host): LocalStatus | undefined {
-  const own = manager && { quorum: manager.standing.quorum, voter: true };
+  const own = manager && { quorum: manager.raftStatus.quorum, voter: true };
   return daemon && ({ state: 'active', error: '', node_id: id, role, version: BUILD, manager: own } as LocalStatus);
 }

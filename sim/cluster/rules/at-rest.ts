@@ -34,7 +34,7 @@ function checkMembers({ view, members }: Cluster): void {
   for (const { id, manager, raftFolder } of members) {
     const { status, manager_status: stored } = must(view.nodes.get(id), 'the node of a member');
     rule(status.state === 'ready', 'nodes return', () => `${id} is ${status.state}: ${status.message}`);
-    const { members: voters = [], learners = [] } = manager?.probe.raft.status().membership ?? {};
+    const { members: voters = [], learners = [] } = manager?.metricsSource.raft.status().membership ?? {};
     const hasRole = wanted.includes(id)
       ? stored?.reachability === 'reachable' &&
         learners.length === 0 &&
@@ -49,11 +49,11 @@ function checkMembers({ view, members }: Cluster): void {
 }
 
 function checkOneState({ view, managers }: Cluster): void {
-  const others = managers.filter(({ probe }) => probe.store.view !== view);
+  const others = managers.filter(({ metricsSource }) => metricsSource.store.view !== view);
   const latest = others.length > 0 && contentOf(view);
-  for (const { probe } of others) {
-    const isSame = contentOf(probe.store.view) === latest;
-    rule(isSame, 'one state', () => `${probe.raft.status().id} has another state than the latest`);
+  for (const { metricsSource } of others) {
+    const isSame = contentOf(metricsSource.store.view) === latest;
+    rule(isSame, 'one state', () => `${metricsSource.raft.status().id} has another state than the latest`);
   }
 }
 /** The order in a table may differ, as after a snapshot. */

@@ -83,10 +83,10 @@ export class HostHistory {
       this.#updateHost(host);
     }
     this.#restores = restores;
-    const leadership = `${restores} ${leader?.id} ${leader?.manager?.probe.raft.status().term}`;
+    const leadership = `${restores} ${leader?.id} ${leader?.manager?.metricsSource.raft.status().term}`;
     if (leadership !== this.#leadership) this.leaderless.update(true);
     this.#leadership = leadership;
-    this.leaderless.update(!leader?.manager?.standing.quorum || this.get(leader).cut.isTrue);
+    this.leaderless.update(!leader?.manager?.raftStatus.quorum || this.get(leader).cut.isTrue);
     this.lateManagers.update(hosts.some(({ daemon }) => daemon?.manager && daemon.isStarved));
   }
 

@@ -222,7 +222,7 @@ export class Ledger implements DiskObserver {
       view,
       now: this.#around.clock.now(),
       times: computeAlertTimes(view.cluster()),
-      measured: NO_SAMPLES,
+      samples: NO_SAMPLES,
     };
     const services = this.#servicesOf(name).map((spec) => spec.name);
     return runToCompletion(buildHealthReport(facts))

@@ -42,8 +42,8 @@ export class Admin {
   /** Sends one request to a manager, without waiting for the answer. */
   act(manager: Manager): void {
     const { dice } = this.#around;
-    const { api, probe } = manager;
-    const { view } = probe.store;
+    const { api, metricsSource } = manager;
+    const { view } = metricsSource.store;
     const nodes = [...view.nodes.values()];
     if (nodes.length === 0) return;
     const node = dice.pick(nodes);
@@ -80,7 +80,7 @@ export class Admin {
    */
   repair(manager: Manager): void {
     const { members } = this.#cluster;
-    for (const node of manager.probe.store.view.nodes.values())
+    for (const node of manager.metricsSource.store.view.nodes.values())
       if (node.spec.availability !== 'active') this.#change(manager, node, { availability: 'active' });
     const addrs = members.flatMap((host) => (host.manager ? host.addr : []));
     for (const host of members) if (!host.managers.some((addr) => addrs.includes(addr))) host.managers = addrs;

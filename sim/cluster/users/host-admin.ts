@@ -45,7 +45,7 @@ export class HostAdmin {
   /** The real command waits until the others have taken a running manager out of their group. */
   #isCounted(host: Host): boolean {
     return this.#cluster.members.some(
-      ({ id, manager }) => id !== host.id && manager?.probe.raft.status().membership.members.includes(host.id),
+      ({ id, manager }) => id !== host.id && manager?.metricsSource.raft.status().membership.members.includes(host.id),
     );
   }
   /** Lets a host that is outside join as a new node. Stands in for the CA, which creates that node. */
@@ -113,7 +113,7 @@ export class HostAdmin {
   }
 
   #leadersStore(): MemoryStore | undefined {
-    const store = this.#cluster.leader?.manager?.probe.store;
+    const store = this.#cluster.leader?.manager?.metricsSource.store;
     return store instanceof MemoryStore ? store : undefined;
   }
 }

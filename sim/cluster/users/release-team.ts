@@ -42,7 +42,7 @@ export class ReleaseTeam {
   /** Sends one request to a manager, without waiting for the answer. */
   act(manager: Manager): void {
     const { dice } = this.#around;
-    const { view } = manager.probe.store;
+    const { view } = manager.metricsSource.store;
     const [web, migrate] = [view.services.byName(WEB), view.services.byName(MIGRATE)];
     if (web && isAwaitingPromotion(web) && dice.chance(500)) return this.#promote(manager, web);
     if (web && migrate && this.#isHandsOn && dice.chance(300)) return this.#changeByHand(manager, web, migrate);
@@ -59,7 +59,7 @@ export class ReleaseTeam {
   }
   /** Promotes the canaries that hold. */
   promote(manager: Manager): void {
-    const web = manager.probe.store.view.services.byName(WEB);
+    const web = manager.metricsSource.store.view.services.byName(WEB);
     if (web && isAwaitingPromotion(web)) this.#promote(manager, web);
   }
 
@@ -78,7 +78,7 @@ export class ReleaseTeam {
   }
   #rollBack(manager: Manager): void {
     const { dice } = this.#around;
-    const history = manager.probe.store.view.stackRevisions.byStack(STACK);
+    const history = manager.metricsSource.store.view.stackRevisions.byStack(STACK);
     if (history.length === 0) return;
     const target = dice.chance(700) ? findRollbackTarget(history) : dice.pick(history);
     if (!target || target.services.length === 0) return;
@@ -87,7 +87,7 @@ export class ReleaseTeam {
     this.#request(manager, target.services, { restores: target.number }, `roll back to revision ${target.number}`);
   }
   #request(manager: Manager, specs: readonly ServiceSpecInput[], more: DeployStackRequestInput, what: string): void {
-    const { view } = manager.probe.store;
+    const { view } = manager.metricsSource.store;
     const request = deploys.canonical({
       stack: STACK,
       id: `request-${++this.#requests}`,

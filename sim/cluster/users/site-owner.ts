@@ -20,8 +20,8 @@ export function createSite({ api }: Manager, around: Surroundings): void {
   ask(around, `create ${SITE}`, (call) => api.createService({ spec }, call));
 }
 
-export function routeSite({ api, probe }: Manager, around: Surroundings): void {
-  const found = [...probe.store.view.services.values()].find(({ spec }) => spec.name === SITE);
+export function routeSite({ api, metricsSource }: Manager, around: Surroundings): void {
+  const found = [...metricsSource.store.view.services.values()].find(({ spec }) => spec.name === SITE);
   if (!found) return; // it was refused
   const { id, version, spec: old } = found;
   const container_spec = { ...old.task_template.container_spec, image: MISSING };

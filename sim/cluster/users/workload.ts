@@ -26,8 +26,8 @@ export class Workload {
   /** Sends one request of a user to a manager, without waiting for the answer. */
   act(manager: Manager): void {
     const { dice } = this.#around;
-    const { api, probe } = manager;
-    const { view } = probe.store;
+    const { api, metricsSource } = manager;
+    const { view } = metricsSource.store;
     const services = singleServices(manager);
     if (services.length === 0 || (services.length < 5 && dice.chance(300))) {
       const spec = this.#specs.create(services, view);
@@ -46,7 +46,7 @@ export class Workload {
    * services that may never run. Scales down those that needed a node that was removed.
    */
   repair(manager: Manager): void {
-    const { view } = manager.probe.store;
+    const { view } = manager.metricsSource.store;
     // A job with a schedule may not run before the end of the simulation.
     const coming = singleServices(manager).filter(({ spec }) => spec.schedule === '');
     const names = new Set(coming.map(({ spec }) => spec.name));
@@ -75,7 +75,7 @@ export class Workload {
 }
 
 /** Those of the stack belong to release-team.ts, the database to database.ts, and the site to site-owner.ts. */
-const singleServices = ({ probe }: Manager): Service[] =>
-  [...probe.store.view.services.values()].filter(
+const singleServices = ({ metricsSource }: Manager): Service[] =>
+  [...metricsSource.store.view.services.values()].filter(
     ({ spec }) => !(STACK_LABEL in spec.labels) && ![DATABASE, SITE].includes(spec.name),
   );

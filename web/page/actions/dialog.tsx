@@ -117,7 +117,7 @@ function reportResult({ action, result, runFailure }: ActionFlowState, isClosed:
     const secret = result.secret ? `. Its signing secret is not shown again: ${result.secret} ` : '';
     resultToast.value = { tone: secret ? 'warn' : 'good', text: result.text + secret, href };
   } else if (runFailure && isClosed) {
-    const isUnknown = runFailure.is === 'unknown';
+    const isUnknown = runFailure.kind === 'unknown';
     const text = `${getTitle(action)}: ${isUnknown ? 'it is not known whether this was done' : runFailure.message}`;
     resultToast.value = { tone: isUnknown ? 'warn' : 'bad', text, href };
   }
@@ -148,8 +148,8 @@ function Notices({ state: { runFailure, planError }, isConnected }: { state: Act
   );
 }
 
-function RunFailureNotice({ runFailure: { is, message } }: { runFailure: RunFailure }) {
-  switch (is) {
+function RunFailureNotice({ runFailure: { kind, message } }: { runFailure: RunFailure }) {
+  switch (kind) {
     case 'changed':
       return (
         <Notice tone="warn">

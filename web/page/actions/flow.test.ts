@@ -21,7 +21,7 @@ function started(action: WebUiAction) {
     run: (asked, basis, handlers) => void runs.push({ action: asked, basis, handlers }),
   };
   const flow = new ActionFlow(action, server, clock, ({ result: outcome, runFailure: setback }, isClosed) =>
-    ends.push([outcome?.text ?? setback?.is, isClosed]),
+    ends.push([outcome?.text ?? setback?.kind, isClosed]),
   );
   flow.start();
   const answer = (basis: string, more: Partial<ActionPlan> = {}): void =>
@@ -88,7 +88,7 @@ test('flow: after a failed run it says why, and waits with a new plan', async ()
     runs.at(-1)?.handlers.onEnd(failure(code));
     flow.submit();
     await show(code);
-    assert.equal(flow.state.value.runFailure?.is, is);
+    assert.equal(flow.state.value.runFailure?.kind, is);
   }
   assert.deepEqual(
     runs.map(({ basis }) => basis),

@@ -26,7 +26,7 @@ export interface ActionServer<TAction = WebUiAction, Result = ActionResult> {
  * have succeeded. `refused`: any other error.
  */
 export interface RunFailure {
-  is: 'changed' | 'unknown' | 'refused';
+  kind: 'changed' | 'unknown' | 'refused';
   message: string;
 }
 
@@ -130,7 +130,7 @@ export class ActionFlow<TAction extends object = WebUiAction, Result = ActionRes
           : PLAN_CHANGED_CODES.includes(code)
             ? 'changed'
             : 'refused';
-        this.#updateState({ phase: 'planning', runFailure: { is: failureKind, message } });
+        this.#updateState({ phase: 'planning', runFailure: { kind: failureKind, message } });
         this.#onEnd(this.state.value, this.#isClosed);
         if (!this.#isClosed) this.#requestPlan();
       },

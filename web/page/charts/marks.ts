@@ -11,7 +11,7 @@ import type { AxisPeriod } from './period.js';
 export interface TimelineMark extends AxisPeriod {
   id: string;
   /** The timeline event that the mark stands for. */
-  happening: TimelineEvent;
+  event: TimelineEvent;
   /** The ids of the timeline rows that show the event: its own row or that of its deploy, and the row of its end. */
   rows: string[];
 }
@@ -34,7 +34,7 @@ export function buildMarks(events: readonly TimelineEvent[]): TimelineMark[] {
         openMarks.delete(edge.of);
         continue;
       }
-      const mark = { id, happening: event, rows: [row.id], from: time, to: edge?.is === 'begin' ? Infinity : until };
+      const mark = { id, event, rows: [row.id], from: time, to: edge?.is === 'begin' ? Infinity : until };
       if (edge?.is === 'begin') openMarks.set(edge.of, mark);
       marks.push(mark);
     }
@@ -67,7 +67,7 @@ export function groupOverlappingMarks(marks: readonly TimelineMark[], period: Ax
       last.to = Math.max(last.to, to);
     } else groups.push({ from, to, marks: [mark] });
   }
-  const isBad = ({ happening }: TimelineMark): number => Number(happening.tone === 'bad');
+  const isBad = ({ event }: TimelineMark): number => Number(event.tone === 'bad');
   for (const { marks: members } of groups) members.sort((a, b) => isBad(b) - isBad(a) || b.from - a.from);
   return groups;
 }
@@ -88,4 +88,4 @@ export function findMarkGroupAtPointer(
 
 /** Returns the marks of one kind, each reduced to its start time. */
 export const listStartMarks = (marks: readonly TimelineMark[], kind: TimelineEntryKind): TimelineMark[] =>
-  marks.filter(({ happening }) => happening.kind === kind).map((mark) => ({ ...mark, to: mark.from }));
+  marks.filter(({ event }) => event.kind === kind).map((mark) => ({ ...mark, to: mark.from }));

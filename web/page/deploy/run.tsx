@@ -31,7 +31,7 @@ export interface DeployDialogProps {
  * The hint for each kind of failed deploy. `changed`: the cluster has changed since the plan was made. `unknown`: the
  * deploy may have been submitted. `refused`: any other error.
  */
-const FAILURE_HINTS: Record<RunFailure['is'], string> = {
+const FAILURE_HINTS: Record<RunFailure['kind'], string> = {
   changed: 'This is the new plan.',
   unknown: 'If the deploy has started, it continues. This plan shows the remaining changes.',
   refused: '',
@@ -100,8 +100,8 @@ export function DeployDialog(props: DeployDialogProps) {
     <Dialog title={`Deploy ${stack}`} onClose={onClose} footer={footer}>
       {runFailure && (
         <div role="alert">
-          <Notice tone={runFailure.is === 'refused' ? 'bad' : 'warn'}>
-            <Sentence text={runFailure.message} /> {FAILURE_HINTS[runFailure.is]}
+          <Notice tone={runFailure.kind === 'refused' ? 'bad' : 'warn'}>
+            <Sentence text={runFailure.message} /> {FAILURE_HINTS[runFailure.kind]}
           </Notice>
         </div>
       )}

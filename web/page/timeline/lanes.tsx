@@ -38,7 +38,7 @@ export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProp
   const { period } = axis;
   /** The times whose events are missing. */
   const gaps: AxisPeriod[] = [
-    ...marks.filter(({ happening, to }) => happening.kind === 'gap' && to >= period.from),
+    ...marks.filter(({ event, to }) => event.kind === 'gap' && to >= period.from),
     ...(cutAt === null ? [] : [{ from: period.from, to: cutAt }]),
   ];
   return (
@@ -61,8 +61,8 @@ export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProp
  * `to` is Infinity while that condition lasts. Once it has ended, the mark is shown as a warning and never red, even if
  * its node has a new problem.
  */
-function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
-  return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };
+function getMarkTone({ event, to }: TimelineMark): { tone: StatusTone } {
+  return { tone: event.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(event) };
 }
 
 type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'selection'> & {
@@ -76,7 +76,7 @@ function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   const markGroups = useMemo(
     () =>
       groupOverlappingMarks(
-        marks.filter(({ happening }) => happening.kind === kind),
+        marks.filter(({ event }) => event.kind === kind),
         period,
         width,
       ),

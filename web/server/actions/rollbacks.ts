@@ -51,7 +51,7 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
           rollback.warnings,
         );
       const hasFailed = history.some((entry) => entry.number === number && entry.outcome === 'failed');
-      const why = number === undefined ? 'undoes its last change' : `back to revision ${number}`;
+      const reason = number === undefined ? 'undoes its last change' : `back to revision ${number}`;
       const notes = [
         ...(isAwaitingPromotion(service) ? ['the canaries stop'] : []),
         ...(isNewRun(spec, service.spec) ? ['the job runs again'] : []),
@@ -62,7 +62,7 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
       ];
       const text = `service ${spec.name} is being rolled back${number === undefined ? '' : ` to revision ${number}`}`;
       return {
-        plan: await buildServicePlan(context, { command, service, spec, why, notes, warnings, isRollback: true }),
+        plan: await buildServicePlan(context, { command, service, spec, reason, notes, warnings, isRollback: true }),
         run: () => rollBackService(context, rollback).then(() => ({ text })),
       };
     },

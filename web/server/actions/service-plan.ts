@@ -54,13 +54,13 @@ export interface ServiceUpdateInput {
   service: Service;
   spec: ServiceSpec;
   isRollback?: boolean;
-  why?: string;
+  reason?: string;
   notes?: readonly string[];
   warnings?: readonly string[];
 }
 
 export async function buildServicePlan(context: WebUiCallContext, update: ServiceUpdateInput): Promise<ActionPlan> {
-  const { command, service, spec, why = '', notes = [], warnings = [] } = update;
+  const { command, service, spec, reason = '', notes = [], warnings = [] } = update;
   const isTooLarge = (spec.mode.replicated?.replicas ?? 0) > FORECAST_TASKS_MAX;
   const [forecast, differences] = await Promise.all([
     isTooLarge ? EMPTY_FORECAST : forecastSpecs(context, [spec], update.isRollback),
@@ -70,7 +70,11 @@ export async function buildServicePlan(context: WebUiCallContext, update: Servic
   const stack = spec.labels[STACK_LABEL];
   return createPlan(command, [service.id, service.spec, spec], {
     changes: [
-      createChange('update', 'service', spec.name, { why, differences, effects: listServiceEffects(spec, forecast) }),
+      createChange('update', 'service', spec.name, {
+        why: reason,
+        differences,
+        effects: listServiceEffects(spec, forecast),
+      }),
     ],
     notes: [
       ...notes,

@@ -29,7 +29,7 @@ const RELOAD_AFTER_SECONDS = 5;
 
 export interface WebUiListenerOptions {
   /** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
-  entrance: WebUiExposure;
+  exposure: WebUiExposure;
   /** Returns the current server. Throws PAGE_UNAVAILABLE while there is none. */
   getServer: () => WebUiServer;
   log: Log;
@@ -47,7 +47,7 @@ export class WebUiListener {
 
   constructor(options: WebUiListenerOptions) {
     this.#options = options;
-    const hasTls = options.entrance.kind === 'tls';
+    const hasTls = options.exposure.kind === 'tls';
     const server = hasTls
       ? https.createServer({ ...SERVER_OPTIONS, ...TLS_OPTIONS })
       : http.createServer(SERVER_OPTIONS);
@@ -85,7 +85,7 @@ export class WebUiListener {
   async #handleRequest(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     response.setHeaders(SECURITY_HEADERS);
     try {
-      checkRequest(request, this.#options.entrance);
+      checkRequest(request, this.#options.exposure);
       await this.#options.getServer().handleRequest(request, response);
     } catch (error) {
       const { code, httpStatus, message } = this.#toSwarmError(error);
@@ -96,7 +96,7 @@ export class WebUiListener {
 
   async #handleUpgrade(request: http.IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
     try {
-      checkRequest(request, this.#options.entrance);
+      checkRequest(request, this.#options.exposure);
       const webUi = this.#options.getServer();
       const signIn = await webUi.authenticateUpgrade(request);
       if (!this.#connections.admit(socket))

@@ -41,7 +41,7 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
   return {
     deadline: node.spec.drain_deadline,
     left: listUndrainedServices(node, tasks, (id) => state.getNodeName(id))
-      .flatMap(({ left }) => left)
+      .flatMap(({ remaining }) => remaining)
       .map(({ task, reason = '' }) => ({ taskId: task.id, reason })),
   };
 }

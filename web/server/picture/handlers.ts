@@ -12,7 +12,7 @@ export const pictureHandlers: CallHandlerMap<PictureCalls> = {
     role: 'view',
     request: emptySchema,
     // No updates are queued for a slow tab. If the tab has missed one, it gets a new snapshot once it has caught up.
-    async serve(_, { picture, call }, channel) {
+    async serve(_, { summaryPublisher, call }, channel) {
       /**
        * `behind`: the socket is full, but the tab has been sent every update. `missed`: an update was dropped while the
        * socket was full.
@@ -28,10 +28,10 @@ export const pictureHandlers: CallHandlerMap<PictureCalls> = {
       const catchUp = (): void => {
         const hasMissed = state === 'missed';
         state = 'current';
-        if (hasMissed) send(picture.getSnapshot());
+        if (hasMissed) send(summaryPublisher.getSnapshot());
       };
-      const unsubscribe = picture.onChange(send);
-      send(picture.getSnapshot());
+      const unsubscribe = summaryPublisher.onChange(send);
+      send(summaryPublisher.getSnapshot());
       await once(call.signal, 'abort');
       unsubscribe();
     },

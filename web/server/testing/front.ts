@@ -14,12 +14,12 @@ import { Visitor } from './visitor.js';
 let files: Promise<StaticFiles> | undefined;
 
 /** The returned clock is that of the links. */
-export async function testFront(t: TestContext, backend: WebUiBackend, entrance: WebUiExposure = LOOPBACK) {
+export async function testFront(t: TestContext, backend: WebUiBackend, exposure: WebUiExposure = LOOPBACK) {
   const clock = new SimClock();
   const signIns = new LocalSignInRegistry({ clock, random: backend.random });
   const about = { files: await (files ??= StaticFiles.load()), host: 'h1', version: 'test' };
   const page = new WebUiServer({ backend: { ...backend, localSignIns: signIns }, signIns, ...about });
-  const front = new WebUiListener({ entrance, getServer: () => page, log: backend.log });
+  const front = new WebUiListener({ exposure, getServer: () => page, log: backend.log });
   t.after(() => (page.close(), front.close()));
   await once(front.server.listen(0, '127.0.0.1'), 'listening');
   const { port } = front.server.address() as AddressInfo;

@@ -107,8 +107,8 @@ function handleShipResult(
 }
 
 /**
- * Handles the list of what the backup target has. Notes the obsolete parts (`needless`) for deletion, and the earliest
- * time that can be restored.
+ * Handles the list of what the backup target has. Notes the obsolete parts (`obsoleteParts`) for deletion, and the
+ * earliest time that can be restored.
  */
 function handleListResult(
   { volume, status, now }: ArchiveState,
@@ -131,7 +131,7 @@ function handleListResult(
     return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
   return {
     status: { restorable_from: baseBackups.find((base) => base.chain === chain)?.ended ?? '' },
-    ...(obsolete.length > 0 && { progress: { needless: obsolete } }),
+    ...(obsolete.length > 0 && { progress: { obsoleteParts: obsolete } }),
   };
 }
 

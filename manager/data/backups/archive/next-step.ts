@@ -271,7 +271,7 @@ function recordReceivedPosition(state: ArchiveState, { receiver, recordEnd }: Da
   if (receiver !== 'current') return undefined;
   const { progress, status } = state;
   return updateStatus(state, {
-    received_until: formatRfc3339(progress.began),
+    received_until: formatRfc3339(progress.startedAt),
     received_position: recordEnd || status.received_position,
   });
 }
@@ -316,18 +316,18 @@ function awaitReceiver(state: ArchiveState, report: DatabaseReport): OptionalSte
 }
 
 /**
- * Removes the parts that no base backup needs. The call `list` finds them (`progress.needless`), and the call `forget`
- * deletes them. `memory.tidied` records the last search: its time, and the newest backup at that time.
+ * Removes the parts that no base backup needs. The call `list` finds them (`progress.obsoleteParts`), and the call
+ * `forget` deletes them. `memory.lastCleanup` records the last search: its time, and the newest backup at that time.
  */
 function pruneParts(state: ArchiveState): OptionalStep {
   const { view, volume, status, progress, memory, monotonic } = state;
-  const { at = -Infinity, snapshot } = memory.tidied ?? {};
+  const { at = -Infinity, snapshot } = memory.lastCleanup ?? {};
   const { last_snapshot: last } = volume.backup_status;
   const isDue = snapshot !== last || monotonic - at >= limits.archive_tidy_ms;
-  if (!status.has_base || !(isDue || progress.needless) || isAnyArchiveBeingRead(view)) return undefined;
-  if (progress.needless) return callOnce(state, { kind: 'forget', snapshots: progress.needless });
+  if (!status.has_base || !(isDue || progress.obsoleteParts) || isAnyArchiveBeingRead(view)) return undefined;
+  if (progress.obsoleteParts) return callOnce(state, { kind: 'forget', snapshots: progress.obsoleteParts });
   const listing = callOnce(state, { kind: 'list' });
-  return listing && { ...listing, memory: { tidied: { at: monotonic, snapshot: last } } };
+  return listing && { ...listing, memory: { lastCleanup: { at: monotonic, snapshot: last } } };
 }
 
 /** Whether any restore is running. Restores take no lock, and may read the WAL of another volume. */
@@ -336,7 +336,7 @@ const isAnyArchiveBeingRead = (view: StoreView): boolean =>
 
 const scheduleNextReconciliation = ({ progress, now }: ArchiveState): ArchiveStep => ({
   memory: { waitsSince: undefined },
-  next: Math.max(limits.archive_look_ms, Math.min(progress.began - now, 0) + limits.archive_interval_ms),
+  next: Math.max(limits.archive_look_ms, Math.min(progress.startedAt - now, 0) + limits.archive_interval_ms),
 });
 
 /** Drops the replication slot. Otherwise the database would keep WAL that nobody reads. */

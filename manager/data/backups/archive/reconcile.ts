@@ -47,7 +47,7 @@ async function executeSteps(
   memory: ArchiveMemory,
   signal: AbortSignal,
 ): Promise<Millis | 'on change'> {
-  const progress: ArchiveProgress = { began: clock.now(), task: findArchivedTask(store.view, initial), called: [] };
+  const progress: ArchiveProgress = { startedAt: clock.now(), task: findArchivedTask(store.view, initial), called: [] };
   let volume = initial;
 
   const commit = async (decide: (state: ArchiveState) => ArchiveStep): Promise<ArchiveStep> => {

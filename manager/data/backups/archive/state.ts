@@ -30,12 +30,12 @@ export interface ArchiveMemory {
    * When the archive was last searched for obsolete parts (in monotonic time), and the restic snapshot id of the latest
    * backup at that time.
    */
-  tidied?: { at: Millis; snapshot: string };
+  lastCleanup?: { at: Millis; snapshot: string };
 }
 
 /** What this reconciliation has found out so far. */
 export interface ArchiveProgress {
-  began: Millis;
+  startedAt: Millis;
   /** The task whose WAL is archived. Undefined if no task is serving, or the volume no longer needs an archive. */
   task: Task | undefined;
   /** The state of the database's WAL, as the call `examine` has returned it. */
@@ -43,7 +43,7 @@ export interface ArchiveProgress {
   /** Whether it has been decided which chain the database's WAL, as described in `report`, belongs to. */
   isJoined?: boolean;
   /** Parts that no base backup needs. */
-  needless?: string[];
+  obsoleteParts?: string[];
   /** The error of a failed call that the rest of the reconciliation does not depend on. */
   failure?: string;
   /** The calls that have been made, successfully or not. No call is made twice. */

@@ -38,9 +38,9 @@ export class BackupWorld {
     const options = { ...cluster.options, callNode: withPasswordGuard(cluster.store, this.nodes.call) };
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
-    const own = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
+    const localManager = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
     const dial = (): Promise<never> => Promise.reject(new Error('no test dials'));
-    this.#loops = [new VolumeTracker(options), ...createVolumeLoops({ ...options, own, dial })];
+    this.#loops = [new VolumeTracker(options), ...createVolumeLoops({ ...options, localManager, dial })];
     cluster.store.watch(({ events }) => {
       for (const event of events)
         if (event.kind === 'volume' && event.action === 'update' && event.object.hold && !event.old.hold) this.holds++;

@@ -71,15 +71,15 @@ export class StandbyWorld {
     this.volumes = new VolumeApi(options);
     this.backups = new BackupApi(options);
     const procedures = { backup: createBackupProcedure(options.callNode), restore: createRestoreProcedure(options) };
-    const measured: Pick<HealthSamples, 'getHostSample'> = {
+    const samples: Pick<HealthSamples, 'getHostSample'> = {
       getHostSample: (id) =>
         this.freeBytes.has(id)
           ? ({ engine_disk: { used: 0, total: this.freeBytes.get(id) } } as HostSample)
           : undefined,
     };
-    const lines = { read: () => Readable.from([[{ data: Buffer.from(this.log) }]]) };
+    const logReader = { read: () => Readable.from([[{ data: Buffer.from(this.log) }]]) };
     for (const Loop of [StandbyLoop, RebootLoop, LossRestorer, VolumeOperationLoop])
-      new Loop({ ...options, procedures, measured, lines }).start();
+      new Loop({ ...options, procedures, samples, logReader }).start();
   }
 
   static async inSync(policy: VolumePolicyInput = {}): Promise<StandbyWorld> {
@@ -150,7 +150,7 @@ export class StandbyWorld {
   /** Returns the problem that this rule of `swarm status` finds, or "". */
   problem(code: string): string {
     const { view, clock } = this.cluster;
-    const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+    const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
     const found = runToCompletion(runHealthRules(facts)).problems.find(({ rule }) => rule.code === code);
     return found ? [found.text, found.detail, found.advice].join('\n') : '';
   }

@@ -57,7 +57,7 @@ async function world(answers: Answers, engineHas: string[] = []) {
     signal.throwIfAborted();
     return {};
   }) as CallNode;
-  const lines: TaskLogReader = {
+  const logReader: TaskLogReader = {
     async *read() {
       const past = engineHas.map(
         (text, i) => ({ stream: 'stdout', timestamp: at(i), data: Buffer.from(text) }) as const,
@@ -65,7 +65,7 @@ async function world(answers: Answers, engineHas: string[] = []) {
       yield await Promise.resolve(past);
     },
   };
-  const logs = new LogBroker({ store, clock, lines, callNode });
+  const logs = new LogBroker({ store, clock, logReader, callNode });
   const search = async (some: Partial<SearchLogsRequest> = {}) => {
     const got: SearchLogsResponse[] = [];
     const request = { scope: null, filter: ALL, newest_first: false, limit: 0, spans: 0, task_limit: 0, ...some };

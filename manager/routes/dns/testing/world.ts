@@ -113,7 +113,7 @@ export class DnsWorld {
   /** Returns the rules that find something wrong with a zone. */
   problems(): string[] {
     const { view } = this.store;
-    const facts = { view, now: this.clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+    const facts = { view, now: this.clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
     return runToCompletion(runHealthRules(facts)).problems.flatMap(({ rule, subject }) =>
       subject.kind === 'dns_zone' ? rule.code : [],
     );
