@@ -6,6 +6,7 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import type { TestRun } from './run-tests.js';
 
 interface Prepared {
   dir: string;
@@ -13,7 +14,7 @@ interface Prepared {
   program: string;
 }
 
-function prepare(t: TestContext, files: Record<string, string>, skipsFail = false): Prepared {
+function prepare(t: TestContext, files: Record<string, string>, more: Partial<TestRun> = {}): Prepared {
   const dir = mkdtempSync(join(tmpdir(), 'swarm-run-tests-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const paths = Object.entries(files).map(([name, text]) => {
@@ -23,13 +24,13 @@ function prepare(t: TestContext, files: Record<string, string>, skipsFail = fals
   });
   mkdirSync(join(dir, 'dist'));
   const program = join(dir, 'program.mjs');
-  const options = JSON.stringify({ files: paths, perCore: { always: 0, most: 0 }, verbose: false }).slice(1, -1);
+  const options = JSON.stringify({ files: paths, perCore: { always: 0, most: 0 }, verbose: false, ...more });
   const lines = [
     `import { runTests } from "${import.meta.resolve('./run-tests.js')}";`,
     `import { Journal, TimeRecord } from "${import.meta.resolve('./test-record.js')}";`,
     `const record = new TimeRecord(import.meta.dirname);`,
     `const journal = Journal[process.argv[2] ?? 'begin'](import.meta.dirname + '/journal');`,
-    `console.log(JSON.stringify(await runTests({ ${options}, skipsFail: ${skipsFail}, record, journal })));`,
+    `console.log(JSON.stringify(await runTests({ ...${options}, record, journal })));`,
   ];
   writeFileSync(program, lines.join('\n'));
   return { dir, program };
@@ -46,7 +47,7 @@ const runTestsOn = (t: TestContext, files: Record<string, string>) => run(prepar
 
 test('run-tests: where every test must run, a skipped one fails with its reason', (t) => {
   const files = { 'old.mjs': "test('upgrade', (t) => t.skip('this clone lacks a commit'));" };
-  const { output, tally } = run(prepare(t, files, true));
+  const { output, tally } = run(prepare(t, files, { skipsFail: true }));
   assert.deepEqual(tally, { passed: 0, failed: 1, skipped: 0 });
   assert.match(output, /✖ .*old\.mjs: upgrade\n.*was skipped: this clone lacks a commit/);
 });
@@ -65,6 +66,12 @@ test('run-tests: counts passed, failed and skipped tests, and prints only those 
   assert.match(output, /left out: skipped, no engine/);
   assert.doesNotMatch(output, /fine|✖ .*outer/);
   assert.match(output, /all 2 files\n\nFailed:\n\n✖ .*mixed\.mjs: inner\n/, 'the failure is repeated at the end');
+});
+
+test('run-tests: a verbose run prints the diagnostics of a test below its name', (t) => {
+  const files = { 'search.mjs': "test('search', (t) => t.diagnostic('seed 7'));" };
+  assert.match(run(prepare(t, files, { verbose: true })).output, /✔ search .*\n {2}seed 7\n\[1 of 1 files/);
+  assert.doesNotMatch(runTestsOn(t, files).output, /seed 7/);
 });
 
 test('run-tests: a file that crashes, or fails after its last test, is a failure', (t) => {

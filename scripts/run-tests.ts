@@ -67,6 +67,9 @@ export async function runTests(run: TestRun): Promise<Tally> {
         skips.push({ path, ...told });
         console.log(`- ${where}${told.name}: skipped${told.reason && `, ${told.reason}`}`);
         return;
+      case 'diagnostic':
+        if (verbose) console.log(told.message.replace(/^/gm, '  '));
+        return;
       case 'warned':
         console.log(withSourcePlaces(told.message));
         return;

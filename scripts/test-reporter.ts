@@ -12,6 +12,8 @@ export type TestReport =
   | { type: 'passed'; name: string; seconds: number }
   | { type: 'failed'; name: string; reason: string }
   | { type: 'skipped'; name: string; reason: string }
+  /** What a test has passed to `t.diagnostic`, such as a seed or a measured time. */
+  | { type: 'diagnostic'; message: string }
   /** An error outside of any test, such as one after the last test. */
   | { type: 'warned'; message: string };
 
@@ -52,7 +54,9 @@ function toTestReport({ type, data }: TestEvent): TestReport | undefined {
       return { type: 'skipped', name, reason: typeof skip === 'string' ? skip : '' };
     }
     case 'test:diagnostic':
-      return /^(Warning|Error)/.test(data.message) ? { type: 'warned', message: data.message } : undefined;
+      if (/^(Warning|Error)/.test(data.message)) return { type: 'warned', message: data.message };
+      // Node.js reports its own totals as diagnostics without a place in the source.
+      return data.line === undefined ? undefined : { type: 'diagnostic', message: data.message };
     default:
       return undefined;
   }
