@@ -1,6 +1,8 @@
+import type { RouteResponseStats } from '../model/usage/requests.js';
 import { FeatureLevelLoop } from './cluster/features/level-loop.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
+import type { CanaryRequestStats } from './rules/tasks/plan.js';
 import { GrantRemover } from './services/cleanup/grant-remover.js';
 import { NetworkRemover } from './services/cleanup/network-remover.js';
 import { PayloadRemover } from './services/cleanup/payload-remover.js';
@@ -17,6 +19,10 @@ import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
+/** Without request statistics, the loops would accept every canary and release that is healthy. */
+type CoreLoopOptions = OrchestratorOptions &
+  DeployerOptions & { requestStats: CanaryRequestStats & RouteResponseStats };
+
 /**
  * Creates the leader's core reconciliation loops, those that need only the cluster store, in the order in which they
  * start. "Payloads" are secrets and configs, "grants" are users' certificates and sign-ins, and "runs" are the one-off
@@ -27,7 +33,7 @@ import type { LeaderLoop } from './store/types.js';
  * - `FeatureLevelLoop` raises the cluster's feature level (a version number that decides which options may be used)
  *   once all managers support a higher one.
  */
-export const createCoreLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
+export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),
   new NetworkRemover(options),

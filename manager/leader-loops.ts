@@ -112,7 +112,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     ...createCoreLoops({
       ...asLeader,
       callNode,
-      responseStats: recentUse.requests,
+      requestStats: recentUse.requests,
       askProxies: createProxyQuery(store.view, callNode),
     }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }) }),

@@ -86,14 +86,14 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    const responseStats = {
+    const requestStats = {
       listPeriods: (id: string) => this.answersOf(id),
       getCompleteUntil: () => this.knownUntil(),
     };
     const askProxies: QueryProxies = (...call) => this.askProxies(...call);
     const callNode: CallNode = (...call) => this.callNode(...call);
     this.#loops = [
-      new Deployer({ ...options, responseStats, askProxies, callNode }),
+      new Deployer({ ...options, requestStats, askProxies, callNode }),
       new RevisionRecorder(options),
       new RemovedStackReaper(options),
     ];

@@ -41,7 +41,7 @@ const hasFinishedUpdate = (service: Service): boolean =>
 
 export interface DeployerOptions extends LoopOptions {
   /** The request and error counts of the services' routes. Without them, a release is judged by its tasks alone. */
-  responseStats?: RouteResponseStats | undefined;
+  requestStats?: RouteResponseStats | undefined;
   /**
    * Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next periodic reports
    * (samples).
@@ -72,7 +72,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly #stacksMovingRoutes = new Set<string>();
 
   protected async reconcile(stack: string): Promise<void> {
-    const { store, clock, random, responseStats } = this.options;
+    const { store, clock, random, requestStats } = this.options;
     const { index } = store.view;
     if (listStackServices(store.view, stack).some(({ former_routes }) => former_routes))
       this.#stacksMovingRoutes.add(stack);
@@ -81,7 +81,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     if (observation.againMs !== undefined) this.enqueueAfter(stack, observation.againMs);
     const observer = this.#observers.get(stack);
     const latestCounts = observer && this.#latestCounts.get(observer);
-    const evidence = { responseStats, latest: latestCounts, ...this.#trackExternalCauses(stack) };
+    const evidence = { requestStats, latest: latestCounts, ...this.#trackExternalCauses(stack) };
     let decision: DeployDecision = { changes: [] };
     await store.update((view) => {
       // If the cluster store has changed since the observation, as after a rejected write, decide nothing.

@@ -39,7 +39,7 @@ import type { LatestRequestCounts } from './proxies.js';
 import { findStackService, listStackServices } from './stack.js';
 
 export interface ReleaseEvidence extends StoreMoment, ExternalCauses {
-  responseStats?: RouteResponseStats | undefined;
+  requestStats?: RouteResponseStats | undefined;
   /**
    * The newest counts, which are in no sample yet. The leader queries the proxies for them, for the services of
    * `listServicesToQuery`.
@@ -70,11 +70,11 @@ const RESTART_GRACE_MS = 60_000;
  * leave the leader's memory. Returns undefined if they are not known yet.
  */
 export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevision): StackRevision | undefined {
-  const { responseStats } = evidence;
+  const { requestStats } = evidence;
   const routed = listRoutedServices(evidence, revision);
-  if (!responseStats || routed.length === 0 || revision.answers_before.length > 0) return revision;
+  if (!requestStats || routed.length === 0 || revision.answers_before.length > 0) return revision;
   const createdAt = parseTime(revision.created_at);
-  if (responseStats.getCompleteUntil() < createdAt) return undefined;
+  if (requestStats.getCompleteUntil() < createdAt) return undefined;
   // The baseline includes the time of the previous release only if that release was good: its errors must not excuse
   // those of the new release. Revisions with the cause `found` are skipped, since they are no deploys, but record
   // changes made outside of one.
@@ -83,7 +83,7 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
     .findLast(({ cause, number }) => number < revision.number && cause !== 'found');
   const from = previous?.state === 'succeeded' && !previous.fault ? getLiveSince(previous) : -Infinity;
   const answers_before = routed.flatMap(({ id, spec }) => {
-    const { requests, errors } = computeBaseline(responseStats.listPeriods(id), from, createdAt);
+    const { requests, errors } = computeBaseline(requestStats.listPeriods(id), from, createdAt);
     return requests > 0 ? [{ service: spec.name, requests: Math.ceil(requests), errors: Math.ceil(errors) }] : [];
   });
   return answers_before.length > 0 ? { ...revision, answers_before } : revision;
@@ -95,19 +95,19 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
  * decide.
  */
 export function judgeFirstResponses(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | 'open' | null {
-  const { responseStats } = evidence;
+  const { requestStats } = evidence;
   const hasTraffic = ({ id }: Service): boolean =>
-    responseStats?.listPeriods(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
+    requestStats?.listPeriods(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
   // The first requests may not be in a sample yet. Waiting for them is worthwhile only if their errors would cause a
   // rollback.
   const mayRollBack = (service: Service): boolean =>
     revision.rollback_on_failure && findBaseline(evidence, revision, service) !== undefined;
   if (
-    !responseStats ||
+    !requestStats ||
     !listRoutedServices(evidence, revision).some((service) => hasTraffic(service) || mayRollBack(service))
   )
     return null;
-  if (responseStats.getCompleteUntil() < parseTime(revision.settled_at))
+  if (requestStats.getCompleteUntil() < parseTime(revision.settled_at))
     return isHealthyByLatestCounts(evidence, revision) ? null : 'open';
   const verdicts = judgeResponses(evidence, revision, ERROR_PERIODS_MIN.inDeploy);
   return findWorstFault(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);
@@ -133,8 +133,8 @@ export function listServicesToQuery(storeAndTime: StoreMoment, revision: StackRe
  * checks.
  */
 function isHealthyByLatestCounts(evidence: ReleaseEvidence, revision: StackRevision): boolean {
-  const { responseStats, latest } = evidence;
-  if (!responseStats || responseStats.getCompleteUntil() < parseTime(revision.created_at)) return false;
+  const { requestStats, latest } = evidence;
+  if (!requestStats || requestStats.getCompleteUntil() < parseTime(revision.created_at)) return false;
   return listRoutedServices(evidence, revision).every((service) => {
     const tally = latest?.get(service.id);
     return tally !== undefined && !shouldWaitForMoreResponses(tally, findBaseline(evidence, revision, service));
@@ -151,11 +151,11 @@ export function findLaterFault(evidence: ReleaseEvidence, revision: StackRevisio
 
 /** Whether a release with a fault has since been stable for a while, which shows that the cause was external. */
 export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision, fault: ReleaseFault): boolean {
-  const { view, now, responseStats } = evidence;
+  const { view, now, requestStats } = evidence;
   const service = findStackService(view, revision.stack, fault.service);
   if (!service || now < parseTime(fault.at) + FAILURE_FREE_MS) return false;
   if (fault.kind === 'crashes') return !shouldHaveNoTasks(service) && isServiceStable(evidence, service);
-  const periods = responseStats?.listPeriods(service.id).filter(({ at }) => at > now - FAILURE_FREE_MS) ?? [];
+  const periods = requestStats?.listPeriods(service.id).filter(({ at }) => at > now - FAILURE_FREE_MS) ?? [];
   return areResponsesHealthy(periods, findBaseline(evidence, revision, service));
 }
 
@@ -176,11 +176,11 @@ const getLiveSince = ({ settled_at, ended_at }: StackRevision): Millis => parseT
 type ServiceVerdict = ReleaseResponseVerdict & { service: string };
 
 function judgeResponses(evidence: ReleaseEvidence, revision: StackRevision, periodsMin: number): ServiceVerdict[] {
-  const { view, responseStats, externalCauseAt = -Infinity, serviceMissingAt = -Infinity } = evidence;
-  if (!responseStats || hasExternalCause(view, revision)) return [];
+  const { view, requestStats, externalCauseAt = -Infinity, serviceMissingAt = -Infinity } = evidence;
+  if (!requestStats || hasExternalCause(view, revision)) return [];
   const since = Math.max(getLiveSince(revision), externalCauseAt, serviceMissingAt);
   return listRoutedServices(evidence, revision).map((service) => ({
-    ...evaluateReleaseResponses(responseStats.listPeriods(service.id), {
+    ...evaluateReleaseResponses(requestStats.listPeriods(service.id), {
       before: findBaseline(evidence, revision, service),
       since,
       minPeriods: periodsMin,
