@@ -26,18 +26,18 @@ test('host paths: what is at a path', async (t) => {
   symlinkSync(at('db'), at('link'));
   symlinkSync(at('nowhere'), at('broken'));
   const expected = {
-    [at('fresh')]: { content: 'empty', real: at('fresh') },
-    [at('cloned')]: { content: 'empty', real: at('cloned') },
-    [at('a "b"\n$(c)')]: { content: 'empty', real: at('a "b"\n$(c)') },
-    [at('touched')]: { content: 'empty', real: at('touched') },
-    [at('db')]: { content: 'files', real: at('db') },
-    [at('link')]: { content: 'files', real: at('db') },
-    [at('app.conf')]: { content: 'file', real: at('app.conf') },
-    [at('link/new/deep')]: { content: 'missing', real: at('db/new/deep') },
-    [at('app.conf/below')]: { content: 'missing', real: at('app.conf/below') },
-    [at('broken')]: { content: 'missing', real: at('broken') },
-    '/no-such-folder': { content: 'missing', real: '/no-such-folder' },
-    '/dev/null': { content: 'special', real: '/dev/null' },
+    [at('fresh')]: { content: 'empty', realPath: at('fresh') },
+    [at('cloned')]: { content: 'empty', realPath: at('cloned') },
+    [at('a "b"\n$(c)')]: { content: 'empty', realPath: at('a "b"\n$(c)') },
+    [at('touched')]: { content: 'empty', realPath: at('touched') },
+    [at('db')]: { content: 'files', realPath: at('db') },
+    [at('link')]: { content: 'files', realPath: at('db') },
+    [at('app.conf')]: { content: 'file', realPath: at('app.conf') },
+    [at('link/new/deep')]: { content: 'missing', realPath: at('db/new/deep') },
+    [at('app.conf/below')]: { content: 'missing', realPath: at('app.conf/below') },
+    [at('broken')]: { content: 'missing', realPath: at('broken') },
+    '/no-such-folder': { content: 'missing', realPath: '/no-such-folder' },
+    '/dev/null': { content: 'special', realPath: '/dev/null' },
   };
   assert.deepEqual(
     Object.fromEntries(await new PathInspector(new SimClock()).inspect(Object.keys(expected))),

@@ -31,7 +31,7 @@ function inside(text: string): ContainerPath {
       Object.assign(packEntry(entry, Readable.fromWeb(content)), { headers, socket: { bytesRead: 0 } }),
     );
   };
-  return { engine: { stream }, place: {}, path: '/file' } as unknown as ContainerPath;
+  return { engine: { stream }, location: {}, path: '/file' } as unknown as ContainerPath;
 }
 function folder(t: TestContext): string {
   const path = mkdtempSync(join(tmpdir(), 'copy-'));
