@@ -120,7 +120,7 @@ export function serveAgents(
     },
     dial,
     logReader: createTaskLogReader(store, new EngineLogReader(store, dial), publishedLogs),
-    auditEvents: auditEvents,
+    auditEvents,
     start: () => {
       sessions.start();
       raft.onLeader(() => sessions.handleLeaderChange());

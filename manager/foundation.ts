@@ -98,7 +98,7 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
-      ...{ ...raftGroup, store, server, joinClient: joinClient, timeline, usage, stopping, listen },
+      ...{ ...raftGroup, store, server, joinClient, timeline, usage, stopping, listen },
       barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient }),
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {

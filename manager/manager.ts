@@ -222,7 +222,7 @@ export class Manager {
       ...{ ...ca, registry: images.registry, dialer, dial, callNode, auditEvents, leaderAddr, networkDiagnostics },
       logs: this.#logs,
       // `holders` checks the access of users (the holders of a certificate or sign-in) who are limited to some stacks.
-      uploads: new LayerUploads({ layerSupply: layerSupply, holders: () => this.api.holders, clock, random }),
+      uploads: new LayerUploads({ layerSupply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.createStreamHandler(barrier),

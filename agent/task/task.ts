@@ -347,7 +347,7 @@ export class TaskRunner implements PodTask {
     ]);
   }
   #decideStep(): TaskStep {
-    const { clock, findBlockingContainer: findBlockingContainer, preparer } = this.#deps;
+    const { clock, findBlockingContainer, preparer } = this.#deps;
     const monotonic = clock.monotonic();
     this.#applyEvent({ is: 'time', now: clock.now(), monotonic });
     const { container_spec: spec } = this.#task.spec;

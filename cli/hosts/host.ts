@@ -63,12 +63,7 @@ export class ManagedHost implements Installer {
    * `socket` is the address of the control socket of the host's daemon. The `InstallerKit` has the installer's source
    * code, and provides a Node.js for hosts that have none.
    */
-  constructor(
-    name: string,
-    shell: ScriptShell,
-    socket: string,
-    { installer, nodejsProvider: nodejsProvider }: InstallerKit,
-  ) {
+  constructor(name: string, shell: ScriptShell, socket: string, { installer, nodejsProvider }: InstallerKit) {
     this.name = name;
     this.shell = withRootAccess(shell, name);
     this.#socket = socket;

@@ -198,7 +198,7 @@ export class RpcServer {
       return acceptAnonymous(verified, isNotYetValid ? ignoringDates : undefined);
     }
     const { nodeId, clusterId, role, notAfter } = verified;
-    const { certificate, intermediates: intermediates, tunnel } = connection;
+    const { certificate, intermediates, tunnel } = connection;
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
       !(this.#tryVerify(certificate, intermediates, identity) instanceof SwarmError);

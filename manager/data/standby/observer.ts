@@ -73,7 +73,7 @@ export class StandbyObserver {
     };
     const neededBytes = this.#dataBytes * limits.standby_room_factor;
     return {
-      examination: examination,
+      examination,
       freeBytes,
       neededBytes,
       failure: await this.#detectFailure(volume, examination, signal),
@@ -84,7 +84,7 @@ export class StandbyObserver {
    * Returns the value of `history` (the primary's WAL position and checksum) that the cluster store should have. A new
    * value is stored only at intervals, but at once if the primary has stopped (there is no examination).
    */
-  chooseHistoryToStore({ history }: StandbyStatus, { examination: examination }: StandbyObservation): string {
+  chooseHistoryToStore({ history }: StandbyStatus, { examination }: StandbyObservation): string {
     const now = this.#options.clock.monotonic();
     if (history === this.history || (examination && now - this.#storedAt < limits.standby_history_ms)) return history;
     this.#storedAt = now;

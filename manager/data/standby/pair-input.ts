@@ -62,7 +62,7 @@ export function gatherPairInput(
   observation: StandbyObservation,
   context: StandbyContext,
 ): StandbyPairInput {
-  const { examination: examination } = observation;
+  const { examination } = observation;
   /** A forced failover promotes the last clone that has streamed, although it may lack commits. */
   const forcedClone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
   const { view, unusedId } = context;

@@ -227,7 +227,7 @@ export class StandbyReconciliation {
    * safe.
    */
   async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
-    const [volume, view, { examination: examination }] = [this.#volume, this.#view, observation];
+    const [volume, view, { examination }] = [this.#volume, this.#view, observation];
     // A former standby's clone is only deleted once an examination has shown that the primary still has its earlier
     // WAL. Otherwise the primary may have lost commits that only the clone has.
 

@@ -77,11 +77,7 @@ function explainMissingNode(
  * `withStreamingProof` records whether the standby has streamed since the primary last restarted. `examination` is the
  * result of querying the primary, and has a `replica` while a standby is streaming.
  */
-export function withObservation(
-  view: StoreView,
-  volume: Volume,
-  { examination: examination, failure }: StandbyObservation,
-): Volume {
+export function withObservation(view: StoreView, volume: Volume, { examination, failure }: StandbyObservation): Volume {
   const { node_id, failed_nodes } = getStandbyStatus(volume);
   const examined = examination ? withStreamingProof(view, volume, examination.replica !== undefined) : volume;
   return withStandby(withClone(view, examined, examination?.replica?.clone), {

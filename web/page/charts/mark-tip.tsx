@@ -13,7 +13,7 @@ const SHOWN_EVENTS_MAX = 3;
 export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: TimeAxis; cluster: MarkGroup }) => (
   <AxisTooltip fraction={toFraction(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{formatPeriod(from, to)}</span>
-    {marks.slice(0, SHOWN_EVENTS_MAX).map(({ id, event: event }) => (
+    {marks.slice(0, SHOWN_EVENTS_MAX).map(({ id, event }) => (
       <span key={id} class="story-line">
         <EventSummary event={event} hasNote />
       </span>
