@@ -150,7 +150,9 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
       assert.match(stderr, /^Warning: .*h1[^]*Continuing at/);
     }
     for (const exec of execs) assert.equal(await patiently('exec notices the loss', exec.ended), 125, exec.errors);
-    const last = Number(await lab.swarm('h3', ['logs', '--raw', '--tail', '1', task]));
+    // From the engine, since the agent of h3 may still be looking for another manager.
+    const container = `$(docker ps -q --filter label=com.docker.swarm.task.id=${task})`;
+    const last = Number(await lab.must('h3', ['sh', '-c', `docker logs --tail 1 ${container}`]));
     for (const logs of tailers) {
       await logs.line(new RegExp(`^${last + 5}$`));
       const numbers = logs.lines.map(Number);
