@@ -26,8 +26,8 @@ test('a backup shows how far its image is read and stored', async () => {
     entries.push({ config: JSON.stringify({ rootfs: { diff_ids: [`sha256:${'a'.repeat(64)}`] } }) });
   };
   const on = (_node: string, _signal: unknown, use: () => Promise<void>) => use();
-  const supply = { withNode: on, options: { layers: { find: () => ({ size: 2048 }), read } } };
-  Object.assign(world.cache, { listComplete: () => entries, fetchFromManager: fromManager, supply });
+  const layerSupply = { withNode: on, options: { layers: { find: () => ({ size: 2048 }), read } } };
+  Object.assign(world.cache, { listComplete: () => entries, fetchFromManager: fromManager, layerSupply });
 
   const seen = new Set<string>();
   store.watch(() => {

@@ -29,7 +29,7 @@ export const RECOVERY_KEY = 'a recovery key for tests';
 const VOLUMES = ['a', 'b'];
 /** The stack has neither project files nor built images. */
 const NO_ARTIFACTS = {
-  cache: { supply: { options: {} } },
+  cache: { layerSupply: { options: {} } },
   filesets: { replicate: () => Promise.resolve() },
 } as unknown as Pick<BackupSetOptions, 'cache' | 'filesets'>;
 
