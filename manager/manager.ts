@@ -153,10 +153,6 @@ export class Manager {
       onFatal,
       startDelay,
     };
-    /**
-     * Besides the dispatcher, this provides `questions` (network diagnostics), `dial` (opens a connection to a node),
-     * `lines` (reads task logs) and `visits` (audit events for access to containers).
-     */
     const agents = serveAgents(options, foundation, leaderLoopOptions);
     const { dispatcher, recentUse, networkDiagnostics, dial, logReader, auditEvents } = agents;
     const pacer = new TransferPacer(clock);

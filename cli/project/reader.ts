@@ -84,7 +84,7 @@ function resolveRealPath(folder: string, path: string): string | undefined {
 }
 
 /**
- * `path` is the mounted path as the stack file has it, and `realPath` is that path with symlinks resolved. `excluded` lists
+ * `path` is the mounted path as the stack file has it, and `realPath` has its symlinks resolved. `excluded` lists
  * the subpaths whose content is mounted from elsewhere.
  */
 interface ScanOptions {

@@ -18,7 +18,7 @@ import type { LeaderForwardingOptions } from './leader-forwarding.js';
 const LEADER_TIMEOUT_MS = 5_000;
 
 /**
- * `group` is this manager's member of the raft group. `measured` has the nodes' recent resource usage. `findSince`
+ * `group` is this manager's member of the raft group. `samples` has the nodes' recent resource usage. `findSince`
  * returns when the leader first saw a problem, and `wasExplained` whether it has recently found an external cause for a
  * service's problems.
  */

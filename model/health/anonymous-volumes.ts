@@ -1,7 +1,7 @@
 /**
  * Returns notes for `swarm status` about services that write data to an anonymous volume. This is not an alert: nothing
  * has failed, and it is not urgent, since the volume outlives its task. `view` is the stored cluster state, and
- * `measured` has the samples that nodes report.
+ * `samples` has what nodes report.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';

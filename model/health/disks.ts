@@ -25,7 +25,7 @@ const GENERIC_ADVICE =
 
 /**
  * Returns the node's disks, fullest first: the disk with the engine's data, and the disk with swarmd's state.
- * `measured` has the usage samples that nodes report.
+ * `samples` has the usage samples that nodes report.
  */
 function listDisks(node: Node, { samples }: HealthContext): DiskFill[] {
   const host = node.status.state === 'down' ? undefined : samples.getHostSample(node.id);

@@ -1,6 +1,6 @@
 /**
  * Tracks all open browser tabs, and the cached cluster state that they share: a live copy of the cluster's objects
- * (`mirror`), and a summary of it for display (`picture`). While no tab is open, the web UI puts no load on the
+ * (`mirror`), and a summary of it for display. While no tab is open, the web UI puts no load on the
  * manager.
  */
 import type { WebSocket } from 'ws';

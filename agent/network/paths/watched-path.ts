@@ -47,7 +47,7 @@ export class WatchedPath {
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
   }
-  /** `carried` is the largest packet size that gets through; 0 if none does. */
+  /** `maxPacketSize` is the largest packet size that gets through; 0 if none does. */
   toReport(carried = this.#state.maxPacketSize): NetworkPath {
     const { peer, port, encrypted, mtu } = this.path;
     return { node_id: peer.node_id, port, encrypted, mtu, carried, may_lack_icmp: this.#mayLackIcmp };

@@ -33,7 +33,7 @@ const CHECKS_PER_ALERT_DELAY = 6;
 const CHECK_INTERVAL = { least: 500, most: 5_000 };
 
 /**
- * Options: `seen` is the tracker that records, in memory only, when each problem began. `measured` gives the nodes'
+ * Options: `problemTracker` records, in memory only, when each problem began. `samples` gives the nodes'
  * latest measurements.
  */
 export class IncidentLoop extends KeyedLoop<

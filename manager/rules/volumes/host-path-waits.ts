@@ -1,6 +1,6 @@
 /**
  * Builds the error of a task that waits for a bind-mounted host path, with advice on how to end the wait. Each bind
- * mount is one requirement (`term`). Its `homes` are the nodes with the path's data, and with `needs: 'home'` the task
+ * mount is one requirement (`term`). Its `nodesWithPath` have the path's data, and with `needs: 'home'` the task
  * must run on one of them. Pure.
  */
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -1,7 +1,7 @@
 /**
  * This manager's on-disk cache of container images, from which it can send an image to any node. It is independent of
  * the engines, so pruning an engine does not affect it. The images' configurations are in a `catalog`, and their layers
- * are stored separately for each stack. `supply` holds both, and transfers layers from and to the nodes' engines.
+ * are stored separately for each stack. `layerSupply` holds both, and transfers layers from and to the engines.
  */
 import { listPlatformImages, type PlatformImage } from '../../../engine/images/platforms.js';
 import { computeImageIds } from '../../../engine/images/layered-archive.js';

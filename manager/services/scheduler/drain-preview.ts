@@ -41,7 +41,7 @@ export function* previewDrain(
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
   const successors = new Map<Task, Task>();
   /**
-   * For each service, which tasks go (`leaving`) and which replace them (`coming`). The draft's volume records are
+   * For each service, which tasks go (`leaving`) and which replace them (`added`). The draft's volume records are
    * computed from this.
    */
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {

@@ -1,7 +1,7 @@
 /**
  * Predicts the effect of service specifications: which tasks are created, restarted and stopped, and which would find
  * no node. It runs the scheduler on a draft (a temporary, changeable copy) of the cluster store. The functions are
- * generators, which yield so that the manager can do other work in between. For each service, `succession` lists the
+ * generators, which yield so that the manager can do other work in between. For each service, `taskChanges` has the
  * tasks that free their resources (`leaving`), the new ones (`coming`), and the number of new ones that are not
  * simulated (`untried`).
  */

@@ -1,6 +1,6 @@
 /**
  * Handles the call `picture`, which streams the cluster summary (nodes, services, tasks and health) to a browser tab:
- * first a snapshot, then updates. The context's `picture` maintains that summary, and `role` is the lowest user role
+ * first a snapshot, then updates. `summaryPublisher` maintains that summary, and `role` is the lowest user role
  * that may make the call.
  */
 import { once } from 'node:events';

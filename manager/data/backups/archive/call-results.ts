@@ -107,7 +107,7 @@ function handleShipResult(
 }
 
 /**
- * Handles the list of what the backup target has. Notes the obsolete parts (`obsoleteParts`) for deletion, and the
+ * Handles the list of what the backup target has. Notes the obsolete parts for deletion, and the
  * earliest time that can be restored.
  */
 function handleListResult(
