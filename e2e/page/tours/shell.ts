@@ -1,5 +1,6 @@
 /** What all views share: the sign-in, the navigation, and the keyboard. */
 import assert from 'node:assert/strict';
+import { SIGN_IN_PATH } from '../../../web/protocol/messages.js';
 import type { Tour } from '../stage.js';
 import { AUTHOR } from '../ui-process.js';
 
@@ -27,6 +28,26 @@ export const tour: Tour = async (stage) => {
       await each.sees('Sign in with a link');
       await each.seesNo(COUNT);
     }
+  });
+
+  await stage.step('a link signs in although the answer takes a minute', async () => {
+    const link = await stage.serve().process.link();
+    const tab = await stage.visit(new URL(link).origin);
+    const { page } = tab;
+    await page.clock.install();
+    await page.route(
+      `**${SIGN_IN_PATH}`,
+      async (route) => {
+        const response = await route.fetch();
+        await page.clock.fastForward('01:00');
+        await route.fulfill({ response });
+      },
+      { times: 1 },
+    );
+    await page.goto(link);
+    const refusal = page.getByText(/has been used/);
+    await tab.navigation.or(refusal).waitFor();
+    assert.equal(await refusal.count(), 0, 'the tab has sent the link twice');
   });
 
   await stage.step('the keyboard reaches the views, and the focus follows', async () => {

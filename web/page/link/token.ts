@@ -38,6 +38,10 @@ export async function signOut(token: string): Promise<SignInResult> {
 
 const TIMEOUT_MS = 10_000;
 
+/** Redeeming a link has no timeout: the server may already have used up the link, so a retry would be refused. */
+const createTimeoutSignal = (method: string): AbortSignal | null =>
+  method === 'POST' ? null : AbortSignal.timeout(TIMEOUT_MS);
+
 async function sendSignInRequest(
   method: string,
   token: string,
@@ -45,7 +49,7 @@ async function sendSignInRequest(
 ): Promise<SignInResult> {
   try {
     const headers = { authorization: `Bearer ${token}` };
-    const response = await fetch(SIGN_IN_PATH, { method, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const response = await fetch(SIGN_IN_PATH, { method, headers, signal: createTimeoutSignal(method) });
     if (response.ok) return (await onSuccess?.(response), { is: 'accepted' });
     // Our server sends its errors as plain text. A proxy's error page is not fit to be shown as a message.
     const isFromOurServer = response.headers.get('content-type')?.startsWith('text/plain');
