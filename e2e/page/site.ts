@@ -1,4 +1,5 @@
 import type { Browser, BrowserContextOptions } from 'playwright-core';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Role } from '../../web/protocol/messages.js';
 import { HIDDEN } from './shop.js';
 import { Tab, type TabOptions } from './tab.js';
@@ -39,6 +40,9 @@ export class Site {
       await page.goto(link);
       await page.locator('#side').waitFor({ state: 'attached' });
       return { origin, storageState: await page.context().storageState() };
+    } catch (error) {
+      const text = await page.locator('body').innerText().catch(getErrorMessage);
+      throw new Error(`the link has not signed in, and the tab shows: ${JSON.stringify(text)}`, { cause: error });
     } finally {
       await page.context().close();
     }
