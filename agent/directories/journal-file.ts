@@ -18,9 +18,10 @@ export function createJournalFile(engineFolder: string, stateDir: string): Journ
   return {
     read: async () => {
       const path = await findPath();
-      return readFile(path, 'utf8').catch((error: unknown) => {
+      return readFile(path, 'utf8').catch((cause: unknown) => {
+        const error = toFileError('FILE_UNREADABLE', path, cause);
         if (isMissingFile(error)) return undefined;
-        throw toFileError('FILE_UNREADABLE', path, error);
+        throw error;
       });
     },
     write: async (text) => {

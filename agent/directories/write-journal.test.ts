@@ -92,3 +92,8 @@ test("write journal: a damaged file is replaced, and the state's folder stands i
     assert.deepEqual([list(await open()), readdirSync(host.folder)], [['/srv/db false'], ['swarm-writes.json']]);
   }
 });
+
+test('write journal: a new node has no file yet, which is no error', async (t) => {
+  const { folder } = setUp(t).host;
+  assert.equal(await createJournalFile(folder, folder).read(), undefined);
+});
