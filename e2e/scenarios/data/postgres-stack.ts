@@ -1,6 +1,7 @@
 /** What the scenarios of the method `postgres` share: a stack "shop" with the volume shop_db, and the target "vault". */
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { ArchiveStatus, Volume } from '../../../proto/types.js';
 import type { Image } from '../../images/image.js';
 import { loadImage } from '../../images/load.js';
@@ -46,13 +47,18 @@ export class PostgresStack {
   }
   /** Waits until the archive's status meets the condition, and returns it. */
   async reaches(what: string, condition: (status: ArchiveStatus, volume: Volume) => boolean): Promise<ArchiveStatus> {
-    let found: ArchiveStatus | null = null;
+    let volume: Volume | undefined;
     const look = async (): Promise<boolean> => {
-      const volume = await this.volume();
-      found = volume.backup_status.archive;
-      return found !== null && condition(found, volume);
+      volume = await this.volume();
+      const { archive } = volume.backup_status;
+      return archive !== null && condition(archive, volume);
     };
-    await asSoonAs(what, look, { everyMs: 200 });
-    return must<ArchiveStatus>(found, 'the status');
+    try {
+      await asSoonAs(what, look, { everyMs: 200 });
+    } catch (error) {
+      const state = JSON.stringify({ operation: volume?.operation, backup_status: volume?.backup_status });
+      throw new Error(`${getErrorMessage(error)}\nthe volume at last: ${state}`, { cause: error });
+    }
+    return must(volume?.backup_status.archive, 'the status');
   }
 }
