@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { coverEvents, traceSeed } from '../coverage.js';
 
-/** None has an outage of ten minutes, which takes as long as two other seeds. */
-const SEEDS = [13, 14, 18];
+/** Together they have all events, so no search follows. Few seeds reach a stranded task. */
+const SEEDS = [35, 39, 44];
 const EVENTS = [
   ...['confirmed', 'switchovers', 'base backups', 'dumps', 'WAL parts', 'sets', 'losses'],
   ...['stranded tasks reached', 'hung daemons evicted', 'dead hosts seen down'],
