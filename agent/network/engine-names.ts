@@ -1,7 +1,8 @@
 /**
  * Resolves the DNS names of containers in the engine's own (non-overlay) networks, such as those of a Compose project.
  * A standalone container (`docker run`) in an overlay network sends all its queries to our DNS server (resolv-file.ts),
- * and so bypasses the engine's resolver, which knows these names.
+ * and so bypasses the engine's resolver, which knows these names. So may a task that is only in internal networks
+ * (dependencies/resolv-conf.ts), and it needs the hostnames of the local containers there.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -83,7 +84,7 @@ export class EngineNameResolver {
 
   /**
    * Returns the engine's own networks of the container whose IP address is `source`, without the cluster's overlay
-   * networks (NETWORK_LABEL). Returns undefined if no container has the address.
+   * networks (NETWORK_LABEL) unless they are internal. Returns undefined if no container has the address.
    */
   async #findContainerNetworks(source: string): Promise<EngineNetworkDetails[] | undefined> {
     const networks = await this.#engine.listNetworks();
@@ -97,8 +98,8 @@ export class EngineNameResolver {
     if (clientId === undefined) return undefined;
     const clientNetworkIds = new Set(containers.filter(({ id }) => id === clientId).map(({ networkId }) => networkId));
     return networks.filter(
-      ({ id, name, labels }) =>
-        clientNetworkIds.has(id) && !(NETWORK_LABEL in labels) && !NETWORKS_WITHOUT_DNS.has(name),
+      ({ id, name, labels, internal }) =>
+        clientNetworkIds.has(id) && (internal || !(NETWORK_LABEL in labels)) && !NETWORKS_WITHOUT_DNS.has(name),
     );
   }
 

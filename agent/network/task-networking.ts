@@ -59,5 +59,6 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
     mode: predefined ?? endpoints[0]?.network ?? '',
     endpoints,
     nameservers: gateway === undefined ? [] : [gateway, ...containerOnlyNameservers],
+    ...(predefined === undefined && networks.every(({ internal }) => internal) && { isInternal: true }),
   };
 }

@@ -7,6 +7,7 @@ import { createLinkArchive } from '../../engine/docker-socket.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { DependencyStore } from '../dependencies/store.js';
 import type { TaskFileStore } from '../dependencies/folder.js';
+import { buildResolvConf } from '../dependencies/resolv-conf.js';
 import { needsTaskFiles, buildTaskFiles } from '../dependencies/task-files.js';
 import { createRedactor, resolveVariableValues, withVariableValues } from '../dependencies/variables.js';
 import { admitTask } from '../engine/admission.js';
@@ -82,14 +83,14 @@ export class TaskPreparer {
   }
 
   /**
-   * Writes the task's files, waits for its networks, and returns its container's configuration. `ownerContainerId` is
+   * Waits for the task's networks, writes its files, and returns its container's configuration. `ownerContainerId` is
    * the container whose network namespace the task joins, if any. Throws if the task cannot run here: NOT_ALLOWED,
    * UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING, SECRETS_UNAVAILABLE,
    * NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws if it cannot run yet: NETWORK_MISSING, NETWORK_NOT_READY,
    * and VOLUME_AWAITED or VOLUME_UNFILLED (data has yet to be copied into a volume).
    */
   async buildConfig(task: Task, ownerContainerId?: string): Promise<ContainerConfig> {
-    const { nodeId, allowed, info, networks, dockerApi } = this.#options;
+    const { nodeId, allowed, info, dockerApi } = this.#options;
     const { apiVersion, version: engineVersion, selinux, cpus } = info();
     admitTask(task.spec.container_spec, { allowed, apiVersion, engineVersion });
     const container_spec = this.#expandSpec(task);
@@ -98,10 +99,8 @@ export class TaskPreparer {
       container_spec,
       resolveVariableValues(container_spec, this.#options.store),
     );
-    const files = needsTaskFiles(container_spec) ? await this.#writeTaskFiles(task, container_spec) : [];
-    /** `network_owner` names the service whose network namespace the task joins, and is "" if the task has its own. */
-    const sharedNetwork = task.spec.network_owner === '' ? undefined : createSharedNetworking(ownerContainerId);
-    const networking = sharedNetwork ?? (await networks?.prepare(task)) ?? DEFAULT_NETWORKING;
+    const networking = await this.#prepareNetworks(task, ownerContainerId);
+    const files = await this.#writeTaskFiles(task, container_spec, networking);
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
     const projectMounts = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
@@ -159,7 +158,7 @@ export class TaskPreparer {
     await this.#options.checkDirectories?.(task);
     await this.markVolumes(task); // the agent may have stopped right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
-    if (!(await this.hasFiles(task))) await this.#writeTaskFiles(task, expanded);
+    await this.#restoreTaskFiles(task, expanded);
     const { links } = planDockerSockets(expanded, dockerApi);
     if (links.length > 0) await unpack(await createLinkArchive(links));
   }
@@ -254,12 +253,26 @@ export class TaskPreparer {
     for (const { source: name } of mounts.filter(({ type }) => type === 'volume'))
       await volumes.check(name, { mustExist: expected_volumes.includes(name), mark: marks.get(name) });
   }
-  #writeTaskFiles(task: Task, expanded: ContainerSpec): Promise<FileMount[]> {
+  /** `network_owner` names the service whose network namespace the task joins, and is "" if the task has its own. */
+  async #prepareNetworks(task: Task, ownerContainerId?: string): Promise<TaskNetworking> {
+    if (task.spec.network_owner !== '') return createSharedNetworking(ownerContainerId);
+    return (await this.#options.networks?.prepare(task)) ?? DEFAULT_NETWORKING;
+  }
+  async #writeTaskFiles(task: Task, expanded: ContainerSpec, networking: TaskNetworking): Promise<FileMount[]> {
     const { store, folder, info } = this.#options;
-    return folder.write(
-      task.id,
-      buildTaskFiles(expanded, store, this.#buildTemplateContext(task), info().containerRoot),
-    );
+    const { containerRoot, version } = info();
+    const files = needsTaskFiles(expanded)
+      ? buildTaskFiles(expanded, store, this.#buildTemplateContext(task), containerRoot)
+      : [];
+    const resolvConf = buildResolvConf(expanded, networking, version);
+    if (resolvConf) files.push(resolvConf);
+    return files.length > 0 ? folder.write(task.id, files) : [];
+  }
+  async #restoreTaskFiles(task: Task, expanded: ContainerSpec): Promise<void> {
+    const { folder, info } = this.#options;
+    const networking = await this.#prepareNetworks(task);
+    const needsFiles = needsTaskFiles(expanded) || buildResolvConf(expanded, networking, info().version) !== undefined;
+    if (needsFiles && !(await folder.has(task.id))) await this.#writeTaskFiles(task, expanded, networking);
   }
   #expandSpec(task: Task): ContainerSpec {
     const spec = expandContainerSpec(task.spec.container_spec, this.#buildTemplateContext(task));

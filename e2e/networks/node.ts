@@ -11,6 +11,7 @@ import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { TaskStatus } from '../../proto/types.js';
+import { EngineNameResolver } from '../../agent/network/engine-names.js';
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DependencyStore } from '../../agent/dependencies/store.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
@@ -65,6 +66,7 @@ const random = new SystemRandom();
 const log = createLog('info');
 const engine = new DockerEngine({ addr: 'unix:///run/docker.sock', clock });
 const commands = new SystemCommandRunner({ clock });
+const engineNames = new EngineNameResolver({ engine, clock, log });
 const tasks = new Map<string, TaskInput>();
 const networks = new NodeNetworkController({
   nodeId,
@@ -76,7 +78,12 @@ const networks = new NodeNetworkController({
   ownPort: () => Number(ownPort),
   onLeft: () => undefined,
   onAttached: () => undefined,
-  nameServer: new NameServer({ clock, random, log }),
+  nameServer: new NameServer({
+    clock,
+    random,
+    log,
+    besides: (source, name) => engineNames.findAddresses(source, name),
+  }),
   clock,
   random,
   log,

@@ -11,6 +11,8 @@ export interface TaskNetworking {
   endpoints: { network: string; endpoint: EngineEndpoint }[];
   /** Name servers of the container. If empty, it uses the name servers of its spec, or else of the host. */
   nameservers: string[];
+  /** Set if all networks of the container are internal. */
+  isInternal?: true;
 }
 
 export const DEFAULT_NETWORKING: TaskNetworking = { mode: '', endpoints: [], nameservers: [] };

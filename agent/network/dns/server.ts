@@ -50,8 +50,8 @@ export class NameServer {
 
   /**
    * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
-   * - `besides` finds additional names for standalone containers (`docker run`), which query us instead of their
-   *   engine.
+   * - `besides` finds the engine's names for containers that query us instead of their engine: standalone ones
+   *   (`docker run`), and tasks that are only in internal networks.
    * - `port` is for tests. It replaces our own port and that of the upstream servers.
    */
   constructor(options: {
@@ -129,7 +129,8 @@ export class NameServer {
    */
   async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
     const { id, isStandalone } = client;
-    const engineAddresses = isStandalone ? await this.#lookUpEngineName(source, query.name) : [];
+    const mayBypassEngine = isStandalone || !canReachOutside(client);
+    const engineAddresses = mayBypassEngine ? await this.#lookUpEngineName(source, query.name) : [];
     if (engineAddresses.length > 0)
       return buildReply(query, rcodes.NOERROR, filterByQueryType(query, engineAddresses.map(toAddressRecord)), {
         overTcp,

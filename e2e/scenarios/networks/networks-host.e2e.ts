@@ -76,6 +76,8 @@ test('networks: an internal one gives access to its own containers and names, bu
   await program(9000);
   const inside = { host: 'h1', taskId: 'd1' };
   assert.match(await stage.inContainer('h1', 'd1', 'nslookup', 'db'), /Address: 10\.0\.2\.2\n/);
+  const hostname = (await stage.inContainer('h1', 'd1', 'hostname')).trim(); // only the engine knows this name
+  assert.match(await stage.inContainer('h1', 'd1', 'nslookup', hostname), /Address: 10\.0\.2\.11\n/);
   assert.deepEqual(await stage.ask(inside, 'tcp', '10.0.2.12', 80), ['d2 10.0.2.11']);
   const answers = await stage.ask(inside, 'tcp', '10.0.2.2', 80, 20);
   assert.deepEqual([...new Set(answers.map((line) => line.split(' ')[0]))].sort(), ['d1', 'd2']);
