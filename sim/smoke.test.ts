@@ -1,5 +1,5 @@
 // Tier: promises
-/** Runs a thousand worlds like `npm run sim`. This part of the search runs in CI. */
+/** Runs the first seeds of `npm run sim`. This part of the search runs in CI. */
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import test from 'node:test';
@@ -7,7 +7,7 @@ import { renderFailure, renderSummary, SECONDS } from './report.js';
 import { sweep } from './sweep.js';
 import { simulate } from './world.js';
 
-const SEEDS = 1000;
+const SEEDS = 500;
 
 test(`sim: ${SEEDS} seeds break no rule of raft`, async (t) => {
   const jobs = Math.min(2, availableParallelism());

@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';

@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 /** What a task has written survives ordinary commands. The engine's containers say what is there. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

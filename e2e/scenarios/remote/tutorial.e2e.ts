@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: The swarm survives the loss of a host
-// Failure: the host of the tutorial's database loses power
+// Tier: rest
 /**
  * Runs docs/guides/tutorial.md as it is printed, from a machine that is no node. The lab provides what the reader
  * brings: hosts, base images, a name server, a certificate authority, a bucket and ntfy.

@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: Work from a laptop or a pipeline
-// Failure: the upload of Node.js breaks, and the daemon of a version with another Node.js ends at its start
+// Tier: rest
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
