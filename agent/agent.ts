@@ -22,6 +22,7 @@ import { WriteJournal } from './directories/write-journal.js';
 import type { EngineInfo } from './engine/engine.js';
 import { RuntimeMonitor } from './engine/runtime-monitor.js';
 import { watchEngine } from './engine/watch.js';
+import { forwardsInternalQueries } from './dependencies/task-resolver.js';
 import { TaskFolder, type TaskFileStore } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
 import { createProxyCallHandlers } from './ingress/calls.js';
@@ -162,7 +163,10 @@ export class Agent {
               return id === undefined ? [] : ((await engine.inspectContainer(id)).nameservers ?? []);
             },
           },
-          besides: (source, name) => engineNames.findAddresses(source, name),
+          besides: async (source, name, isStandalone) =>
+            !isStandalone && forwardsInternalQueries(engineInfo?.version ?? '')
+              ? []
+              : engineNames.findAddresses(source, name),
         }),
       onEncryption: () => this.#sendDescription(),
       onAttached: (containers) => networkSession.reportAttached(containers),

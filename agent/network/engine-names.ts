@@ -2,7 +2,7 @@
  * Resolves the DNS names of containers in the engine's own (non-overlay) networks, such as those of a Compose project.
  * A standalone container (`docker run`) in an overlay network sends all its queries to our DNS server (resolv-file.ts),
  * and so bypasses the engine's resolver, which knows these names. So may a task that is only in internal networks
- * (dependencies/resolv-conf.ts), and it needs the hostnames of the local containers there.
+ * (dependencies/task-resolver.ts), and it needs the hostnames of the local containers there.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';

@@ -30,7 +30,7 @@ import { ImageCopyWaiter } from './copy-wait.js';
 import type { CreatedTaskContainer } from './create.js';
 import type { ConcurrencyLimiter } from './concurrency-limiter.js';
 import type { ImageCoordinator } from './images.js';
-import type { TaskPreparer } from './prepare.js';
+import type { NetworkOwner, TaskPreparer } from './prepare.js';
 import { removeTaskContainer, type RemovalHooks } from './removal.js';
 import type { TaskStep } from './step.js';
 import type { Wakeup } from './wakeup.js';
@@ -65,8 +65,7 @@ export interface TaskRunnerHandle {
    * yet.
    */
   awaitsManager(): boolean;
-  /** The container whose network namespace the task joins. */
-  ownerContainerId(): string | undefined;
+  networkOwner(): NetworkOwner | undefined;
   applyEvent(event: ContainerWatchEvent): void;
   inspectAgain(): void;
   onCreated(created: CreatedTaskContainer): void;
@@ -162,7 +161,7 @@ export class TaskEffectExecutor {
   async #create(): Promise<void> {
     const { engine, limiter, images, preparer, log } = this.#deps;
     const task = this.#runner.task();
-    const config = await preparer.buildConfig(task, this.#runner.ownerContainerId());
+    const config = await preparer.buildConfig(task, this.#runner.networkOwner());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#waitUnlessCancelled(work);
     const created = await this.#imageCopyWaiter.createContainer(
       { engine, limiter, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
@@ -200,7 +199,7 @@ export class TaskEffectExecutor {
     const { engine, runtime, limiter, preparer } = this.#deps;
     const runner = this.#runner;
     if (runner.awaitsManager() && (await this.#needsManager())) return this.#awaitManager();
-    await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
+    await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive), runner.networkOwner());
     await preparer.writeProjectFiles(runner.task(), id);
     await preparer.chownClone(runner.task(), id);
     await this.#reportDriverVolumes();

@@ -98,6 +98,20 @@ test('prepare: a secret becomes a file for the container, which is written again
   assert.equal(await readFile(source, 'utf8'), 'one');
 });
 
+test('prepare: the resolv.conf of a task in an internal network is written again if it is missing', async (t) => {
+  const { path, engine } = await setUp(t);
+  const prepare = () =>
+    Promise.resolve({ mode: 'back', endpoints: [], nameservers: ['10.0.1.1'], isInternal: true as const });
+  const networks = { prepare, attach: prepare, handleTaskStarted: nothing, disconnectContainer: nothing };
+  const { preparer } = testPreparer(engine, { path, networks });
+  const task = taskOf({});
+  const [mount] = (await preparer.buildConfig(task)).HostConfig?.Mounts ?? [];
+  assert.deepEqual([mount?.Target, mount?.ReadOnly], ['/etc/resolv.conf', true]);
+  await preparer.release(task);
+  await preparer.beforeStart(task, nothing);
+  assert.match(await readFile(mount?.Source ?? '', 'utf8'), /^nameserver 10\.0\.1\.1\n/);
+});
+
 test('prepare: a container that mounts Docker’s socket gets a link to ours before each start', async (t) => {
   const engine = new FakeEngine({ clock: new SimClock() });
   const { path } = await setUp(t);

@@ -7,8 +7,8 @@ import { createLinkArchive } from '../../engine/docker-socket.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { DependencyStore } from '../dependencies/store.js';
 import type { TaskFileStore } from '../dependencies/folder.js';
-import { buildResolvConf } from '../dependencies/resolv-conf.js';
-import { needsTaskFiles, buildTaskFiles } from '../dependencies/task-files.js';
+import { needsTaskFiles, buildTaskFiles, type TaskFile } from '../dependencies/task-files.js';
+import { buildResolvConf, forwardsInternalQueries } from '../dependencies/task-resolver.js';
 import { createRedactor, resolveVariableValues, withVariableValues } from '../dependencies/variables.js';
 import { admitTask } from '../engine/admission.js';
 import { planDockerSockets, type FileMount } from '../engine/config/mounts.js';
@@ -73,6 +73,19 @@ export interface TaskNetworks {
   disconnectContainer(task: Task, containerId: string): Promise<void>;
 }
 
+/** The task whose network namespace another task joins, and the id of its container. */
+export interface NetworkOwner {
+  readonly task: Task;
+  readonly knownId: string | undefined;
+}
+
+/** Whether `release` may have files of the task to remove. Any task in a network may have a resolv.conf. */
+export const mayHaveFiles = ({ spec, networks }: Task): boolean =>
+  needsTaskFiles(spec.container_spec) ||
+  spec.container_spec.project_mounts.length > 0 ||
+  networks.length > 0 ||
+  spec.network_owner !== '';
+
 const isNamedVolume = ({ type, source }: Mount): boolean => type === 'volume' && source !== '';
 
 export class TaskPreparer {
@@ -83,13 +96,13 @@ export class TaskPreparer {
   }
 
   /**
-   * Waits for the task's networks, writes its files, and returns its container's configuration. `ownerContainerId` is
-   * the container whose network namespace the task joins, if any. Throws if the task cannot run here: NOT_ALLOWED,
-   * UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING, SECRETS_UNAVAILABLE,
-   * NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws if it cannot run yet: NETWORK_MISSING, NETWORK_NOT_READY,
-   * and VOLUME_AWAITED or VOLUME_UNFILLED (data has yet to be copied into a volume).
+   * Writes the task's files, waits for its networks, and returns its container's configuration. Throws if the task
+   * cannot run here: NOT_ALLOWED, UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC,
+   * DEPENDENCY_MISSING, SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws if it cannot run
+   * yet: NETWORK_MISSING, NETWORK_NOT_READY, and VOLUME_AWAITED or VOLUME_UNFILLED (data has yet to be copied into a
+   * volume).
    */
-  async buildConfig(task: Task, ownerContainerId?: string): Promise<ContainerConfig> {
+  async buildConfig(task: Task, owner?: NetworkOwner): Promise<ContainerConfig> {
     const { nodeId, allowed, info, dockerApi } = this.#options;
     const { apiVersion, version: engineVersion, selinux, cpus } = info();
     admitTask(task.spec.container_spec, { allowed, apiVersion, engineVersion });
@@ -99,8 +112,11 @@ export class TaskPreparer {
       container_spec,
       resolveVariableValues(container_spec, this.#options.store),
     );
-    const networking = await this.#prepareNetworks(task, ownerContainerId);
-    const files = await this.#writeTaskFiles(task, container_spec, networking);
+    const resolvConf = await this.#buildResolvConf(task, container_spec, owner);
+    const files = await this.#writeTaskFiles(task, container_spec, resolvConf);
+    /** `network_owner` names the service whose network namespace the task joins, and is "" if the task has its own. */
+    const networking =
+      task.spec.network_owner === '' ? await this.#prepareNetworks(task) : createSharedNetworking(owner?.knownId);
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
     const projectMounts = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
@@ -148,17 +164,19 @@ export class TaskPreparer {
    * container was created: they are in memory, so turning the host off loses them. `unpack` extracts a tar archive in
    * the container. If the task mounts Docker's socket, it is used to add symbolic links to the cluster's Docker API
    * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of the task's volumes has begun since the
-   * creation, and DIRECTORY_IN_USE or OLDER_DATA.
+   * creation, DIRECTORY_IN_USE or OLDER_DATA, and the errors of `TaskNetworks.prepare`.
    */
-  async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>): Promise<void> {
-    const { dockerApi } = this.#options;
+  async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>, owner?: NetworkOwner): Promise<void> {
+    const { dockerApi, folder } = this.#options;
     const expanded = this.#expandSpec(task);
     await this.#checkConfined(task); // again, now that the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
     await this.#options.checkDirectories?.(task);
     await this.markVolumes(task); // the agent may have stopped right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
-    await this.#restoreTaskFiles(task, expanded);
+    const resolvConf = await this.#buildResolvConf(task, expanded, owner);
+    if ((resolvConf || needsTaskFiles(expanded)) && !(await folder.has(task.id)))
+      await this.#writeTaskFiles(task, expanded, resolvConf);
     const { links } = planDockerSockets(expanded, dockerApi);
     if (links.length > 0) await unpack(await createLinkArchive(links));
   }
@@ -253,26 +271,21 @@ export class TaskPreparer {
     for (const { source: name } of mounts.filter(({ type }) => type === 'volume'))
       await volumes.check(name, { mustExist: expected_volumes.includes(name), mark: marks.get(name) });
   }
-  /** `network_owner` names the service whose network namespace the task joins, and is "" if the task has its own. */
-  async #prepareNetworks(task: Task, ownerContainerId?: string): Promise<TaskNetworking> {
-    if (task.spec.network_owner !== '') return createSharedNetworking(ownerContainerId);
+  async #prepareNetworks(task: Task): Promise<TaskNetworking> {
     return (await this.#options.networks?.prepare(task)) ?? DEFAULT_NETWORKING;
   }
-  async #writeTaskFiles(task: Task, expanded: ContainerSpec, networking: TaskNetworking): Promise<FileMount[]> {
-    const { store, folder, info } = this.#options;
-    const { containerRoot, version } = info();
-    const files = needsTaskFiles(expanded)
-      ? buildTaskFiles(expanded, store, this.#buildTemplateContext(task), containerRoot)
-      : [];
-    const resolvConf = buildResolvConf(expanded, networking, version);
-    if (resolvConf) files.push(resolvConf);
-    return files.length > 0 ? folder.write(task.id, files) : [];
+  async #buildResolvConf(task: Task, expanded: ContainerSpec, owner?: NetworkOwner): Promise<TaskFile | undefined> {
+    const { version } = this.#options.info();
+    if (forwardsInternalQueries(version)) return undefined;
+    const networking = await this.#prepareNetworks(owner?.task ?? task);
+    return buildResolvConf(expanded, networking, version, owner?.task.spec.container_spec);
   }
-  async #restoreTaskFiles(task: Task, expanded: ContainerSpec): Promise<void> {
-    const { folder, info } = this.#options;
-    const networking = await this.#prepareNetworks(task);
-    const needsFiles = needsTaskFiles(expanded) || buildResolvConf(expanded, networking, info().version) !== undefined;
-    if (needsFiles && !(await folder.has(task.id))) await this.#writeTaskFiles(task, expanded, networking);
+  async #writeTaskFiles(task: Task, expanded: ContainerSpec, resolvConf?: TaskFile): Promise<FileMount[]> {
+    const { store, folder, info } = this.#options;
+    const files = resolvConf ? [resolvConf] : [];
+    if (needsTaskFiles(expanded))
+      files.push(...buildTaskFiles(expanded, store, this.#buildTemplateContext(task), info().containerRoot));
+    return files.length > 0 ? folder.write(task.id, files) : [];
   }
   #expandSpec(task: Task): ContainerSpec {
     const spec = expandContainerSpec(task.spec.container_spec, this.#buildTemplateContext(task));

@@ -31,7 +31,7 @@ export interface TaskStepInput {
   note: string;
   /** Whether the task needs data, such as secrets, that no manager has sent since the daemon's start. */
   awaitsManager: boolean;
-  /** Whether the files of the task's secrets and configs may exist. */
+  /** Whether files of the task, such as its secrets, may exist. */
   hasFiles: boolean;
   /** Whether the task was reported as withdrawn, so that it gets no new connections. */
   isWithdrawn: boolean;

@@ -37,6 +37,7 @@ import {
 } from './container-watch.js';
 import { TaskEffectExecutor, type TaskEffect, type TaskEffectDeps, type TaskRunnerHandle } from './effects.js';
 import { RetryTracker } from './retry-tracker.js';
+import { mayHaveFiles } from './prepare.js';
 import { OomKillTracker } from './oom-kills.js';
 import type { PodNamespaceState, PodCoordinator, PodTask } from './pod.js';
 import { addRedaction } from './redaction.js';
@@ -130,8 +131,7 @@ export class TaskRunner implements PodTask {
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
     this.#watch = createContainerWatch(containerId);
-    const hasFiles = needsTaskFiles(task.spec.container_spec) || task.spec.container_spec.project_mounts.length > 0;
-    this.#stepState = { cause: '', note: '', hasFiles, blockingContainer: '' };
+    this.#stepState = { cause: '', note: '', hasFiles: mayHaveFiles(task), blockingContainer: '' };
     this.#needsResend = isAwaited;
     this.#done = this.#run().then(() => this.#stopChecks());
   }
@@ -266,7 +266,7 @@ export class TaskRunner implements PodTask {
       watch: () => this.#watch,
       shouldRun: () => !this.#isRemovedOrHalted && !this.#isShutdownDesired,
       awaitsManager: () => this.#assignment === 'unconfirmed' && !this.#isHalted,
-      ownerContainerId: () => this.#deps.pods.findOwner(this)?.knownId,
+      networkOwner: () => this.#deps.pods.findOwner(this),
       applyEvent: (event) => this.#applyEvent(event),
       inspectAgain: () => this.refresh(),
       onCreated: ({ container, note, warning }) => {

@@ -33,7 +33,7 @@ const NO_RECORDS: NetworkRecords = {
  * Resolves a DNS name in the engine's local networks, which the cluster does not manage. `source` is the address of the
  * container that asks.
  */
-type EngineNameLookup = (source: string, name: string) => Promise<readonly string[]>;
+type EngineNameLookup = (source: string, name: string, isStandalone: boolean) => Promise<readonly string[]>;
 
 export class NameServer {
   readonly #random: Random;
@@ -130,7 +130,7 @@ export class NameServer {
   async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
     const { id, isStandalone } = client;
     const mayBypassEngine = isStandalone || !canReachOutside(client);
-    const engineAddresses = mayBypassEngine ? await this.#lookUpEngineName(source, query.name) : [];
+    const engineAddresses = mayBypassEngine ? await this.#lookUpEngineName(source, query.name, isStandalone) : [];
     if (engineAddresses.length > 0)
       return buildReply(query, rcodes.NOERROR, filterByQueryType(query, engineAddresses.map(toAddressRecord)), {
         overTcp,

@@ -86,4 +86,27 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
     assert.equal(hostOf('vpn'), before === 'h2' ? 'h3' : 'h2');
     assert.match(await cluster.swarm('status'), /All is well/);
   });
+
+  await chapter('in an internal network, both find services, and leave no files behind', async () => {
+    const lines = [
+      'x-usual: &usual {image: busybox, init: true, command: httpd -f -p 80 -h /etc, deploy: {update_config: {monitor: 1s}}}',
+      'services:',
+      '  owner: {<<: *usual, read_only: true}',
+      '  member: {<<: *usual, command: sleep 1d, network_mode: "service:owner"}',
+      '  db: *usual',
+      'networks: {default: {internal: true}}',
+    ];
+    await cluster.swarm('stack', 'deploy', '-c', write('closed.yaml', ...lines), 'closed');
+    for (const service of ['closed_owner', 'closed_member']) {
+      assert.match(await cluster.swarm('exec', service, 'wget', '-qO-', 'http://db/hosts'), /localhost/);
+      await cluster.trySwarm('exec', service, 'sh', '-c', 'echo "# written" >>/etc/resolv.conf');
+    }
+    const findFiles = async (...argv: string[]): Promise<string> => {
+      const results = await Promise.all(lab.hosts.map(({ name }) => lab.exec(name, [...argv, '/run/swarm/tasks'])));
+      return results.map(({ stdout }) => stdout).join('');
+    };
+    assert.equal(await findFiles('grep', '-rl', 'written'), '', 'a task can write to the tmpfs of the secrets');
+    await cluster.swarm('stack', 'rm', 'closed');
+    await until('the files of its tasks are gone', async () => (await findFiles('ls')) === '');
+  });
 });

@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import { makeTask } from '../../proto/objects.js';
 import { DEFAULT_NETWORKING, type TaskNetworking } from '../engine/config/networking.js';
-import { buildResolvConf } from './resolv-conf.js';
+import { buildResolvConf } from './task-resolver.js';
 
 const OPEN: TaskNetworking = { ...DEFAULT_NETWORKING, nameservers: ['10.0.1.1', '10.0.1.53'] };
 const INTERNAL: TaskNetworking = { ...OPEN, isInternal: true };

@@ -12,20 +12,27 @@ import type { TaskFile } from './task-files.js';
 
 const RESOLV_CONF = '/etc/resolv.conf';
 const FORWARDS_SINCE = '26.1.3';
+/** See chown(2). Every user may read the file. */
+const UNCHANGED_OWNER = { uid: -1, gid: -1 };
 
 /** Whether an engine of this version is certain to forward DNS queries in internal networks. */
-const forwardsInternalQueries = (engineVersion: string): boolean =>
+export const forwardsInternalQueries = (engineVersion: string): boolean =>
   engineVersion.localeCompare(FORWARDS_SINCE, 'en', { numeric: true }) >= 0;
 
-/** Returns undefined if the engine's own file works, or if the task mounts one. */
+/**
+ * Returns undefined if the engine's own file works, or if the task mounts one. A task that joins the network namespace
+ * of another passes the networking and the `ownerSpec` of that task. It needs a copy of its own, since the engine would
+ * let it write to the owner's file, and so fill the tmpfs.
+ */
 export function buildResolvConf(
   spec: ContainerSpec,
   { nameservers, isInternal }: TaskNetworking,
   engineVersion: string,
+  ownerSpec = spec,
 ): TaskFile | undefined {
-  if (!isInternal || nameservers.length === 0 || forwardsInternalQueries(engineVersion) || mountsResolvConf(spec))
-    return undefined;
-  const { search = [], options = [] } = spec.dns_config ?? {};
+  if (!isInternal || nameservers.length === 0 || forwardsInternalQueries(engineVersion)) return undefined;
+  if (mountsResolvConf(spec) || mountsResolvConf(ownerSpec)) return undefined;
+  const { search = [], options = [] } = ownerSpec.dns_config ?? {};
   const domains = search.filter((domain) => domain !== '.');
   const lines = [
     ...nameservers.map((address) => `nameserver ${address}`),
@@ -34,7 +41,7 @@ export function buildResolvConf(
     `options ${[...options.filter((option) => !option.startsWith('ndots:')), 'ndots:0'].join(' ')}`,
   ];
   const data = Buffer.from(`${lines.join('\n')}\n`);
-  return { path: 'resolv.conf', target: RESOLV_CONF, uid: 0, gid: 0, mode: 0o644, data };
+  return { path: 'resolv.conf', target: RESOLV_CONF, ...UNCHANGED_OWNER, mode: 0o644, data };
 }
 
 function mountsResolvConf({ mounts, project_mounts, secrets, configs }: ContainerSpec): boolean {
