@@ -37,10 +37,8 @@ export async function signOut(token: string): Promise<SignInResult> {
 }
 
 const TIMEOUT_MS = 10_000;
-
-/** Redeeming a link has no timeout: the server may already have used up the link, so a retry would be refused. */
-const createTimeoutSignal = (method: string): AbortSignal | null =>
-  method === 'POST' ? null : AbortSignal.timeout(TIMEOUT_MS);
+/** A slow server may already have used up the link, and would refuse a second attempt. */
+const REDEEM_TIMEOUT_MS = 180_000;
 
 async function sendSignInRequest(
   method: string,
@@ -49,7 +47,8 @@ async function sendSignInRequest(
 ): Promise<SignInResult> {
   try {
     const headers = { authorization: `Bearer ${token}` };
-    const response = await fetch(SIGN_IN_PATH, { method, headers, signal: createTimeoutSignal(method) });
+    const signal = AbortSignal.timeout(method === 'POST' ? REDEEM_TIMEOUT_MS : TIMEOUT_MS);
+    const response = await fetch(SIGN_IN_PATH, { method, headers, signal });
     if (response.ok) return (await onSuccess?.(response), { is: 'accepted' });
     // Our server sends its errors as plain text. A proxy's error page is not fit to be shown as a message.
     const isFromOurServer = response.headers.get('content-type')?.startsWith('text/plain');
