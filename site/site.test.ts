@@ -30,10 +30,7 @@ await test('a link to a source file leads to the repository, if there is one', (
   const env = { GITHUB_SERVER_URL: 'https://example.com', GITHUB_REPOSITORY: 'a/b', GITHUB_SHA: 'c' };
   assert.equal(relink('docs/x.md', text, addressesOf({})), '`lib` [home](../index.md#limits) `[a](b)`');
   assert.ok(relink('docs/x.md', text, addressesOf(env)).startsWith('[`lib`](https://example.com/a/b/tree/c/lib) '));
-  assert.throws(
-    () => relink('docs/x.md', '[a](gone-addresses.ts)', addressesOf({})),
-    /docs\/gone.ts, which does not exist/,
-  );
+  assert.throws(() => relink('docs/x.md', '[a](gone.ts)', addressesOf({})), /docs\/gone.ts, which does not exist/);
 });
 
 await test('install commands can be pasted, if there is a repository', () => {
