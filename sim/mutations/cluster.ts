@@ -31,7 +31,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: ADDRESS_TABLE,
     find: 'load(node, listNodeAssignments(node))',
     replace: 'load(node, NO_ASSIGNMENTS)',
-    seed: 29,
+    seed: 31,
   },
   {
     title: 'sends a node the secrets of other nodes',
@@ -87,14 +87,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/cluster/sessions/networks/confirmations.ts',
     find: '!session.networkAcks.isSettled(task_ids)',
     replace: 'false',
-    seed: 41,
+    seed: 121,
   },
   {
     title: "asks only the task's own manager about a withdrawal",
     file: 'manager/cluster/dispatcher/withdrawal-rounds.ts',
     find: 'new Set(this.#options.relays.values())',
     replace: 'new Set([round.requester])',
-    seed: 197,
+    seed: 198,
   },
   {
     title: 'leaves demoted managers in the raft group',
@@ -130,21 +130,21 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: PLAN,
     find: 'firstToRemove === self && staying.length > 0',
     replace: 'false',
-    seed: 65,
+    seed: 70,
   },
   {
     title: 'keeps its loops running when it no longer leads',
     file: 'manager/loops/leadership.ts',
     find: 'isLeader === this.#isRunning',
     replace: 'isLeader === this.#isRunning || this.#isRunning',
-    seed: 6,
+    seed: 8,
   },
   {
     title: 'keeps its agents while it is cut off from the leader',
     file: 'manager/cluster/sessions/uplink.ts',
     find: 'this.#leaderlessTimeout * this.#slowdown + 2 * delay()',
     replace: 'Infinity',
-    seed: 215,
+    seed: 220,
   },
   {
     title: 'forgets the true copy of a service that had several tasks',
@@ -153,7 +153,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     replace: '[]',
     also: { file: RECORDS, find: '!hadSeveralTasks && !this.#suitsService(other, service)', replace: 'true' },
     rules: LEDGER,
-    seed: 28,
+    seed: 39,
   },
   {
     title: 'spreads the replicas of a shared volume',
@@ -168,7 +168,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'found.mark === mark',
     replace: 'true',
     rules: LEDGER,
-    seed: 14,
+    seed: 26,
   },
   {
     title: 'calls the copy of a lost node stale after a restore',
@@ -176,7 +176,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: "operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost')",
     replace: 'markStale(now)',
     rules: LEDGER,
-    seed: 30,
+    seed: 210,
   },
   {
     title: 'overlooks writes to a copy that was replaced',
@@ -184,7 +184,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'modified > until',
     replace: 'false',
     rules: LEDGER,
-    seed: 503,
+    seed: 574,
   },
   {
     title: 'does not wait for a node with data after a recovery',

@@ -15,13 +15,13 @@ const mistakes: readonly ClusterMutation[] = [
     replace: 'withoutOperation',
     also: IGNORES_HISTORY,
     rules: ['confirmed writes stay'],
-    seed: 48,
+    seed: 70,
   },
   {
     title: 'overlooks a snapshot that was put back',
     ...IGNORES_HISTORY,
     rules: ['confirmed writes stay', 'no newer copy is deleted'],
-    seed: 13,
+    seed: 196,
   },
   {
     title: 'does not offer a lagging standby',
@@ -37,7 +37,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: 'listClonesWithData(volume)',
     replace: "disposition.state === 'split' ? [] : listClonesWithData(volume)",
     rules: ['no newer copy is deleted'],
-    seed: 180,
+    seed: 182,
   },
   {
     title: 'restores a backup although a standby with every commit is back',
@@ -50,7 +50,7 @@ const mistakes: readonly ClusterMutation[] = [
       replace: "volume.operation?.kind !== 'restore'",
     },
     rules: ['confirmed writes stay'],
-    seed: 194,
+    seed: 235,
   },
 ];
 

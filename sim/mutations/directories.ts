@@ -31,7 +31,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: 'real ? parseHostPath(real) : directory',
     replace: 'directory',
     rules: ONE_SERVER,
-    seed: 64,
+    seed: 98,
   },
   {
     title: 'gives a directory to a waiting server between two tasks of its service',
@@ -39,7 +39,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: 'this.#mayReturn(service, node)',
     replace: 'false',
     rules: ['the running server wins'],
-    seed: 10,
+    seed: 12,
   },
   {
     title: 'takes a reader for a second server',
@@ -55,7 +55,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: '!isWritable || hasOnlyProjectFiles',
     replace: '!isWritable || project !== undefined',
     rules: NO_OLDER_DATA,
-    seed: 21,
+    seed: 37,
   },
   {
     title: 'rolls back across a renamed volume without asking',

@@ -10,7 +10,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: 'affectedTasks === 0',
     replace: "affectedTasks === 0 || action === 'node_stop'",
     rules: UNANNOUNCED,
-    seed: 6,
+    seed: 9,
   },
   {
     title: 'stops the only task of a drained node first, against the forecast',
@@ -18,7 +18,7 @@ const mistakes: readonly ClusterMutation[] = [
     find: 'takeoverTime <= plan.now',
     replace: 'true',
     rules: UNANNOUNCED,
-    seed: 4,
+    seed: 12,
   },
   {
     title: 'stops a member while another is down',

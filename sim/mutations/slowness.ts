@@ -21,7 +21,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: "silence.host === 'gone' ? timeouts.hungDaemon : getFailureTime(silence, timeouts)",
     rules: ['a dead host is down'],
     world: 'data',
-    seed: 17,
+    seed: 19,
   },
   {
     title: 'evicts hosts that answer while most nodes are silent',
@@ -29,7 +29,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: 'isMajority ? Infinity : EVICTION_INTERVAL_MAX',
     replace: 'EVICTION_INTERVAL_MAX',
     rules: ['no eviction while most are silent'],
-    seed: 13,
+    seed: 161,
   },
   {
     title: 'evicts all stalled nodes at once',
@@ -37,7 +37,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: 'due > now',
     replace: 'false',
     rules: ['evictions are spaced'],
-    seed: 223,
+    seed: 299,
   },
   {
     title: 'gives tasks to a suspect node',
@@ -54,7 +54,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: 'false',
     rules: ['a stranded task keeps its traffic'],
     world: 'data',
-    seed: 13,
+    seed: 77,
   },
   {
     title: 'leaves the traffic with a primary that was replaced',
@@ -63,6 +63,6 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: 'true',
     rules: ['a name leads to one primary'],
     world: 'data',
-    seed: 13,
+    seed: 33,
   },
 ];
