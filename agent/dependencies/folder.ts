@@ -1,5 +1,5 @@
 /**
- * Stores the secret and config files of tasks on a tmpfs, with one subfolder for each task that has files.
+ * Stores the secrets, configs and resolv.conf of tasks on a tmpfs, with one subfolder for each task that has files.
  *
  * This class owns the folder and everything below it. It writes nothing until the folder is known to be a tmpfs, keeps
  * no files of a terminated task, and never reveals the content of a file. It throws SECRETS_UNAVAILABLE for every

@@ -30,8 +30,8 @@ const NO_RECORDS: NetworkRecords = {
 };
 
 /**
- * Resolves a DNS name in the engine's local networks, which the cluster does not manage. `source` is the address of the
- * container that asks.
+ * Resolves a DNS name that only the local engine knows. `source` is the address of the container that asks, and
+ * `isStandalone` says that this container belongs to no task.
  */
 type EngineNameLookup = (source: string, name: string, isStandalone: boolean) => Promise<readonly string[]>;
 

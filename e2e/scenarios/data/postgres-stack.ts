@@ -57,7 +57,7 @@ export class PostgresStack {
       await asSoonAs(what, look, { everyMs: 200 });
     } catch (error) {
       const state = JSON.stringify({ operation: volume?.operation, backup_status: volume?.backup_status });
-      throw new Error(`${getErrorMessage(error)}\nthe volume at last: ${state}`, { cause: error });
+      throw new Error(`${getErrorMessage(error)}\nlast state of the volume: ${state}`, { cause: error });
     }
     return must(volume?.backup_status.archive, 'the status');
   }
