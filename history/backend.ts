@@ -1,0 +1,154 @@
+/** What the history test needs of a set of hosts. sim/cluster/history/ simulates them, and e2e/history/ has real ones. */
+import type { Clock } from '../lib/clock.js';
+
+/** The folders of every host. The first is on its own disk, and the second is one network file system for all. */
+export const [HOST_ROOT, SHARED_ROOT] = ['/srv', '/mnt/shared'];
+/** Where the operator works, on the first host. */
+export const PROJECT_ROOT = `${HOST_ROOT}/project`;
+export const BACKUP_TARGET = 'vault';
+
+/** README.md says what their programs do. */
+export interface Images {
+  readonly app: string;
+  /** The program of `app`, under the name of a clustered store. */
+  readonly store: string;
+  readonly postgres: string;
+  /** The same as `postgres`, under a name that the product does not know. */
+  readonly customPostgres: string;
+  readonly redis: string;
+}
+
+export interface Topology {
+  /** h1, h2 and so on. */
+  readonly hosts: readonly string[];
+  /** The first hosts are managers. */
+  readonly managers: number;
+}
+
+export interface Invocation {
+  /** It runs in PROJECT_ROOT of this host. */
+  readonly host: string;
+  /** Without "swarm". */
+  readonly args: readonly string[];
+  /** Written to PROJECT_ROOT first, by their names. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The answer to every question, on standard input. No stream is a terminal. */
+  readonly answer: 'y' | 'n';
+  /** Gets both streams at once, since a command takes effect before it ends. */
+  readonly onOutput: (text: string) => void;
+  /** The operator presses Ctrl-C after this many milliseconds. */
+  readonly timeout: number;
+}
+
+/** `unknown`: the command was interrupted, or lost its manager. A command that has `failed` may have had effects too. */
+export type Outcome = 'ok' | 'failed' | 'unknown';
+
+/** A route with `tls=none` on port 80, or a published port. */
+export type SiteAddress = { readonly hostname: string } | { readonly port: number };
+
+export type SiteRequest =
+  | { readonly type: 'add'; readonly number: number }
+  | { readonly type: 'read' }
+  /** Runs the integrity check of the site's database. */
+  | { readonly type: 'check' };
+
+export interface SiteResponse {
+  /** `unknown`: the request was sent, and no answer came. */
+  readonly outcome: Outcome;
+  /** The HTTP status, or 0 without an answer. */
+  readonly status: number;
+  /** Why it is not `ok`, for people. */
+  readonly error?: string;
+  /** The `id` of the container that has the data: the database, or the app with SQLite. Unset for a clustered store. */
+  readonly server?: string;
+  /** Of a read: bit N is set if the site has the number N. */
+  readonly numbers?: bigint;
+  /** Of a check that has run: what is wrong with the database, or "". */
+  readonly damage?: string;
+}
+
+export const FAULT_TYPES = [
+  /** The host reaches no other host. Its own visitors and the network file system still reach it. */
+  'cut',
+  /** SIGSTOP, and SIGCONT at the end. Containers run on. */
+  'stall-daemon',
+  'stall-engine',
+  /** SIGKILL, and a start at the end. */
+  'kill-daemon',
+  'kill-engine',
+  /** SIGKILL for one container of a stack. */
+  'kill-container',
+  /** All processes end, and the disk loses what was not synced. The host boots at the end. */
+  'power-loss',
+] as const;
+
+export interface Fault {
+  readonly type: (typeof FAULT_TYPES)[number];
+  readonly host: string;
+  /** Chooses the container, modulo their number. */
+  readonly choice: number;
+}
+
+export interface RunMount {
+  /** The name of the volume, or the path of a bind mount, as the engine has it. */
+  readonly source: string;
+  readonly target: string;
+  readonly isReadOnly: boolean;
+  /**
+   * Where the files really are, without symbolic links, and after the options of a volume: "h1:volume/NAME",
+   * "h1:tmpfs/NAME", "h1:/srv/db", or "shared:/db" for /mnt/shared/db of any host.
+   */
+  readonly directory: string;
+}
+
+/** A container of a service from its start to its end, as its engine reports it. */
+export interface ContainerRun {
+  /** Unique among all hosts. */
+  readonly id: string;
+  readonly host: string;
+  /** With the stack's name, as in "shop_db". */
+  readonly service: string;
+  readonly image: string;
+  /** The entrypoint and the arguments. Empty if they are those of the image. */
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly mounts: readonly RunMount[];
+  /** By `Backend.clock.now()`. */
+  readonly start: number;
+  /** Unset while it runs. */
+  readonly end?: number;
+}
+
+/** It begins with a swarm of all hosts that has the latest defaults, and the images on every host. */
+export interface Backend {
+  readonly clock: Clock;
+  readonly images: Images;
+  /** Whether a volume can have `type: nfs`, whose device ":/db" is /mnt/shared/db. */
+  readonly hasNfs: boolean;
+  /** Whether `swarm node reboot` works. */
+  readonly canReboot: boolean;
+
+  getAddress(host: string): string;
+  /** As `mkdir -p`, with write access for all. */
+  createFolder(host: string, path: string): Promise<void>;
+  /** As `ln -s`. */
+  createLink(host: string, target: string, path: string): Promise<void>;
+  /** Gives the swarm of the first host the target BACKUP_TARGET. A new swarm gets the same place again. */
+  addBackupTarget(): Promise<void>;
+
+  /** Runs `swarm`. On a host that is off, it fails. */
+  run(invocation: Invocation): Promise<Outcome>;
+  /** Sends one request on a new connection to the host's address, and gives up after 75 s. Never rejects. */
+  send(host: string, site: SiteAddress, request: SiteRequest): Promise<SiteResponse>;
+  /** Begins a fault, and returns the function that ends it. Faults overlap in any way, also on one host. */
+  inject(fault: Fault): Promise<() => Promise<void>>;
+  /** Returns all runs so far, also those of containers that are removed. */
+  listRuns(): Promise<ContainerRun[]>;
+}
+
+/** Creates the hosts, calls `play`, and removes them again. `seed` is for the choices of a simulation. */
+export type WithBackend = <Result>(
+  topology: Topology,
+  seed: number,
+  play: (backend: Backend) => Promise<Result>,
+) => Promise<Result>;
