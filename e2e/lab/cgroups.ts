@@ -172,6 +172,11 @@ export async function killAll(lab: string, host?: string): Promise<void> {
   });
 }
 
+/** Sends SIGSTOP to every process of a host. */
+export function stopAll(lab: string, host: string): void {
+  for (const pid of processesOf(lab, host)) signalIfThere(pid, 'SIGSTOP');
+}
+
 /** With cgroups of version 1, the processes of a paused container do not even die. */
 function thaw(folder: string): void {
   const file = join(folder, 'freezer.state');
@@ -204,9 +209,9 @@ function readIfThere(file: string): string {
   }
 }
 
-function signalIfThere(pid: number): void {
+function signalIfThere(pid: number, signal: NodeJS.Signals = 'SIGKILL'): void {
   try {
-    process.kill(pid, 'SIGKILL');
+    process.kill(pid, signal);
   } catch (error) {
     if (!hasErrno(error, 'ESRCH')) throw error;
   }

@@ -39,7 +39,27 @@ mount --bind "$dir/hosts" /etc/hosts
 [ ! -e "$dir/sbin" ] || mount --bind "$dir/sbin" /usr/local/sbin
 case $resolv in /run/*) mkdir -p "$(dirname "$resolv")" && touch "$resolv" ;; esac
 [ ! -e "$resolv" ] || mount --bind "$dir/resolv.conf" "$resolv"
-mount --bind "$dir/var-lib" /var/lib # last, because it hides the folders of all labs
+var_lib=$dir/var-lib
+if [ -e "$dir/disk.img" ]; then # see disk.ts
+  disk=/run/disk
+  var_lib=$disk/var-lib
+  mkdir $disk /run/shared
+  # The loop device ends with the mount. It needs no barriers, since the machine's page cache survives the host.
+  mount -t ext4 -o loop,commit=600,nobarrier,noinit_itable "$dir/disk.img" $disk
+  mkdir -p "$var_lib/docker"
+  mount --bind "$var_lib/docker" "$var_lib/docker" # or else the engine does, and hides the mounts below
+  # Each unmount of a container's root syncs the file system of its layers, which would hide a missing fsync.
+  for folder in overlay2 image; do
+    mkdir -p "$dir/image-store/$folder" "$var_lib/docker/$folder"
+    mount --bind "$dir/image-store/$folder" "$var_lib/docker/$folder"
+  done
+  mkdir -p $disk/srv
+  mount --bind $disk/srv /srv
+  mount --bind "$dir/../shared" /run/shared
+  mount -t tmpfs -o mode=755 tmpfs /mnt
+  mkdir /mnt/shared
+fi
+mount --rbind "$var_lib" /var/lib # last, because it hides the folders of all labs
 if [ ! . -ef "$checkout" ]; then
   mkdir -p "$checkout"
   mount --no-canonicalize --rbind . "$checkout"

@@ -2,7 +2,8 @@ import type { ChildProcess, StdioOptions } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Accounting, type UsedByLab } from './accounting.js';
-import { killAll, removeCgroups, usedByLab } from './cgroups.js';
+import { killAll, removeCgroups, stopAll, usedByLab } from './cgroups.js';
+import { createDisk, hasDisk, mountSharedFolder, shutDownDisk, waitUntilDetached, type DiskOptions } from './disk.js';
 import * as hosts from './host.js';
 import { makeLocalImage } from './image.js';
 import type { ProcessId } from './processes.js';
@@ -23,6 +24,8 @@ export interface LabOptions {
   engines?: Readonly<Record<string, object>>;
   /** Default: the software chosen for the test run (software.ts). */
   software?: Software;
+  /** Gives each host a disk for /var/lib and /srv that loses unsynced data in `powerOff`, and /mnt/shared. */
+  disks?: DiskOptions;
   /** Receives a description of each step, for people. */
   progress?: (line: string) => void;
 }
@@ -113,7 +116,8 @@ export class Lab {
     return this.#host(host).address;
   }
 
-  async #build({ progress = () => undefined, engines = {}, software = usualSoftware() }: LabOptions): Promise<void> {
+  async #build(options: LabOptions): Promise<void> {
+    const { progress = () => undefined, engines = {}, software = usualSoftware(), disks } = options;
     const programs = await foldersOf(software);
     const names = this.hosts.map((host) => host.name);
     progress(`starting ${names.length} hosts: ${names.join(', ')}`);
@@ -121,8 +125,12 @@ export class Lab {
     this.#state.switch = await hosts.startInit(this.name, 'switch');
     this.#save();
     for (const name of names) hosts.furnish(this.name, name, { hosts: names, engine: engines[name], programs });
+    const start = async (name: string): Promise<void> => {
+      if (disks) await createDisk(this.name, name, disks);
+      await this.boot(name);
+    };
     // Waits for all hosts even if one fails, because `down` must not run while a host is starting.
-    const outcomes = await Promise.allSettled([image, ...names.map((name) => this.boot(name))]);
+    const outcomes = await Promise.allSettled([image, ...names.map(start)]);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     await Promise.all(names.map((name) => hosts.loadLocalImage(this.#on(name))));
     progress('every host runs its own container engine');
@@ -142,17 +150,27 @@ export class Lab {
     state.init = await hosts.startInit(this.name, host);
     saveInit(this.name, host, state.init);
     await this.#accounting?.begin(this.#on(host));
+    if (hasDisk(this.name, host)) await mountSharedFolder(this.#on(host));
     await hosts.plugIn(this.#switch(), this.#on(host));
   }
 
-  /** Switches a host off like a power failure: all of its processes end at once, but its disk stays. */
+  /**
+   * Switches a host off like a power failure: all of its processes end at once. Its disk stays, with the option `disks`
+   * only as far as it was synced.
+   */
   async powerOff(host: string): Promise<void> {
     // The network card is removed first, because a machine without power cannot close its connections. This must not be
     // left to the kernel: it keeps a host's network while a connection still has data to resend. If the other end is
     // off too, that takes minutes.
     await must(hosts.inSwitch(this.#switch(), ['ip', 'link', 'delete', host]));
+    const losesData = hasDisk(this.name, host);
+    if (losesData) {
+      stopAll(this.name, host); // no program may react to the errors of the disk
+      await shutDownDisk(this.#on(host));
+    }
     await killAll(this.name, host);
     await removeCgroups(this.name, host);
+    if (losesData) await waitUntilDetached(this.name, host);
     delete this.#host(host).init;
     saveInit(this.name, host, undefined);
   }
@@ -274,6 +292,11 @@ export class Lab {
 
   isRunning(host: string, what: Daemon): boolean {
     return isAlive(this.#init(host)) && this.#pid(host, what) !== undefined;
+  }
+
+  /** Returns the path by which processes outside reach the host's root folder. It changes when the host boots. */
+  getRoot(host: string): string {
+    return `/proc/${this.#init(host).pid}/root`;
   }
 
   /** Returns the folder in proc(5) of a daemon that runs, as processes outside reach it. */

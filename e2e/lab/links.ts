@@ -18,6 +18,9 @@ async function drop(lab: Lab, conditions: readonly string[]): Promise<Undo> {
   return async () => void (await lab.atSwitch(['nft', `delete ${table}`]));
 }
 
+/** Cuts a host off from the other hosts, also across a boot. Programs at the switch still reach it. */
+export const isolate = (lab: Lab, host: string): Promise<Undo> => drop(lab, [`iifname ${host}`, `oifname ${host}`]);
+
 /** Drops UDP between two hosts or routers in both directions: all of it, or that to these ports. */
 export function dropUdp(lab: Lab, a: string | Nat, b: string | Nat, ports: readonly number[] = []): Promise<Undo> {
   const [one, other] = [a, b].map((side) => (typeof side === 'string' ? lab.address(side) : side.outerAddress));
