@@ -1,0 +1,51 @@
+/** The program `app` of the history test. ../README.md lists its variables. */
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Answer, NumberStore } from './numbers.js';
+import { callPeer, openQuorumStore, PORT } from './peers.js';
+import { SqliteStore } from './sqlite.js';
+
+const EXIT_LATER_MS = 3_000;
+const { START_DELAY_MS, DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, DATA_DIR } = process.env;
+
+async function openStore(): Promise<NumberStore | undefined> {
+  // Loading `pg` doubles the processor time of a start.
+  if (DATABASE_HOST) return (await import('./postgres.js')).openPostgresStore(DATABASE_HOST);
+  if (STORE_HOSTS) return openQuorumStore(STORE_HOSTS.split(','));
+  return DATA_DIR ? new SqliteStore(DATA_DIR) : undefined;
+}
+
+/** Returns undefined for an unknown path. */
+async function answer(store: NumberStore | undefined, path: string): Promise<Answer | undefined> {
+  if (path === '/health') return {};
+  if (DEFECT === 'errors') throw new Error('this release answers with errors');
+  if (API_HOST) await callPeer(API_HOST, 'GET', '/api');
+  if (path === '/api') return {};
+  if (path === '/numbers') return store?.read();
+  if (path === '/check') return store?.check();
+  const [, number] = /^\/numbers\/(\d+)$/.exec(path) ?? [];
+  return number === undefined ? undefined : store?.add(Number(number));
+}
+
+if (DEFECT === 'exit') process.exit(1);
+
+const server = createServer();
+process.on('SIGTERM', () => server.close(() => process.exit(0)));
+await sleep(Number(START_DELAY_MS ?? 0));
+
+if (process.argv[2] === 'worker') setInterval(() => undefined, 2 ** 30);
+else {
+  const store = await openStore();
+  server.on('request', ({ url = '' }, response) => {
+    const send = (status: number, body: string): void => {
+      // A connection that is kept alive would delay the exit.
+      response.writeHead(status, server.listening ? {} : { connection: 'close' }).end(body);
+    };
+    answer(store, url).then(
+      (found) => (found ? send(200, JSON.stringify(found)) : send(404, 'no such page')),
+      (error: unknown) => send(500, String(error)),
+    );
+  });
+  server.listen(PORT);
+}
+if (DEFECT === 'exit-later') setTimeout(() => process.exit(1), EXIT_LATER_MS);

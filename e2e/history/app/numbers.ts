@@ -1,0 +1,20 @@
+/** What the app answers, as JSON. */
+export interface Answer {
+  /** The full id of the container that has the data. */
+  container?: string | undefined;
+  numbers?: number[];
+  /** What is wrong with the data, or "". */
+  damage?: string;
+}
+
+/** A place for the numbers of a site. */
+export interface NumberStore {
+  /** Resolves only when the number is durable. */
+  add(number: number): Promise<Answer>;
+  read(): Promise<Answer>;
+  check(): Promise<Answer>;
+}
+
+/** An engine mounts /etc/hostname from the container's folder. The host name itself can be set in a stack file. */
+export const findContainerId = (mountinfo: string): string | undefined =>
+  /\/([0-9a-f]{64})\/hostname \/etc\/hostname /.exec(mountinfo)?.[1];
