@@ -28,6 +28,8 @@ export class Cluster {
   readonly #around: Surroundings;
   #latest: { view: StoreView; index: number } | undefined;
   #restores = 0;
+  /** Rises when the managers begin another log. */
+  #generation = 0;
 
   /** Without a `size`, the seed chooses one. */
   constructor(around: Surroundings, observer: Observer, size?: { managers: number; hosts: number }) {
@@ -43,9 +45,9 @@ export class Cluster {
       onManager: ({ id }, { metricsSource: { store, raft } }) => {
         this.#latest ??= { view: store.view, index: store.view.index };
         raft.onLeadership((leads) => leads && trace(`${id} leads`));
-        const restores = this.#restores;
+        const generation = this.#generation;
         store.watch((commit) => {
-          if (restores !== this.#restores || commit.index < (this.#latest?.index ?? 0)) return;
+          if (generation !== this.#generation || commit.index < (this.#latest?.index ?? 0)) return;
           const isNew = commit.index !== this.#latest?.index;
           this.#latest = { view: store.view, index: commit.index };
           if (isNew) observer.onCommit(commit, store.view);
@@ -88,12 +90,14 @@ export class Cluster {
   }
 
   /**
-   * Starts all hosts. The first founds the cluster, with the others as nodes that have just got a certificate.
-   * `defaults`: as in `ClusterSpec`.
+   * Starts the hosts. The first founds a cluster, with the others as nodes that have just got a certificate. The
+   * managers of an earlier cluster must be gone. `defaults`: as in `ClusterSpec`.
    */
-  found(defaults = ''): void {
+  found(defaults = '', hosts = this.hosts): void {
     const { dice } = this.#around;
-    const founder = must(this.hosts[0], 'a founder');
+    const founder = must(hosts[0], 'a founder');
+    this.#generation++;
+    this.#latest = undefined;
     const spec = {
       task_history_retention_limit: dice.pick([0, 1, 5]),
       on_loss: 'wait',
@@ -101,13 +105,13 @@ export class Cluster {
       raft: { snapshot_interval: 50 },
     } as const;
     const cluster = makeCluster({ id: CLUSTER_ID, feature_level: FEATURE_LEVEL, spec });
-    const nodes = this.hosts.map(({ id, addr, recordedRole: role }) => {
+    const nodes = hosts.map(({ id, addr, recordedRole: role }) => {
       const manager_status = id === founder.id ? ({ leader: true, reachability: 'reachable', addr } as const) : null;
       const object = makeNode({ id, spec: { role, availability: 'active' }, manager_status });
       return { action: 'create', kind: 'node', object } as const;
     });
     const seed = [...planNewCluster(cluster, dice, { ipv6: false }), ...nodes];
-    for (const host of this.hosts) {
+    for (const host of hosts) {
       host.managers = [founder.addr];
       host.start(host === founder ? seed : undefined);
     }
@@ -124,6 +128,7 @@ export class Cluster {
       raftFolder !== undefined || recordedRole === 'manager' || identity.current.role === 'manager';
     const stopped = this.hosts.filter((host) => host === survivor || hasManaged(host));
     this.#restores++;
+    this.#generation++;
     for (const host of stopped) {
       host.kill();
       host.become(host.id, host === survivor ? 'manager' : 'worker');

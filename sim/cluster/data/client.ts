@@ -6,21 +6,22 @@ import type { LazyList } from '../../../lib/listing.js';
 import { whole } from '../../../manager/testing/roles.js';
 import { buildClusterMethods, type AnyMethod } from '../../../model/cluster-api.js';
 import type { Cluster } from '../cluster.js';
+import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import { isUnclear } from '../users/ask.js';
 
 /** A manager that was killed never answers. */
 const PATIENCE: Millis = 20_000;
 
-/** Calls `onUnclear` after a failure that leaves open what the managers do. */
-export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () => void): ClusterClient {
+/** Calls `onUnclear` after a failure that leaves open what the managers do. Without a `host`, any manager may answer. */
+export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () => void, host?: Host): ClusterClient {
   const { clock, dice, onFatal } = around;
   const methods = buildClusterMethods(({ method }) => async (request, call, sink) => {
     const late = new AbortController();
     const unanswered = (): Error => swarmError('UNREACHABLE', { addr: 'the managers', detail: 'no answer' });
     const cancel = clock.after(PATIENCE, () => late.abort(unanswered()));
     try {
-      const managers = cluster.managers.filter(({ raftStatus }) => raftStatus.quorum);
+      const managers = cluster.managers.filter((each) => each.raftStatus.quorum && (!host || each === host.manager));
       if (managers.length === 0) throw unanswered();
       const { signal } = late;
       if (sink) call.signal.addEventListener('abort', () => late.abort(call.signal.reason));
@@ -38,7 +39,8 @@ export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () =
       cancel();
     }
   });
-  return methods as ClusterClient;
+  // Simulated tasks write no lines, and only logs are read as streams.
+  return { ...methods, async *stream() {} } as unknown as ClusterClient;
 }
 
 const isLazyList = (value: unknown): value is LazyList<unknown> =>

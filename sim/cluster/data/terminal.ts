@@ -11,6 +11,7 @@ import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError, type ErrorCode } from '../../../lib/errors.js';
 import type { Cluster } from '../cluster.js';
+import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
 import { clientOf } from './client.js';
@@ -18,7 +19,7 @@ import { clientOf } from './client.js';
 const PATIENCE: Millis = 60_000;
 
 const COMMANDS = new Map<string, AddCommand>();
-for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node', 'task'].includes(name)))
+for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node', 'task', 'route'].includes(name)))
   for (const verb of noun.verbs) COMMANDS.set(`${noun.name} ${verb.name}`, await verb.load());
 
 export interface Result {
@@ -31,6 +32,8 @@ export interface Result {
 export interface Input {
   files?: Record<string, string>;
   cwd?: string;
+  /** Only the manager of this host is asked. */
+  host?: Host;
   /** Then the user presses Ctrl-C. Default: a minute. */
   patience?: Millis;
   /** Some commands ask their questions only on a terminal. */
@@ -86,7 +89,7 @@ export class Terminal {
     });
     const app = new SimulatedApp(
       io,
-      clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true)),
+      clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true), input.host),
     );
     trace(`user: swarm ${line}`);
     const code = await work(app).then(

@@ -81,6 +81,10 @@ export class Daemon {
     await this.#closeManager();
     this.#process.end();
   }
+  /** Tells the managers that the node leaves, and removes its containers. The caller then ends the daemon. */
+  async leave(): Promise<void> {
+    await this.#agent.leave();
+  }
   /** Ends like `kill -9`. */
   kill(): void {
     this.#process.end();

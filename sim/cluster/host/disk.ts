@@ -13,10 +13,25 @@ export interface Content {
   modified: Millis;
   /** `writes` are its rows. */
   database?: DataFolder | undefined;
+  /** The folder of the volume that has all this. Default: its top. */
+  folder?: string | undefined;
+  /** The data in its other folders, by their names. */
+  otherFolders?: Readonly<Record<string, Content>> | undefined;
 }
 
-export const contentOf = ({ writes, modified, database }: Content): Content => ({ writes, modified, database });
-const isEmpty = ({ writes, database }: Content): boolean => writes === 0n && !database;
+export function contentOf({ writes, modified, database, folder, otherFolders }: Content): Content {
+  return { writes, modified, database, folder, otherFolders };
+}
+const isEmpty = ({ writes, database, otherFolders }: Content): boolean => writes === 0n && !database && !otherFolders;
+
+/** Makes the content stand for another folder of its volume, for a server that keeps its data there. */
+export function selectFolder(content: Content, folder: string): void {
+  const present = content.folder ?? '';
+  if (folder === present) return;
+  const { [folder]: selected = { writes: 0n, modified: 0 }, ...others } = content.otherFolders ?? {};
+  const otherFolders = { ...others, [present]: { ...contentOf(content), otherFolders: undefined } };
+  Object.assign(content, contentOf({ ...selected, modified: content.modified, folder, otherFolders }));
+}
 
 export interface Copy extends Content {
   /** The name under which its writes were made. That in the engine is another one if it was set aside. */
@@ -38,6 +53,8 @@ export class Disk {
   readonly volumes = new Map<string, Copy>();
   /** Undefined: its node cannot see the host's files, and its engine accepts any bind mount. */
   folders: Folders | undefined;
+  /** Names of the volumes that were created with options. */
+  readonly driverVolumes = new Set<string>();
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */

@@ -24,24 +24,27 @@ export interface ContainerMount {
   isReadOnly: boolean;
   /** The engine creates a missing source. */
   creates: boolean;
+  /** The `driver_opts` of a volume. */
+  options: Readonly<Record<string, string>>;
 }
 
 /** Returns the mounts in both of the engine's notations. */
 export function listMounts({ HostConfig: host }: ContainerConfig): ContainerMount[] {
-  const mounts = (host?.Mounts ?? []).map(({ Type, Source, Target, ReadOnly = false, BindOptions = {} }) => {
-    const creates = Type !== 'bind' || 'CreateMountpoint' in BindOptions;
-    return { type: Type, source: Source, target: Target, isReadOnly: ReadOnly, creates };
-  });
+  const mounts = (host?.Mounts ?? []).map(
+    ({ Type, Source, Target, ReadOnly = false, BindOptions = {}, VolumeOptions }) => {
+      const creates = Type !== 'bind' || 'CreateMountpoint' in BindOptions;
+      const options = VolumeOptions?.DriverConfig?.Options ?? {};
+      return { type: Type, source: Source, target: Target, isReadOnly: ReadOnly, creates, options };
+    },
+  );
   const binds = (host?.Binds ?? []).map((bind) => {
-    const [source = '', target = '', options = ''] = bind.split(':');
-    return { type: 'bind', source, target, isReadOnly: options.split(',').includes('ro'), creates: true };
+    const [source = '', target = '', mode = ''] = bind.split(':');
+    return { type: 'bind', source, target, isReadOnly: mode.split(',').includes('ro'), creates: true, options: {} };
   });
   return [...mounts, ...binds];
 }
 
 export class DiskEngine extends FakeEngine {
-  /** Names of the volumes that were created with options. */
-  readonly driverVolumes = new Set<string>();
   /** What each container has got so far, also those that are removed. */
   readonly created: { config: ContainerConfig; driverVolumes: string[] }[] = [];
   /** Only its clients wait for it. Containers run on while it is suspended. */
@@ -84,10 +87,11 @@ export class DiskEngine extends FakeEngine {
   override async createContainer(config: ContainerConfig): Promise<CreatedContainer> {
     this.#prepareBinds(config);
     const created = await super.createContainer(config);
+    const { disk } = this.#options;
     for (const { Source, VolumeOptions } of config.HostConfig?.Mounts ?? [])
-      if (VolumeOptions?.DriverConfig && !this.#options.disk.volumes.has(Source)) this.driverVolumes.add(Source);
-    for (const name of volumesOf({ config })) this.#options.disk.mount(name);
-    this.created.push({ config, driverVolumes: volumesOf({ config }).filter((name) => this.driverVolumes.has(name)) });
+      if (VolumeOptions?.DriverConfig && !disk.volumes.has(Source)) disk.driverVolumes.add(Source);
+    for (const name of volumesOf({ config })) disk.mount(name);
+    this.created.push({ config, driverVolumes: volumesOf({ config }).filter((name) => disk.driverVolumes.has(name)) });
     return created;
   }
   override async startContainer(id: string): Promise<void> {

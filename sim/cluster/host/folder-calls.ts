@@ -15,7 +15,7 @@ export const folderCalls = {
       if (!folders) return UNKNOWN_PATH_STATE;
       const content = folders.hasFiles(path) ? 'files' : folders.exists(path) ? 'empty' : 'missing';
       const real = folders.resolve(path);
-      return { content, shared: false, real_path: real === path ? '' : real };
+      return { content, shared: folders.isShared(real), real_path: real === path ? '' : real };
     }),
   }),
   'host-sockets': ({ folders }, { disk }) => ({ withSockets: [], without: disk.folders ? folders : [] }),

@@ -1,44 +1,56 @@
 /** The folders and symbolic links of a host, which containers use through bind mounts. */
 import { posix } from 'node:path';
-import type { Millis } from '../../../lib/clock.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
+import type { Content } from './disk.js';
 
-/** As the content of a volume. */
-interface Folder {
-  writes: bigint;
-  modified: Millis;
+/** A network file system, which all its hosts mount at the same path. */
+export interface SharedMount {
+  readonly path: string;
+  readonly folders: Folders;
 }
 
 export class Folders {
   /** By their real paths. A parent exists without an entry. */
-  readonly #folders = new Map<string, Folder>();
+  readonly #folders = new Map<string, Content>();
   readonly #links = new Map<string, string>();
+  readonly #shared: SharedMount | undefined;
+
+  constructor(shared?: SharedMount) {
+    this.#shared = shared;
+  }
 
   /** As `ln -s`. `target`: a real path. */
   link(target: string, path: string): void {
-    this.#links.set(path, target);
+    this.#findOwner(path).#links.set(path, target);
   }
   /** Returns the path without symbolic links. */
   resolve(path: string): string {
-    const link = [...this.#links].find(([name]) => isWithin(path, name));
+    const link = [...this.#findOwner(path).#links].find(([name]) => isWithin(path, name));
     return link ? posix.join(link[1], posix.relative(link[0], path)) : path;
   }
   /** As `mkdir -p`. Returns the folder. */
-  create(path: string): Folder {
+  create(path: string): Content {
     const real = this.resolve(path);
-    const folder = this.#folders.get(real) ?? { writes: 0n, modified: 0 };
-    this.#folders.set(real, folder);
+    const folders = this.#findOwner(real).#folders;
+    const folder = folders.get(real) ?? { writes: 0n, modified: 0 };
+    folders.set(real, folder);
     return folder;
   }
   exists(path: string): boolean {
     return this.#listWithin(path).length > 0;
   }
   hasFiles(path: string): boolean {
-    return this.#listWithin(path).some(({ writes }) => writes !== 0n);
+    return this.#listWithin(path).some(({ writes, database }) => writes !== 0n || database);
+  }
+  isShared(path: string): boolean {
+    return this.#findOwner(path) !== this;
   }
 
-  #listWithin(path: string): Folder[] {
+  #findOwner(path: string): Folders {
+    return this.#shared && isWithin(path, this.#shared.path) ? this.#shared.folders : this;
+  }
+  #listWithin(path: string): Content[] {
     const real = this.resolve(path);
-    return [...this.#folders].flatMap(([name, folder]) => (isWithin(name, real) ? folder : []));
+    return [...this.#findOwner(real).#folders].flatMap(([name, folder]) => (isWithin(name, real) ? folder : []));
   }
 }

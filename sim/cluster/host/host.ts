@@ -1,6 +1,7 @@
 /** A machine, and the daemon while it runs there. */
 import type { Manager } from '../../../manager/manager.js';
 import type { StoreChange } from '../../../manager/store/types.js';
+import type { NodeRole } from '../../../proto/types.js';
 import { Daemon } from './daemon.js';
 import { Machine } from './machine.js';
 
@@ -50,10 +51,14 @@ export class Host extends Machine {
   }
   /** Continues as a new worker, which the store has already. */
   join(id: string, managers: readonly string[]): void {
-    this.become(id, 'worker');
+    this.enter(id, 'worker', managers);
+    this.start();
+  }
+  /** Makes a host that has left a new node, without starting its daemon. */
+  enter(id: string, role: NodeRole, managers: readonly string[]): void {
+    this.become(id, role);
     this.managers = managers;
     this.#hasLeft = false;
-    this.start();
   }
   override powerOff(): void {
     this.kill();

@@ -143,7 +143,8 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
         const isAsked = names?.includes(name) ?? true;
         if (copy.mark === '' && (isAsked || marked)) disk.isWritten(name);
         if (!isAsked && !(marked && copy.mark !== '')) return [];
-        return [[name, { ...findingOf(copy), ...((!isAsked || unread.includes(name)) && { modified: 0 }) }]];
+        const finding = { ...findingOf(copy), shared: disk.driverVolumes.has(name) };
+        return [[name, { ...finding, ...((!isAsked || unread.includes(name)) && { modified: 0 }) }]];
       }),
     }),
     'volume-mark': ({ name, mark, replaces }, { disk }) => {
@@ -158,6 +159,7 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
       for (const { id } of engine.usersOf(name)) engine.destroy(id);
       const copy = disk.volumes.get(name);
       disk.volumes.delete(name);
+      disk.driverVolumes.delete(name);
       if (copy) observer.noteRemoved(host, name, copy);
       return {};
     },

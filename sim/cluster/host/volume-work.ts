@@ -41,9 +41,9 @@ export const projectMounts = ({ disk, engine }: Storage): TaskProjectMounts => (
   sweep: () => Promise.resolve(),
 });
 
-/** No simulated user changes the options of a volume. */
-export const driverOptions = ({ engine }: Storage): TaskMountResolver => ({
+/** A simulated container goes by the options of its own mount, so no volume needs to be created again. */
+export const driverOptions = ({ disk }: Storage): TaskMountResolver => ({
   resolveMount: (mount) => Promise.resolve(mount),
   beforeStart: () => Promise.resolve(),
-  inspect: (name) => Promise.resolve({ hasDriver: engine.driverVolumes.has(name), creator: '' }),
+  inspect: (name) => Promise.resolve({ hasDriver: disk.driverVolumes.has(name), creator: '' }),
 });

@@ -2,6 +2,8 @@
 import type { Segments, WalRecord } from './wal.js';
 
 export const POSTGRES_IMAGE = 'postgres:17';
+/** The same program, under a name that the product does not know. */
+export const CUSTOM_POSTGRES_IMAGE = 'acme/database:1';
 export const PGDATA = '/var/lib/postgresql/data';
 
 export interface DataFolder {

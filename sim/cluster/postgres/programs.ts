@@ -4,10 +4,11 @@ import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { RECEIVER_SCRIPT } from '../../../manager/data/backups/postgres/scripts.js';
 import { STANDBY_SCRIPT } from '../../../manager/data/standby/postgres/scripts.js';
-import type { Copy } from '../host/disk.js';
-import { volumesOf, type DiskEngine } from '../host/engine.js';
+import { openDirectory } from '../host/directories.js';
+import type { Content, Copy } from '../host/disk.js';
+import { listMounts, type ContainerMount, type DiskEngine } from '../host/engine.js';
 import type { Host } from '../host/host.js';
-import type { DataFolder } from './files.js';
+import { CUSTOM_POSTGRES_IMAGE, PGDATA, POSTGRES_IMAGE, type DataFolder } from './files.js';
 
 export type Container = DiskEngine['containers'][number];
 
@@ -15,7 +16,7 @@ interface Running {
   readonly host: Host;
   readonly container: Container;
   readonly volume: string;
-  readonly copy: Copy;
+  readonly copy: Content & Pick<Copy, 'spool'>;
   readonly startedAt: Millis;
 }
 export interface Primary extends Running {
@@ -49,11 +50,24 @@ export interface Receiver extends Running {
 }
 export type Program = Primary | Standby | Receiver;
 
+/** A container of the image may also run another command, such as a client. */
+export const runsPostgres = ({ state, config }: Container): boolean =>
+  state === 'running' &&
+  [POSTGRES_IMAGE, CUSTOM_POSTGRES_IMAGE].includes(config.Image) &&
+  (config.Entrypoint !== undefined || !config.Cmd?.length);
+
+export const getDataPath = ({ config }: Container): string =>
+  config.Env?.find((entry) => entry.startsWith('PGDATA='))?.slice('PGDATA='.length) ?? PGDATA;
+
+export const getDataMount = ({ config }: Container): ContainerMount =>
+  must(listMounts(config)[0], 'the mount of a database');
+
 /** Throws for a script that the model does not know. */
 export function programOf(host: Host, container: Container, startedAt: Millis): Program {
-  const volume = must(volumesOf(container)[0], 'the volume of a database');
-  const running = { host, container, volume, startedAt, copy: host.disk.mount(volume) };
   const [, , script, , name = '', source = '', , folder = '', from = ''] = container.config.Entrypoint ?? [];
+  const mount = getDataMount(container);
+  const copy = openDirectory(host, mount, script === undefined ? getDataPath(container) : mount.target);
+  const running = { host, container, volume: mount.source, startedAt, copy };
   if (script === undefined) return { ...running, role: 'primary', waiting: [] };
   if (script === STANDBY_SCRIPT)
     return { ...running, role: 'standby', id: name, service: source.replace(/^tasks\./, '') };

@@ -7,8 +7,8 @@ import type { Cluster } from '../cluster.js';
 import type { Content, Writes } from '../host/disk.js';
 import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
-import { POSTGRES_IMAGE, type DataFolder } from './files.js';
-import { dataOf, isRunning, programOf } from './programs.js';
+import type { DataFolder } from './files.js';
+import { dataOf, isRunning, programOf, runsPostgres } from './programs.js';
 import type { Container, Primary, Program, Receiver, Session, Standby } from './programs.js';
 import { hasRecord, parseSegment, SEGMENT_BYTES, segmentOf, type WalRecord } from './wal.js';
 
@@ -55,8 +55,7 @@ export class Servers {
   step(): void {
     for (const [container, program] of this.#programs) if (!isRunning(program)) this.#programs.delete(container);
     for (const host of this.#cluster.hosts)
-      for (const container of host.engine.containers)
-        if (container.state === 'running' && container.config.Image === POSTGRES_IMAGE) this.#start(host, container);
+      for (const container of host.engine.containers) if (runsPostgres(container)) this.#start(host, container);
     for (const standby of this.running('standby')) standby.session = this.#unanswered(standby) ?? this.#follow(standby);
     for (const each of this.running('receiver')) each.session = this.#unanswered(each) ?? this.#receive(each);
     for (const primary of this.running('primary')) this.#answer(primary);

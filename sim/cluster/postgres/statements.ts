@@ -3,8 +3,8 @@ import * as archive from '../../../manager/data/backups/postgres/statements.js';
 import * as standby from '../../../manager/data/standby/postgres/statements.js';
 import { RECEIVER_ROLE } from '../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../model/volume/standby.js';
-import { PGDATA, type DataFolder } from './files.js';
-import { dataOf, type Primary } from './programs.js';
+import type { DataFolder } from './files.js';
+import { dataOf, getDataMount, getDataPath, type Primary } from './programs.js';
 import { SLOT_SEGMENTS_MAX, slotOf, type Servers } from './servers.js';
 import { templateOf } from './template.js';
 import {
@@ -62,8 +62,8 @@ const examineStandby: Effect = (servers, primary, { id = '', ...known }) => {
   const found: standby.RawPrimaryExamination = {
     setting,
     weak_mode: '',
-    folder: PGDATA,
-    mount: PGDATA,
+    folder: getDataPath(primary.container),
+    mount: getDataMount(primary.container).target,
     port: PORT,
     position: positionText(head.end),
     is_slot_lost: (slots[slotOf(id)] ?? oldest) < oldest,
@@ -113,7 +113,7 @@ const examineArchive: Effect = (servers, primary, args) => {
   return JSON.stringify({
     version: 17,
     system,
-    folder: PGDATA,
+    folder: getDataPath(primary.container),
     port: PORT,
     position: positionText(head.end),
     ...fingerprintOf(head, timeline),

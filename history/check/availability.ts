@@ -1,0 +1,129 @@
+/** Without a fault, a request fails only if the operator was told so, or has asked for it. */
+import { SECOND, type Millis } from '../../lib/clock.js';
+import type { CallRecord, CommandRecord, History, Interval, Site } from '../history.js';
+import { formatCommand, formatTime, getLife, isStopRequested, isUnfinished, listSiteRuns, overlaps } from './facts.js';
+import type { Violation } from './violation.js';
+
+/** For the work that follows a fault, such as a failover, and for that of a command which has not waited. */
+const AFTERMATH: Millis = 30 * SECOND;
+/** Failures that are further apart belong to different outages. */
+const GAP: Millis = 10 * SECOND;
+/** A hold may begin a little before the command has printed its line. */
+const HOLD_TOLERANCE: Millis = 5 * SECOND;
+
+const DOWNTIME = /^\s*(?:Warning: )?Downtime: (\S+) is down (?!during each backup)/;
+const HOLD = /requests wait for up to (\d+) s/;
+/** These take a host's containers away, or put a page in their place. */
+const REQUESTED_OUTAGE = /^(leave|init|restore|join|node rm|route maintenance on)\b/;
+
+/** A `Downtime:` line. It counts until the site serves again after its command. */
+export interface Announcement extends Interval {
+  readonly command: CommandRecord;
+  readonly service: string;
+  /** For how long requests wait instead of failing. */
+  readonly hold: Millis;
+}
+
+export class SiteTimeline {
+  readonly calls: readonly CallRecord[];
+  readonly #history: History;
+  readonly #site: Site;
+
+  constructor(history: History, site: Site) {
+    this.#history = history;
+    this.#site = site;
+    this.calls = history.calls.filter((call) => call.site === site.name);
+  }
+
+  /** Returns the lines on the site's own service, or on the services that it needs. */
+  listAnnouncements(role: 'SITE' | 'NEEDED_BY'): Announcement[] {
+    const services = this.#listServices(role);
+    return this.#history.commands.flatMap((command) =>
+      command.lines.flatMap(({ at, text }) => {
+        const [, service = ''] = DOWNTIME.exec(text) ?? [];
+        if (!services.includes(service)) return [];
+        return {
+          ...this.extend(command),
+          start: at,
+          command,
+          service,
+          hold: Number(HOLD.exec(text)?.[1] ?? 0) * SECOND,
+        };
+      }),
+    );
+  }
+
+  /** Returns the times in which a request may fail. */
+  listExcuses(): Interval[] {
+    const { commands, faults, start } = this.#history;
+    const services = [...this.#listServices('SITE'), ...this.#listServices('NEEDED_BY')];
+    const isRequested = (command: CommandRecord): boolean =>
+      (REQUESTED_OUTAGE.test(formatCommand(command)) && command.outcome !== 'failed') ||
+      services.some((service) => isStopRequested(command, service));
+    const broken = listSiteRuns(this.#history, this.#site, 'SITE').filter(({ env }) => env['DEFECT']);
+    return [
+      { start, end: this.#findRecovery(start) },
+      ...faults.map((fault) => ({ start: fault.start, end: this.#findRecovery(fault.end + AFTERMATH) })),
+      ...broken.map(getLife).map((life) => ({ start: life.start, end: this.#findRecovery(life.end) })),
+      ...commands.filter(isRequested).map((command) => this.extend(command)),
+      ...this.listAnnouncements('SITE').map((line) => ({ ...line, start: line.start + line.hold - HOLD_TOLERANCE })),
+    ].filter((excuse) => excuse.start <= excuse.end);
+  }
+
+  /** Returns the time from the start of a command until the site serves again after it. */
+  extend(command: CommandRecord): Interval {
+    const isPending = isUnfinished(command) || REQUESTED_OUTAGE.test(formatCommand(command));
+    return { start: command.start, end: this.#findRecovery(command.end + (isPending ? AFTERMATH : 0)) };
+  }
+
+  #listServices(role: 'SITE' | 'NEEDED_BY'): string[] {
+    return [...new Set(listSiteRuns(this.#history, this.#site, role).map(({ service }) => service))];
+  }
+
+  /** Returns the start of the first calls after `time` that have succeeded in a row, two for each host. */
+  #findRecovery(time: Millis): Millis {
+    let streak: CallRecord[] = [];
+    for (const call of this.calls) {
+      if (call.start < time) continue;
+      streak = call.outcome === 'ok' ? [...streak, call] : [];
+      if (streak.length === 2 * this.#history.hosts.length) return Math.max(time, streak[0]?.end ?? time);
+    }
+    return Infinity;
+  }
+}
+
+export function checkAvailability(history: History, site: Site): Violation[] {
+  const timeline = new SiteTimeline(history, site);
+  const excuses = timeline.listExcuses();
+  // A host that reboots takes no requests, as the manual says.
+  const isRebooting = (call: CallRecord): boolean =>
+    history.commands.some(
+      (each) => formatCommand(each) === `node reboot --yes ${call.host}` && overlaps(timeline.extend(each), call),
+    );
+  const failures = timeline.calls.filter(
+    (call) => call.outcome !== 'ok' && !excuses.some((excuse) => overlaps(excuse, call)) && !isRebooting(call),
+  );
+  const outages: CallRecord[][] = [];
+  for (const call of failures) {
+    const outage = outages.at(-1);
+    const last = outage?.at(-1);
+    const isSame = last && call.start - last.start <= GAP && findCause(history, last) === findCause(history, call);
+    if (outage && isSame) outage.push(call);
+    else outages.push([call]);
+  }
+  return outages.flatMap((calls) => {
+    const [first] = calls;
+    if (!first) return [];
+    const failure = `${first.status || 'no answer'} through ${first.host} (${first.error})`;
+    const command = findCause(history, first);
+    const after = command ? ` after "swarm ${formatCommand(command)}" at ${formatTime(history, command.start)}` : '';
+    const message = `${calls.length} requests to ${site.name} fail${after}, the first with ${failure}`;
+    return { rule: 'unannounced failures', site, at: first.end, message, calls };
+  });
+}
+
+/** Returns the last command before the call's end that may have changed something. */
+export const findCause = ({ commands }: History, call: CallRecord): CommandRecord | undefined =>
+  commands.findLast(
+    (command) => command.start <= call.end && !/^(status|node ls|join-token)/.test(formatCommand(command)),
+  );

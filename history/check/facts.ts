@@ -1,0 +1,56 @@
+/** What the rules read from the containers, the faults and the commands of a history. */
+import { posix } from 'node:path';
+import { SECOND, type Millis } from '../../lib/clock.js';
+import type { ContainerRun, RunMount } from '../backend.js';
+import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
+
+const POSTGRES_DATA = '/var/lib/postgresql/data';
+
+export const formatTime = ({ start }: History, at: Millis): string => `${((at - start) / SECOND).toFixed(1)} s`;
+export const formatCommand = ({ args }: CommandRecord): string => args.join(' ');
+export const describeRun = (run: ContainerRun): string => `${run.service} on ${run.host} (${findData(run)?.directory})`;
+
+export const overlaps = (a: Interval, b: Interval): boolean => a.start <= b.end && b.start <= a.end;
+export const getLife = ({ start, end = Infinity }: ContainerRun): Interval => ({ start, end });
+
+/** Only PostgreSQL gets this variable. Its sidecars and standbys have their own commands. */
+export const isPostgres = ({ env, command }: ContainerRun): boolean =>
+  'POSTGRES_PASSWORD' in env && command.length === 0;
+
+/** Returns the mount in which the container's program keeps its data, with the real directory of that data. */
+export function findData(run: ContainerRun): RunMount | undefined {
+  const path = isPostgres(run) ? (run.env['PGDATA'] ?? POSTGRES_DATA) : run.env['DATA_DIR'];
+  const mount = run.mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`));
+  if (path === undefined || !mount || mount.isReadOnly) return undefined;
+  return { ...mount, directory: posix.join(mount.directory, posix.relative(mount.target, path)) };
+}
+
+/** Returns the containers that visitors of the site reach (`SITE`), or those that these need (`NEEDED_BY`). */
+export const listSiteRuns = ({ runs }: History, { stack, key }: Site, role: 'SITE' | 'NEEDED_BY'): ContainerRun[] =>
+  runs.filter(({ service, env }) => service.startsWith(`${stack}_`) && env[role] === key);
+
+export const hasFault = ({ faults }: History, host: string, during: Interval, types?: readonly string[]): boolean =>
+  faults.some((fault) => fault.host === host && overlaps(fault, during) && (types?.includes(fault.type) ?? true));
+
+export const isAbsent = ({ absences }: History, host: string, during: Interval): boolean =>
+  absences.some((absence) => absence.host === host && overlaps(absence, during));
+
+/** Whether the managers may have gone on with the command's work after it had ended. */
+export function isUnfinished(command: CommandRecord): boolean {
+  const line = formatCommand(command);
+  return command.outcome !== 'ok' || /--detach|--availability drain (?!.*--wait)|^stack rm /.test(line);
+}
+
+/** Whether the command has only been refused, before it began anything. */
+export const isRefused = ({ outcome, lines }: CommandRecord): boolean =>
+  outcome === 'failed' && !lines.some(({ text }) => /^(Creating|Updating|Removing) /.test(text));
+
+/** Whether the operator has asked for this service to stop or to go, so that no `Downtime:` line is due. */
+export function isStopRequested(command: CommandRecord, service: string): boolean {
+  const { args } = command;
+  const [verb, stack] = [args.slice(0, 2).join(' '), service.slice(0, service.indexOf('_'))];
+  if (['stack stop', 'stack rm'].includes(verb)) return args.includes(stack);
+  if (['service stop', 'service rm'].includes(verb)) return args.includes(service);
+  if (verb === 'service scale') return args.includes(`${service}=0`);
+  return new RegExp(`^(Removing|-) service ${service}\\b`, 'm').test(getOutput(command)) && !isRefused(command);
+}

@@ -1,0 +1,92 @@
+/** The rules on directories. They see only the containers and their real mounts. */
+import { groupBy } from '../../lib/group-by.js';
+import type { ContainerRun } from '../backend.js';
+import type { History, Site } from '../history.js';
+import { describeRun, findData, getLife, hasFault, isAbsent, isPostgres, isStopRequested, overlaps } from './facts.js';
+import type { Violation } from './violation.js';
+
+type Pair = readonly [first: ContainerRun, second: ContainerRun];
+
+/** Returns the servers of each directory, in the order of their starts. */
+function groupServers({ runs }: History): ContainerRun[][] {
+  const servers = runs.filter(findData).sort((a, b) => a.start - b.start);
+  return [...groupBy(servers, (run) => findData(run)?.directory).values()];
+}
+
+/** SQLite locks its files, but that fails across hosts. */
+function listOverlaps(history: History): Pair[] {
+  return groupServers(history).flatMap((servers) =>
+    servers.flatMap((second, index) =>
+      servers
+        .slice(0, index)
+        .filter((first) => getLife(first).end > second.start && (isPostgres(first) || first.host !== second.host))
+        .map((first) => [first, second] as const),
+    ),
+  );
+}
+
+/** No orchestrator could prevent these overlaps. README.md has the reasons. */
+function isUnrecognizable(history: History, [first, second]: Pair): boolean {
+  if (first.host === second.host) return false;
+  const moment = { start: second.start, end: second.start };
+  const isCutOff = hasFault(history, first.host, { ...moment, start: first.start }, ['cut']);
+  return [first, second].some(({ host }) => isAbsent(history, host, moment)) || (isCutOff && !isPostgres(first));
+}
+
+/** Returns the time from which nothing can be said about the site's data, or Infinity. */
+export function findUnrecognizableSharing(history: History, { key }: Site): number {
+  const pairs = listOverlaps(history).filter((pair) => isUnrecognizable(history, pair));
+  const own = pairs.filter((pair) => pair.some(({ env }) => env['SITE'] === key || env['NEEDED_BY'] === key));
+  return Math.min(...own.map(([, second]) => second.start));
+}
+
+export function checkSingleServers(history: History): Violation[] {
+  const pairs = listOverlaps(history).filter((pair) => !isUnrecognizable(history, pair));
+  const byServices = groupBy(
+    pairs,
+    ([first, second]) => `${first.service} ${second.service} ${findData(first)?.directory}`,
+  );
+  return [...byServices.values()].flatMap(([pair]) => {
+    if (!pair) return [];
+    const [first, second] = pair;
+    const message = `${describeRun(second)} starts beside ${first.service} on ${first.host}`;
+    return { rule: 'two servers', at: second.start, message, first, second };
+  });
+}
+
+/** A second server that waits must not take the directory between two tasks of the first. */
+export function checkDisplacements(history: History): Violation[] {
+  const { commands, runs } = history;
+  return groupServers(history).flatMap((servers) =>
+    servers.flatMap((second, index) => {
+      const first = servers[index - 1];
+      if (!first || !isPostgres(first) || first.service === second.service || getLife(first).end > second.start)
+        return [];
+      const since = { start: first.start, end: second.start };
+      const isGivenUp = commands.some(
+        (command) =>
+          overlaps(command, since) &&
+          (isStopRequested(command, first.service) ||
+            /^(leave|init|restore|node rm|stack restore)/.test(command.args.join(' '))),
+      );
+      const next = runs.find(({ service, start }) => service === first.service && start > first.start);
+      const hasMoved = next !== undefined && findData(next)?.directory !== findData(first)?.directory;
+      const message = `${describeRun(second)} takes the place of ${first.service}, which nobody has stopped`;
+      return isGivenUp || hasMoved ? [] : { rule: 'displaced server', at: second.start, message, first, second };
+    }),
+  );
+}
+
+/** In the end, the containers that mount one volume see the same files. */
+export function checkSharedVolumes({ runs, recovery }: History): Violation[] {
+  const mounts = runs.flatMap(({ end, service, mounts }) =>
+    end === undefined ? mounts.map((mount) => ({ ...mount, service })) : [],
+  );
+  return [...groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
+    const directories = [...new Set(users.map(({ directory }) => directory))];
+    const services = [...new Set(users.map(({ service }) => service))];
+    if (source.startsWith('/') || directories.length < 2 || services.length < 2) return [];
+    const message = `${services.join(' and ')} mount ${source}, and get ${directories.join(' and ')}`;
+    return { rule: 'separated volume', at: recovery.end, message, directories };
+  });
+}

@@ -1,0 +1,85 @@
+/** The visitors. They add unique numbers to each site through every node in turn, and read them back. */
+import { sleep, type Millis } from '../lib/clock.js';
+import type { Backend, SiteRequest } from './backend.js';
+import type { CallRecord, Site } from './history.js';
+
+/** Between two calls to a site. They do not wait for each other. */
+const INTERVAL: Millis = 400;
+/** Of three calls, two add a number. */
+const READ_EVERY = 3;
+
+export class Clients {
+  readonly sites: Site[] = [];
+  readonly calls: CallRecord[] = [];
+  readonly #backend: Backend;
+  readonly #listNodes: () => readonly string[];
+  readonly #pending = new Set<Promise<unknown>>();
+  /** By site and host: the call with the latest start among those that have ended. */
+  readonly #latest = new Map<string, CallRecord>();
+  #visited: Site[] = [];
+  #numbers = 0;
+  #isStopped = false;
+
+  constructor(backend: Backend, listNodes: () => readonly string[]) {
+    this.#backend = backend;
+    this.#listNodes = listNodes;
+  }
+
+  /** Visitors come to these sites from now on. */
+  addSites(sites: readonly Site[]): void {
+    const added = sites.filter(({ name }) => !this.sites.some((site) => site.name === name));
+    this.sites.push(...added);
+    this.#visited.push(...added);
+  }
+  /** They leave the sites of this stack for good. */
+  leaveStack(stack: string): void {
+    this.#visited = this.#visited.filter((site) => site.stack !== stack);
+  }
+
+  /** Resolves after `stop`, when all calls have ended. */
+  async run(): Promise<void> {
+    for (let turn = 0; !this.#isStopped; turn++) {
+      const nodes = this.#listNodes();
+      // The offset gives each node reads too, whatever their number is.
+      const host = nodes[(turn + Math.floor(turn / (READ_EVERY * nodes.length))) % nodes.length];
+      for (const site of host === undefined ? [] : this.#visited) {
+        const request = turn % READ_EVERY === 0 ? READ : ({ type: 'add', number: this.#numbers++ } as const);
+        const call = this.#call(site, host ?? '', request).finally(() => this.#pending.delete(call));
+        this.#pending.add(call);
+      }
+      await sleep(this.#backend.clock, INTERVAL);
+    }
+    await Promise.all(this.#pending);
+  }
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Whether each site of the stack has answered its last call through each node, and that began after `since`. */
+  isServing(stack: string, since: Millis): boolean {
+    const nodes = this.#listNodes();
+    const calls = this.#visited
+      .filter((site) => site.stack === stack)
+      .flatMap(({ name }) => nodes.map((host) => this.#latest.get(`${name} ${host}`)));
+    return calls.length > 0 && calls.every((call) => call?.outcome === 'ok' && call.start >= since);
+  }
+
+  /** Reads and checks each site through each node. */
+  async audit(): Promise<void> {
+    const pairs = this.#visited.flatMap((site) => this.#listNodes().map((host) => ({ site, host })));
+    for (const request of [READ, { type: 'check' } as const])
+      await Promise.all(pairs.map(({ site, host }) => this.#call(site, host, request)));
+  }
+
+  async #call({ name: site, address }: Site, host: string, request: SiteRequest): Promise<void> {
+    const { clock } = this.#backend;
+    const start = clock.now();
+    const response = await this.#backend.send(host, address, request);
+    const call = { ...response, site, host, request, start, end: clock.now() };
+    this.calls.push(call);
+    const key = `${site} ${host}`;
+    if (start >= (this.#latest.get(key)?.start ?? 0)) this.#latest.set(key, call);
+  }
+}
+
+const READ: SiteRequest = { type: 'read' };

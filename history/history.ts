@@ -1,0 +1,71 @@
+/** What was seen from outside during one seed. The checker gets nothing else. All times are in milliseconds. */
+import type { Millis } from '../lib/clock.js';
+import type { ContainerRun, Fault, Outcome, SiteAddress, SiteRequest, SiteResponse } from './backend.js';
+
+export interface Interval {
+  readonly start: Millis;
+  readonly end: Millis;
+}
+
+export interface Site {
+  /** Such as "blog.shop.test". */
+  readonly name: string;
+  readonly stack: string;
+  /** The service that visitors reach has it in the variable SITE, and the services that it needs in NEEDED_BY. */
+  readonly key: string;
+  readonly address: SiteAddress;
+}
+
+export interface CommandRecord extends Interval {
+  readonly host: string;
+  /** Without "swarm". */
+  readonly args: readonly string[];
+  /** To every question that it has asked. */
+  readonly answer: 'y' | 'n';
+  readonly outcome: Outcome;
+  readonly lines: readonly { readonly at: Millis; readonly text: string }[];
+}
+
+export interface EditRecord {
+  readonly at: Millis;
+  readonly description: string;
+  /** The edit gives the sites with this key a volume or a folder of this name, which no file has had before. */
+  readonly newStorage?: { readonly site: string; readonly name: string };
+}
+
+export interface CallRecord extends Interval, SiteResponse {
+  readonly site: string;
+  /** The node that the visitor has asked. */
+  readonly host: string;
+  readonly request: SiteRequest;
+}
+
+export interface FaultRecord extends Interval, Fault {}
+
+/** A time in which a host was no node of the operator's swarm. */
+export interface Absence extends Interval {
+  readonly host: string;
+}
+
+export interface History {
+  readonly start: Millis;
+  readonly hosts: readonly string[];
+  readonly sites: readonly Site[];
+  /** In the order of their starts, like the calls. */
+  readonly commands: readonly CommandRecord[];
+  readonly edits: readonly EditRecord[];
+  readonly calls: readonly CallRecord[];
+  readonly faults: readonly FaultRecord[];
+  readonly absences: readonly Absence[];
+  readonly runs: readonly ContainerRun[];
+  /** From the end of the last fault until the last calls, which are a read and a check at each node. */
+  readonly recovery: Interval;
+}
+
+export const getOutput = ({ lines }: CommandRecord): string => lines.map(({ text }) => text).join('\n');
+
+export const encodeHistory = (history: History): string =>
+  JSON.stringify(history, (_key, value: unknown) => (typeof value === 'bigint' ? `0x${value.toString(16)}` : value));
+
+export const decodeHistory = (text: string): History =>
+  JSON.parse(text, (key, value: unknown) => (key === 'numbers' ? BigInt(String(value)) : value)) as History;

@@ -1,0 +1,182 @@
+/**
+ * The faults of the product that the test finds, and that are not fixed yet. A seed passes if each of its violations has
+ * an entry. Delete an entry with its fix, and keep each so narrow that it hides no other fault.
+ */
+import type { ContainerRun } from './backend.js';
+import { findCause, SiteTimeline } from './check/availability.js';
+import { findData, formatCommand, hasFault, isPostgres, overlaps } from './check/facts.js';
+import { checkSingleServers } from './check/servers.js';
+import type { Violation } from './check/violation.js';
+import type { CommandRecord, History } from './history.js';
+
+type Of<Rule extends Violation['rule']> = Violation & { rule: Rule };
+type Matcher = (violation: Violation, history: History) => boolean;
+
+export interface KnownFailure {
+  readonly description: string;
+  readonly matches: Matcher;
+}
+
+const getDirectory = (run: ContainerRun | undefined): string => (run && findData(run)?.directory) ?? '';
+const getSource = (run: ContainerRun | undefined): string => (run && findData(run)?.source) ?? '';
+const getTarget = (run: ContainerRun | undefined): string => (run && findData(run)?.target) ?? '';
+const isShared = (run: ContainerRun): boolean => getDirectory(run).startsWith('shared:');
+const isBindVolume = (run: ContainerRun | undefined): boolean =>
+  !getSource(run).startsWith('/') && /^h\d+:\//.test(getDirectory(run));
+const getPath = (run: ContainerRun | undefined): string => getDirectory(run).replace(/^h\d+:/, '');
+
+const findLastCommand = ({ commands }: History, pattern: RegExp, time: number): CommandRecord | undefined =>
+  commands.findLast((command) => command.start <= time && pattern.test(formatCommand(command)));
+
+/** Matches two servers on one directory, and what becomes of that directory's data afterwards. */
+function matchTwoServers(isMeant: (first: ContainerRun, second: ContainerRun, history: History) => boolean): Matcher {
+  return (violation, history) => {
+    if (violation.rule === 'two servers') return isMeant(violation.first, violation.second, history);
+    if (!('site' in violation) || violation.rule === 'failed rollback') return false;
+    const { key } = violation.site;
+    return checkSingleServers(history).some(
+      (earlier) =>
+        earlier.rule === 'two servers' &&
+        earlier.at <= violation.at &&
+        [earlier.first.env['SITE'], earlier.first.env['NEEDED_BY']].includes(key) &&
+        (violation.rule !== 'lost numbers' || getDirectory(violation.reader) === getDirectory(earlier.first)) &&
+        isMeant(earlier.first, earlier.second, history),
+    );
+  };
+}
+
+const matchLoss =
+  (isMeant: (loss: Of<'lost numbers'>, history: History) => boolean): Matcher =>
+  (violation, history) =>
+    violation.rule === 'lost numbers' && isMeant(violation, history);
+
+/** Matches a site that stays down while the operator reads this. */
+const matchOutput =
+  (pattern: RegExp): Matcher =>
+  (violation) =>
+    'output' in violation && pattern.test(violation.output.replaceAll(/\s+/g, ' '));
+
+/** Matches failures while a service that the site needs is announced as down, by a command of this kind. */
+const matchDependency =
+  (isMeant: (command: CommandRecord, isSiteHeld: boolean) => boolean): Matcher =>
+  (violation, history) => {
+    if (violation.rule !== 'unannounced failures') return false;
+    const timeline = new SiteTimeline(history, violation.site);
+    const holds = timeline.listAnnouncements('SITE').filter(({ hold }) => hold > 0);
+    const lines = timeline.listAnnouncements('NEEDED_BY').filter(({ command }) =>
+      isMeant(
+        command,
+        holds.some((hold) => hold.command === command),
+      ),
+    );
+    return violation.calls.every((call) => call.status >= 500 && lines.some((line) => overlaps(line, call)));
+  };
+
+const hasUsedBefore = ({ runs }: History, server: ContainerRun | undefined): boolean =>
+  runs.some((run) => run.start < (server?.start ?? 0) && getDirectory(run) === getDirectory(server));
+
+export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
+  'failover-on-shared-storage': {
+    description: 'A node that is down loses its server on shared storage to another node, while that server still runs',
+    matches: matchTwoServers(
+      (first, second, history) =>
+        isShared(first) &&
+        first.host !== second.host &&
+        hasFault(history, first.host, { start: first.start, end: second.start }),
+    ),
+  },
+  'rename-with-another-edit': {
+    description: 'A renamed server of an unknown image starts beside the old one, if the deploy has no --prune',
+    matches: matchTwoServers(
+      (first, second) => first.service !== second.service && first.image.startsWith('acme/') && isPostgres(first),
+    ),
+  },
+  'bind-volume-through-link': {
+    description: 'A second server starts on a folder, if the device of its volume names that through a symbolic link',
+    matches: matchTwoServers((first, second) => first.service !== second.service && isBindVolume(second)),
+  },
+  'rollback-held-by-new-service': {
+    description: 'The volume of a service that a release adds is taken for newer data, and holds the rollback',
+    matches: matchOutput(/would get older data .*? though \w+_(my)?cache has since used/),
+  },
+  'rollback-held-by-unwritten-volume': {
+    description: 'A volume to which nothing has written is taken for newer data, and holds the rollback',
+    matches: matchOutput(/would get older data from the volume \w+_static-/),
+  },
+  'new-swarm-on-stale-copy': {
+    description: 'A new swarm starts a server on the copy that a move has replaced',
+    matches: matchLoss(({ reader, writer, at, write }, history) => {
+      const isNewSwarm = (findLastCommand(history, /^(init|restore) /, at)?.start ?? 0) > write.start;
+      return (
+        isNewSwarm &&
+        getPath(reader).startsWith('volume/') &&
+        getPath(reader) === getPath(writer) &&
+        reader?.host !== writer?.host
+      );
+    }),
+  },
+  'bind-volume-changes-node': {
+    description: 'A task whose volume has "o: bind" starts on another node, without its data',
+    matches: (violation) =>
+      violation.rule === 'lost numbers'
+        ? isBindVolume(violation.reader) && violation.reader?.host !== violation.writer?.host
+        : violation.rule === 'separated volume' &&
+          violation.directories.every((each) => /^h\d+:\/srv\/data\//.test(each)),
+  },
+  'tmpfs-volume-on-two-nodes': {
+    description: 'Services that share a volume with "type: tmpfs" run on different nodes, and share nothing',
+    matches: (violation) =>
+      violation.rule === 'separated volume' && violation.directories.every((each) => each.includes(':tmpfs/')),
+  },
+  'unnamed-empty-start': {
+    description: 'A deploy with a new folder, device or PGDATA does not say that the server starts empty',
+    matches: matchLoss(
+      ({ reader, writer }, history) =>
+        !history.runs.some((run) => run.start <= (writer?.start ?? 0) && getPath(run) === getPath(reader)) &&
+        history.edits.some(
+          ({ newStorage }) =>
+            newStorage && getPath(reader).includes(newStorage.name) && !getPath(writer).includes(newStorage.name),
+        ) &&
+        !/^volume\/[^/.]+$/.test(getPath(reader)),
+    ),
+  },
+  'return-to-other-device-or-pgdata': {
+    description: 'A return to an earlier device or PGDATA of the same mount needs no consent',
+    matches: matchLoss(
+      ({ reader, writer }, history) =>
+        getSource(reader) === getSource(writer) &&
+        getPath(reader) !== getPath(writer) &&
+        hasUsedBefore(history, reader),
+    ),
+  },
+  'return-with-other-target': {
+    description: 'A return to older data needs no consent if the target of the mount changes too',
+    matches: matchLoss(
+      ({ reader, writer }, history) =>
+        getTarget(reader) !== getTarget(writer) &&
+        getPath(reader) !== getPath(writer) &&
+        hasUsedBefore(history, reader),
+    ),
+  },
+  'conversion-without-hold': {
+    description: 'A conversion of folders says that requests wait, but they get 503 while it copies the last changes',
+    matches: (violation, history) =>
+      violation.rule === 'unannounced failures' &&
+      violation.calls.every(
+        (call) => call.status === 503 && findCause(history, call)?.args.includes('--convert-folders'),
+      ),
+  },
+  'held-requests-before-database': {
+    description: 'After a backup, held requests reach a site whose database does not serve yet',
+    matches: matchDependency(
+      (command, isSiteHeld) => isSiteHeld && /^(stack|volume) backup /.test(formatCommand(command)),
+    ),
+  },
+  'downtime-of-dependency': {
+    description: 'A "Downtime:" line names a service, but not the site that fails without it',
+    matches: matchDependency(() => true),
+  },
+};
+
+export const findKnownFailure = (violation: Violation, history: History): string | undefined =>
+  Object.entries(KNOWN_FAILURES).find(([, { matches }]) => matches(violation, history))?.[0];

@@ -1,0 +1,137 @@
+/** `npm run history`: see README.md. The exit code is 1 if a seed fails, and 2 after a wrong option. */
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
+import { parseArgs } from 'node:util';
+import { MINUTE, SECOND, SystemClock } from '../lib/clock.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { SystemRandom } from '../lib/random.js';
+import { decodeHistory } from './history.js';
+import type { JobOptions } from './job.js';
+import { KNOWN_FAILURES } from './known-failures.js';
+import { listVocabulary } from './plan.js';
+import { renderFailure, Summary } from './report.js';
+import { search } from './search.js';
+import { judgeHistory, listUnknown } from './seed.js';
+
+const USAGE = `npm run history -- [--real] [--seeds N] [--first K] [--minutes M]
+npm run history -- [--real] --seed N [--steps 1,4,5] [--trace | --logs]
+npm run history -- --check FILE...
+
+--real         on real engines, which needs root (default: in the simulator)
+--seeds N      how many seeds (100; with --real, 3; with --minutes, no limit)
+--first K      the first of them (a random one)
+--minutes M    begin no seed after this time
+--jobs J       seeds at a time (as many as there are cores; with --real, 1)
+--only LIST    draw only these commands and faults, such as "volume move,power-loss"
+--find NAME    stop at the first seed with this known failure, and shrink it
+--shrink N     shorter plans to try for a seed that fails (20; with --real or --seed, 0)
+--save FOLDER  write each history to FOLDER/SEED.json
+--seed N       only this one
+--steps LIST   only these of its steps
+--trace        print each command with its output
+--logs         the same, with the logs of simulated daemons
+--check        judge saved histories again`;
+
+const PROGRESS_EVERY = MINUTE;
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+const OPTIONS = {
+  ...{ seeds: text, first: text, minutes: text, jobs: text, only: text, find: text, shrink: text, save: text },
+  ...{ seed: text, steps: text, real: flag, trace: flag, logs: flag, check: flag, help: flag },
+};
+
+const clock = new SystemClock();
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+function parseNumber(name: string, value: string | undefined, least = 1): number | undefined {
+  if (value !== undefined && (!/^\d{1,9}$/.test(value) || Number(value) < least))
+    throw new Error(`--${name} takes a whole number from ${least} on, and not "${value}"`);
+  return value === undefined ? undefined : Number(value);
+}
+
+function parseChoice(name: string, value: string, choices: readonly string[]): string {
+  if (!choices.includes(value)) throw new Error(`--${name} does not know "${value}". It takes: ${choices.join(', ')}`);
+  return value;
+}
+
+function parseCommandLine() {
+  const { values, positionals: files } = parseArgs({ options: OPTIONS, allowPositionals: true });
+  if (files.length > 0 !== Boolean(values.check)) throw new Error('--check takes files, and no other option does');
+  const isReal = values.real ?? false;
+  const [seed, minutes] = [parseNumber('seed', values.seed), parseNumber('minutes', values.minutes)];
+  const isSingle = seed !== undefined;
+  if (values.steps !== undefined && !isSingle) throw new Error('--steps needs --seed');
+  const job: JobOptions = {
+    isReal,
+    only: values.only?.split(',').map((name) => parseChoice('only', name.trim(), listVocabulary())),
+    steps: values.steps?.split(',').flatMap((step) => parseNumber('steps', step) ?? []),
+    wanted: values.find && parseChoice('find', values.find, Object.keys(KNOWN_FAILURES)),
+    shrinkAttempts: parseNumber('shrink', values.shrink, 0) ?? (isReal || isSingle ? 0 : 20),
+    trace: values.logs ? 'logs' : values.trace ? 'commands' : undefined,
+    saveTo: values.save,
+  };
+  const isUnlimited = minutes !== undefined || job.wanted !== undefined;
+  return {
+    job,
+    files,
+    needsHelp: values.help,
+    first: seed ?? parseNumber('first', values.first) ?? 1 + new SystemRandom().int(1e8),
+    seeds: isSingle ? 1 : (parseNumber('seeds', values.seeds) ?? (isUnlimited ? Infinity : isReal ? 3 : 100)),
+    duration: (minutes ?? Infinity) * MINUTE,
+    jobs: parseNumber('jobs', values.jobs) ?? (isReal || isSingle || job.trace ? 1 : availableParallelism()),
+  };
+}
+type CommandLine = ReturnType<typeof parseCommandLine>;
+
+async function runSeeds({ job, first, seeds, duration, jobs }: CommandLine, summary: Summary): Promise<void> {
+  const start = clock.monotonic();
+  const state = { next: first, isFound: false, reportedAt: start };
+  const takeSeed = (): number | undefined =>
+    state.isFound || state.next - first >= seeds || clock.monotonic() - start >= duration ? undefined : state.next++;
+  print(`Beginning with seed ${first}, ${job.isReal ? 'on real engines' : 'in the simulator'}`);
+  await search(jobs, job, takeSeed, ({ result, shrunk }) => {
+    summary.add(result);
+    if (shrunk) print(renderFailure(shrunk, job));
+    state.isFound ||= job.wanted !== undefined && result.findings.some(({ known }) => known === job.wanted);
+    if (clock.monotonic() - state.reportedAt < PROGRESS_EVERY) return;
+    state.reportedAt = clock.monotonic();
+    process.stderr.write(`${summary.renderTotals()}\n`);
+  });
+  const { user, system } = process.cpuUsage();
+  const processorTime = job.isReal ? '' : `, and ${Math.round((user + system) / 1e6)} s of processor time`;
+  print(`It took ${Math.round((clock.monotonic() - start) / SECOND)} s${processorTime}`);
+}
+
+function checkFiles({ files, job }: CommandLine, summary: Summary): void {
+  for (const file of files) {
+    const verdict = judgeHistory(decodeHistory(readFileSync(file, 'utf8')));
+    const result = { ...verdict, seed: parseInt(basename(file), 10), steps: [] };
+    const isWanted = result.findings.some(({ known }) => known !== undefined && known === job.wanted);
+    summary.add(result);
+    if (isWanted || listUnknown(result).length > 0) print(renderFailure(result, job));
+  }
+}
+
+async function main(): Promise<number> {
+  let commandLine: CommandLine;
+  try {
+    commandLine = parseCommandLine();
+  } catch (error) {
+    process.stderr.write(`${getErrorMessage(error)}\nSee "npm run history -- --help".\n`);
+    return 2;
+  }
+  if (commandLine.needsHelp) {
+    print(USAGE);
+    return 0;
+  }
+  const summary = new Summary();
+  if (commandLine.files.length > 0) checkFiles(commandLine, summary);
+  else await runSeeds(commandLine, summary);
+  print([summary.renderTotals(), ...summary.renderKnownFailures()].join('\n'));
+  return summary.failed.length > 0 ? 1 : 0;
+}
+
+process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'EPIPE') throw error; // a reader such as `head` may end first
+});
+process.exitCode = await main();

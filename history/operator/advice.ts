@@ -1,0 +1,37 @@
+/** The operator does what `swarm status` says. */
+import { getOutput } from '../history.js';
+import { MAIN_STACK } from '../project/stack-file.js';
+import type { Operator } from './operator.js';
+
+/** With an operand or a flag. Without one, the text only names a command. */
+const COMMAND = /"swarm ((?:node|route|service|stack|task|volume) [\w-]+ [^"]+)"/g;
+const READ_ONLY = /^\S+ (ps|why|inspect|history|backups|ls|logs|diff|plan) |--dry-run/;
+/** These need a choice that only a person can make, such as a file's name. */
+const HAS_PLACEHOLDER = /\b(?!NODE\b)[A-Z]{3,}\b|^volume cp /;
+const REDEPLOY = /deploy the current file of stack (\S+) again/gi;
+
+/** Returns the advised commands that change something, in the order of the text. */
+export function listRemedies(status: string): string[] {
+  // Lines without an indent are titles, and notes on what is no problem.
+  const text = status.replaceAll(/^\S.*/gm, '').replaceAll(/\s+/g, ' ');
+  const commands = [...text.matchAll(COMMAND)].map(({ index, 1: line = '' }) => ({ index, line }));
+  const deploys = [...text.matchAll(REDEPLOY)].map(({ index, 1: stack }) => ({ index, line: `stack deploy ${stack}` }));
+  const lines = [...commands, ...deploys].sort((a, b) => a.index - b.index).map(({ line }) => line);
+  return [...new Set(lines)].filter((line) => !READ_ONLY.test(line) && !HAS_PLACEHOLDER.test(line));
+}
+
+export const readRemedies = async (operator: Operator): Promise<string[]> =>
+  listRemedies(getOutput(await operator.run('status')));
+
+/** If the remedy leaves the node open, the operator tries each until one works. */
+export async function applyRemedy(operator: Operator, line: string): Promise<void> {
+  if (line.startsWith('stack deploy ')) {
+    const words = line.split(' ').slice(2);
+    const stack = words.find((word) => operator.stacks.has(word)) ?? MAIN_STACK;
+    await operator.deploy(stack, words.filter((word) => word.startsWith('--')).join(' '), { accepts: true });
+    return;
+  }
+  if (/^(stack|service) /.test(line)) operator.isFileDeployed = false;
+  const variants = /\bNODE\b/.test(line) ? operator.nodes.map((host) => line.replace(/\bNODE\b/, host)) : [line];
+  for (const variant of variants) if ((await operator.runWithConsent(variant, true)).outcome === 'ok') return;
+}

@@ -1,0 +1,334 @@
+/** The commands that the operator draws. Any of them may be refused. exclusions.ts lists the others. */
+import { SECOND } from '../../lib/clock.js';
+import type { Dice } from '../../sim/dice.js';
+import { AUTOMATIC_ROLLBACK } from '../check/recovery.js';
+import { getOutput, type CommandRecord } from '../history.js';
+import { applyEdit, repairRelease } from '../project/edits.js';
+import type { Service } from '../project/project.js';
+import { findFolder, getImage, listSites, listVolumeNames, MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
+import { applyRemedy, readRemedies } from './advice.js';
+import { backUpManagers, init, join, leave, removeNode, restoreManagers } from './hosts.js';
+import { HOME, type Operator } from './operator.js';
+
+export interface CommandKind {
+  /** In how many of a thousand seeds it is drawn. */
+  readonly share: number;
+  /** Relative to the other commands of such a seed. Default: 1. */
+  readonly weight?: number;
+  /** The commands of `swarm` that it types. Default: its own name. */
+  readonly types?: readonly string[];
+  /** Default: the main stack has been deployed to this swarm. */
+  readonly applies?: (operator: Operator) => boolean;
+  readonly run: (operator: Operator, dice: Dice) => Promise<unknown>;
+}
+
+export const EXTRA_SERVICE = 'extra';
+/** By then, an automatic rollback must have brought the site back. */
+export const ROLLBACK_TIME = 75 * SECOND;
+
+export const hasStack = ({ hasSwarm, stacks }: Operator): boolean => hasSwarm && stacks.has(MAIN_STACK);
+const hasNodes = ({ hasSwarm, nodes }: Operator): boolean => hasSwarm && nodes.length > 1;
+const hasVolumes = (operator: Operator): boolean => hasStack(operator) && listVolumes(operator).length > 0;
+const hasBackups = (operator: Operator): boolean => hasVolumes(operator) && operator.project.backup !== 'none';
+const hasSets = (operator: Operator): boolean => hasStack(operator) && operator.project.backup === 'stack';
+const hasRun = ({ commands }: Operator, pattern: RegExp): boolean =>
+  commands.some(({ args }) => pattern.test(args.join(' ')));
+
+const flag = (dice: Dice, share: number, text: string): string => (dice.chance(share) ? text : '');
+const drawAnswer = (dice: Dice): { answer: 'y' | 'n' } => ({ answer: dice.chance(700) ? 'y' : 'n' });
+const listVolumes = ({ project }: Operator): string[] =>
+  project.services.flatMap((service) => listVolumeNames(service, MAIN_STACK));
+const pickVolume = (operator: Operator, dice: Dice): string => dice.pick(listVolumes(operator));
+const formatService = ({ name }: Service): string => `${MAIN_STACK}_${name}`;
+const pickService = ({ project }: Operator, dice: Dice): string => formatService(dice.pick(project.services));
+
+/** Runs a command after which the stack is no longer what its file says. */
+function changeStack(operator: Operator, dice: Dice, line: string): Promise<CommandRecord> {
+  operator.isFileDeployed = false;
+  return operator.runWithConsent(line, dice.chance(500), drawAnswer(dice));
+}
+
+async function runWithUndo(operator: Operator, line: string, undoing: string): Promise<void> {
+  if ((await operator.run(line)).outcome !== 'failed') operator.undoings.add(undoing);
+}
+
+async function deploy(operator: Operator, dice: Dice): Promise<void> {
+  const repair = dice.chance(800) && repairRelease(operator.project);
+  if (repair) operator.edit(repair);
+  const isFirst = !operator.stacks.has(MAIN_STACK);
+  for (let count = isFirst ? dice.pick([0, 0, 1]) : dice.pick([1, 1, 2, 2]); count > 0; count--) {
+    const { project, versions: earlier } = operator;
+    const edit = applyEdit([...dice.shuffled(operator.plan.edits), 'releaseOne'], { dice, project, earlier });
+    if (edit) operator.edit(edit);
+  }
+  const { services } = operator.project;
+  const canConvert = services.some(({ storage }) => storage?.type === 'existing project folder');
+  const flags = [
+    flag(dice, 600, '--prune'),
+    flag(dice, 500, '--rollback-on-failure'),
+    flag(dice, 100, '--detach'),
+    flag(dice, canConvert ? 400 : 0, '--convert-folders'),
+  ];
+  const record = await operator.deploy(MAIN_STACK, flags.join(' '), { accepts: dice.chance(500) });
+  if (record.outcome === 'failed' && AUTOMATIC_ROLLBACK.test(getOutput(record)))
+    await operator.waitUntilServing(ROLLBACK_TIME);
+}
+
+/** A second service on the data of the first, as to look into it. */
+function createService(operator: Operator, dice: Dice): Promise<unknown> {
+  const service = dice.pick(operator.project.services.filter(({ program }) => program === 'postgres'));
+  const { storage, target, host } = service;
+  const [volume] = listVolumeNames(service, MAIN_STACK);
+  const source =
+    volume === undefined ? `bind,source=${storage && findFolder(storage)?.path}` : `volume,source=${volume}`;
+  const flags = [
+    `--detach --no-resolve-image --name ${EXTRA_SERVICE} --mount type=${source},target=${target}`,
+    `--env POSTGRES_PASSWORD=secret --env PGDATA=${target}`,
+    host === undefined ? '' : `--constraint node.hostname==${host}`,
+  ];
+  const line = `service create ${flags.join(' ')} ${getImage(service, operator.backend.images)}`;
+  return runWithUndo(operator, line, `service rm ${EXTRA_SERVICE}`);
+}
+
+/** Only a service without data can have more replicas, unless the swarm knows that it is a database. */
+async function scale(operator: Operator, dice: Dice): Promise<void> {
+  const service = dice.pick(operator.project.services.filter(({ program }) => program !== 'store'));
+  const isGuarded = service.program === 'postgres' && !service.hasCustomImage && service.host !== undefined;
+  const replicas = dice.pick((service.storage ?? service.sharesWith) && !isGuarded ? [0] : [0, 2, 3]);
+  const name = formatService(service);
+  const line = `service scale ${isGuarded ? '--detach' : ''} ${name}=${replicas}`;
+  await runWithUndo(operator, line, `service scale ${name}=${service.replicas}`);
+}
+
+function drain(operator: Operator, dice: Dice): Promise<unknown> {
+  const host = dice.pick(operator.nodes);
+  const flags = dice.pick(['', '--wait', '--wait', '--move-volumes', '--move-volumes --wait', '--deadline 0s']);
+  const change = dice.chance(900) ? `drain ${flags}` : 'pause';
+  operator.undoings.add(`node update --availability active ${host}`);
+  return operator.run(`node update --availability ${change} ${host}`);
+}
+
+async function undo(operator: Operator, dice: Dice): Promise<void> {
+  const line = dice.pick([...operator.undoings]);
+  if ((await operator.run(line)).outcome === 'ok') operator.undoings.delete(line);
+}
+
+/** Typed in the order in which they are needed: a restore first makes the backup that the operator still lacks. */
+function backUpOrRestore(
+  backup: RegExp,
+  lines: (operator: Operator, dice: Dice) => [string, string],
+): CommandKind['run'] {
+  return (operator, dice) => {
+    const [backUp, restore] = lines(operator, dice);
+    return hasRun(operator, backup) ? changeStack(operator, dice, restore) : operator.run(backUp);
+  };
+}
+
+const STACK_COMMANDS: Record<string, CommandKind> = {
+  'stack deploy': { share: 850, weight: 3, applies: ({ hasSwarm }) => hasSwarm, run: deploy },
+  'second stack': {
+    share: 200,
+    types: ['stack deploy'],
+    run: (operator, dice) => operator.deploy(SECOND_STACK, '--prune --detach', { usesLinks: dice.chance(400) }),
+  },
+  'stack rollback': {
+    share: 400,
+    weight: 2,
+    run: (operator, dice) => changeStack(operator, dice, `stack rollback ${flag(dice, 100, '--detach')} ${MAIN_STACK}`),
+  },
+  'stack rm': {
+    share: 200,
+    run: async (operator, dice) => {
+      const [stack, flags] = [operator.pickStack(dice), flag(dice, 100, '--volumes')];
+      const { outcome } = await changeStack(operator, dice, `stack rm ${flags} ${stack}`);
+      if (outcome === 'ok' && flags === '' && stack === MAIN_STACK) operator.undoings.add(`stack rollback ${stack}`);
+    },
+  },
+  'stack stop': {
+    share: 100,
+    types: ['stack stop', 'stack start'],
+    run: (operator) => runWithUndo(operator, `stack stop ${MAIN_STACK}`, `stack start ${MAIN_STACK}`),
+  },
+  'stack backup': { share: 350, applies: hasSets, run: (operator) => operator.run(`stack backup ${MAIN_STACK}`) },
+  'stack restore': {
+    share: 300,
+    weight: 2,
+    applies: hasSets,
+    run: backUpOrRestore(/^stack backup/, (_operator, dice) => [
+      `stack backup ${MAIN_STACK}`,
+      `stack restore ${dice.pick(['', '--replace', '--replace', '--test'])} ${MAIN_STACK}`,
+    ]),
+  },
+  'stack cancel': {
+    share: 50,
+    applies: hasSets,
+    run: async (operator) => {
+      await operator.run(`stack backup --detach ${MAIN_STACK}`);
+      await operator.run(`stack cancel ${MAIN_STACK}`);
+    },
+  },
+  'route maintenance': {
+    share: 30,
+    run: (operator, dice) => {
+      const { name } = dice.pick(listSites(operator.project, MAIN_STACK));
+      return runWithUndo(operator, `route maintenance on ${name}`, `route maintenance off ${name}`);
+    },
+  },
+};
+
+const SERVICE_COMMANDS: Record<string, CommandKind> = {
+  'service update': {
+    share: 300,
+    run: (operator, dice) =>
+      operator.run(`service update --force ${flag(dice, 200, '--detach')} ${pickService(operator, dice)}`),
+  },
+  'service rollback': {
+    share: 150,
+    run: (operator, dice) => changeStack(operator, dice, `service rollback ${pickService(operator, dice)}`),
+  },
+  'service scale': { share: 100, run: scale },
+  'service stop': {
+    share: 100,
+    types: ['service stop', 'service start'],
+    run: (operator, dice) => {
+      const name = pickService(operator, dice);
+      return runWithUndo(operator, `service stop ${name}`, `service start ${name}`);
+    },
+  },
+  'service create': {
+    share: 200,
+    applies: (operator) =>
+      hasStack(operator) &&
+      operator.project.services.some(
+        ({ program, storage, dataFolder }) =>
+          program === 'postgres' && !dataFolder && /^(fixed )?volume$|^(host|shared) folder$/.test(storage?.type ?? ''),
+      ),
+    run: createService,
+  },
+  'service rm': {
+    share: 50,
+    run: (operator, dice) => changeStack(operator, dice, `service rm ${pickService(operator, dice)}`),
+  },
+  'service rebalance': { share: 100, run: (operator) => operator.run('service rebalance') },
+};
+
+const VOLUME_COMMANDS: Record<string, CommandKind> = {
+  'volume move': {
+    share: 500,
+    weight: 2,
+    applies: hasVolumes,
+    run: (operator, dice) =>
+      operator.run(`volume move ${pickVolume(operator, dice)} ${flag(dice, 300, dice.pick(operator.nodes))}`),
+  },
+  'volume cancel': {
+    share: 50,
+    applies: hasVolumes,
+    run: async (operator, dice) => {
+      const volume = pickVolume(operator, dice);
+      await operator.run(`volume move --detach ${volume}`);
+      await operator.run(`volume cancel ${volume}`);
+    },
+  },
+  'volume backup': {
+    share: 200,
+    applies: hasBackups,
+    run: (operator, dice) => operator.run(`volume backup ${pickVolume(operator, dice)}`),
+  },
+  'volume restore': {
+    share: 300,
+    weight: 2,
+    applies: hasBackups,
+    run: backUpOrRestore(/^(volume|stack) backup/, (operator, dice) => {
+      const volume = pickVolume(operator, dice);
+      return [`volume backup ${volume}`, `volume restore ${dice.pick(['', '', '--replace', '--test'])} ${volume}`];
+    }),
+  },
+  'volume use': {
+    share: 150,
+    applies: hasVolumes,
+    run: (operator, dice) => {
+      const [volume, host] = [pickVolume(operator, dice), dice.pick(operator.nodes)];
+      const choice = dice.pick([`${volume} ${host}`, `${volume} ${host}`, `--empty ${volume}`, `--standby ${volume}`]);
+      return operator.run(`volume use ${choice}`, drawAnswer(dice));
+    },
+  },
+  'volume rm': {
+    share: 150,
+    applies: hasVolumes,
+    run: (operator, dice) => {
+      const [volume, host] = [pickVolume(operator, dice), dice.pick(operator.nodes)];
+      return operator.run(
+        `volume rm ${dice.pick([`--stale ${volume}`, `${host}:${volume}`, `--force ${host}:${volume}`])}`,
+      );
+    },
+  },
+};
+
+const NODE_COMMANDS: Record<string, CommandKind> = {
+  'node update': { share: 350, applies: hasNodes, run: drain },
+  'node reboot': {
+    share: 200,
+    applies: (operator) => hasNodes(operator) && operator.backend.canReboot,
+    run: (operator, dice) =>
+      operator.run(`node reboot --yes ${dice.pick(operator.nodes.filter((host) => host !== HOME))}`),
+  },
+  'node promote': {
+    share: 70,
+    types: ['node promote', 'node demote'],
+    applies: hasNodes,
+    run: async (operator, dice) => {
+      const rows = (await operator.listNodes()).filter(({ host, isReady }) => host !== HOME && isReady);
+      const row = rows.length > 0 ? dice.pick(rows) : undefined;
+      if (row) await operator.run(`node ${row.isManager ? 'demote' : 'promote'} ${row.id}`);
+    },
+  },
+  'node rm': {
+    share: 100,
+    applies: ({ hasSwarm }) => hasSwarm,
+    run: async (operator, dice) => {
+      const rows = await operator.listNodes();
+      const others = rows.filter(({ host, isManager }) => host !== HOME || !isManager);
+      if (others.length > 0) await removeNode(operator, dice.pick(others), rows, flag(dice, 600, '--force'));
+    },
+  },
+  leave: {
+    share: 250,
+    applies: ({ hasSwarm }) => hasSwarm,
+    run: (operator, dice) => leave(operator, dice.chance(500) ? HOME : dice.pick(operator.nodes)),
+  },
+  backup: { share: 100, applies: ({ hasSwarm }) => hasSwarm, run: backUpManagers },
+  status: {
+    share: 400,
+    types: [],
+    run: async (operator, dice) => {
+      const remedies = await readRemedies(operator);
+      if (remedies.length > 0) await applyRemedy(operator, dice.pick(remedies.slice(0, dice.pick([1, 1, 9]))));
+    },
+  },
+};
+
+/** By the names that `--only` takes. */
+export const COMMANDS: Readonly<Record<string, CommandKind>> = {
+  ...STACK_COMMANDS,
+  ...SERVICE_COMMANDS,
+  ...VOLUME_COMMANDS,
+  ...NODE_COMMANDS,
+};
+
+/** Every seed has these, since they end what its other commands have begun. */
+export const FOLLOW_UPS: Readonly<Record<string, Omit<CommandKind, 'share'>>> = {
+  undo: { weight: 6, types: [], applies: ({ hasSwarm, undoings }) => hasSwarm && undoings.size > 0, run: undo },
+  'first deploy': {
+    weight: 9,
+    types: [],
+    applies: (operator) => operator.hasSwarm && !hasStack(operator),
+    run: deploy,
+  },
+  init: { applies: ({ hasSwarm }) => !hasSwarm, run: init },
+  restore: { applies: ({ hasSwarm, managersBackup }) => !hasSwarm && !!managersBackup, run: restoreManagers },
+  join: {
+    weight: 4,
+    applies: ({ hasSwarm, outsiders }) => hasSwarm && outsiders.length > 0,
+    run: (operator, dice) => join(operator, dice.pick(operator.outsiders)),
+  },
+};

@@ -1,0 +1,194 @@
+/** The person who runs the swarm: what they have in their files and in their head, and the record of what they type. */
+import { sleep, SECOND, type Millis } from '../../lib/clock.js';
+import type { Dice } from '../../sim/dice.js';
+import type { Backend, Topology } from '../backend.js';
+import { Clients } from '../clients.js';
+import { getOutput, type Absence, type CommandRecord, type EditRecord } from '../history.js';
+import type { Plan } from '../plan.js';
+import type { Edit } from '../project/edits.js';
+import type { Project } from '../project/project.js';
+import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../project/stack-file.js';
+
+/** The operator's checkout is on this host, so it stays a manager, and founds each new swarm. */
+export const HOME = 'h1';
+const COMMAND_TIMEOUT: Millis = 90 * SECOND;
+const POLL: Millis = 500;
+
+export interface NodeRow {
+  readonly id: string;
+  readonly host: string;
+  readonly isReady: boolean;
+  readonly isActive: boolean;
+  readonly isManager: boolean;
+}
+
+export interface RunOptions {
+  readonly host?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  /** Default: yes. */
+  readonly answer?: 'y' | 'n';
+}
+
+export class Operator {
+  readonly backend: Backend;
+  readonly plan: Plan;
+  readonly clients: Clients;
+  readonly commands: CommandRecord[] = [];
+  readonly edits: EditRecord[] = [];
+  /** The states of the stack file, oldest first. */
+  readonly versions: Project[];
+  /** The stacks that the swarm may have, or have in its history. */
+  readonly stacks = new Set<string>();
+  /** Commands that end what the operator has begun on purpose, such as a drain. */
+  readonly undoings = new Set<string>();
+  /** Whether the main stack was last changed by a successful deploy of the present file. */
+  isFileDeployed = false;
+  /** The last backup of the managers, with the nodes that it has. */
+  managersBackup: { readonly file: string; readonly hosts: Set<string> } | undefined;
+  readonly #absences: Absence[] = [];
+  readonly #absentSince = new Map<string, Millis>();
+  readonly #prepared = new Set<string>();
+  readonly #trace: (line: string) => void;
+
+  constructor(backend: Backend, plan: Plan, trace: (line: string) => void) {
+    this.backend = backend;
+    this.plan = plan;
+    this.versions = [plan.project];
+    this.clients = new Clients(backend, () => this.nodes);
+    this.#trace = trace;
+  }
+
+  get topology(): Topology {
+    return this.plan.topology;
+  }
+  get project(): Project {
+    return this.versions.at(-1) ?? this.plan.project;
+  }
+  /** The hosts that are in the swarm, as far as the operator knows. */
+  get nodes(): string[] {
+    return this.topology.hosts.filter((host) => !this.#absentSince.has(host));
+  }
+  get outsiders(): string[] {
+    return this.topology.hosts.filter((host) => this.#absentSince.has(host));
+  }
+  get hasSwarm(): boolean {
+    return !this.#absentSince.has(HOME);
+  }
+  get absences(): Absence[] {
+    const end = this.backend.clock.now();
+    return [...this.#absences, ...[...this.#absentSince].map(([host, start]) => ({ host, start, end }))];
+  }
+
+  markAbsent(host: string, since: Millis): void {
+    if (!this.#absentSince.has(host)) this.#absentSince.set(host, since);
+  }
+  markPresent(host: string): void {
+    const start = this.#absentSince.get(host);
+    if (start !== undefined) this.#absences.push({ host, start, end: this.backend.clock.now() });
+    this.#absentSince.delete(host);
+  }
+
+  edit({ project, ...record }: Edit): void {
+    this.versions.push(project);
+    this.edits.push({ ...record, at: this.backend.clock.now() });
+    this.isFileDeployed = false;
+    this.#trace(`edit: ${record.description}`);
+  }
+
+  /** `line`: without "swarm". No word of it has a blank. */
+  async run(line: string, { host = HOME, files = {}, answer = 'y' }: RunOptions = {}): Promise<CommandRecord> {
+    const { clock } = this.backend;
+    const args = line.split(' ').filter(Boolean);
+    const [start, lines] = [clock.now(), [] as { at: Millis; text: string }[]];
+    let rest = '';
+    const onOutput = (text: string): void => {
+      const complete = `${rest}${text}`.split('\n');
+      rest = complete.pop() ?? '';
+      for (const each of complete) lines.push({ at: clock.now(), text: each });
+      for (const each of complete) this.#trace(`  ${each}`);
+    };
+    this.#trace(`${host}$ swarm ${args.join(' ')}`);
+    const outcome = await this.backend.run({ host, args, files, answer, onOutput, timeout: COMMAND_TIMEOUT });
+    if (rest !== '') onOutput('\n');
+    this.#trace(`  (${outcome})`);
+    const record = { host, args, answer, outcome, lines, start, end: clock.now() };
+    this.commands.push(record);
+    return record;
+  }
+
+  /** Runs it again with `--accept-older-data` if it has named older data, and the operator `accepts` that. */
+  async runWithConsent(line: string, accepts: boolean, options: RunOptions = {}): Promise<CommandRecord> {
+    const record = await this.run(line, options);
+    const isAsked = record.outcome === 'failed' && getOutput(record).includes('run swarm with --accept-older-data');
+    return isAsked && accepts ? this.run(`${line} --accept-older-data`, options) : record;
+  }
+
+  /** Deploys the present file. */
+  async deploy(stack: string, flags: string, { accepts = false, usesLinks = false } = {}): Promise<CommandRecord> {
+    const { project, backend } = this;
+    await this.#prepareFolders();
+    const files = {
+      'compose.yaml': renderStackFile(project, { images: backend.images, hasNfs: backend.hasNfs, stack, usesLinks }),
+    };
+    this.stacks.add(stack);
+    this.clients.addSites(listSites(project, stack));
+    const line = `stack deploy -c compose.yaml --resolve-image never ${flags} ${stack}`;
+    const record = await this.runWithConsent(line, accepts, { files });
+    if (stack === MAIN_STACK) this.isFileDeployed = record.outcome === 'ok';
+    return record;
+  }
+
+  /** Returns none if the managers do not answer. */
+  async listNodes(): Promise<NodeRow[]> {
+    const { outcome, lines } = await this.run(
+      'node ls --format {{.ID}},{{.Hostname}},{{.Status}},{{.Availability}},{{.ManagerStatus}}',
+    );
+    const rows = outcome === 'ok' ? lines.map(({ text }) => text.split(',')).filter(({ length }) => length === 5) : [];
+    return rows
+      .map(([id = '', host = '', status, availability, manager]) => {
+        return {
+          id,
+          host,
+          isReady: status === 'Ready',
+          isActive: availability === 'Active',
+          isManager: manager !== '',
+        };
+      })
+      .sort((a, b) => a.host.localeCompare(b.host, 'en') || Number(a.isReady) - Number(b.isReady));
+  }
+
+  /** Waits until the main stack serves through every node. Returns whether it does. */
+  async waitUntilServing(timeout: Millis): Promise<boolean> {
+    const { clock } = this.backend;
+    const start = clock.now();
+    while (!this.clients.isServing(MAIN_STACK, start)) {
+      if (clock.now() - start >= timeout) return false;
+      await sleep(clock, POLL);
+    }
+    return true;
+  }
+
+  /** Mostly returns the main stack. */
+  pickStack(dice: Dice): string {
+    return dice.chance(800) ? MAIN_STACK : dice.pick([MAIN_STACK, ...this.stacks]);
+  }
+
+  /** Creates the folders that the file needs, as provisioning does. */
+  async #prepareFolders(): Promise<void> {
+    for (const folder of this.project.services.flatMap(({ storage }) => (storage && findFolder(storage)) ?? [])) {
+      const { root, path, isEverywhere } = folder;
+      for (const host of isEverywhere ? this.topology.hosts : [HOME]) {
+        await this.#once(`${host}:${path}`, () => this.backend.createFolder(host, path));
+        await this.#once(`${host}:${root}`, () => this.backend.createLink(host, `${root}/data`, `${root}/${LINK}`));
+      }
+    }
+  }
+  /** A host that is off gets its folder before the next deploy. */
+  async #once(key: string, work: () => Promise<void>): Promise<void> {
+    if (this.#prepared.has(key)) return;
+    await work().then(
+      () => this.#prepared.add(key),
+      (error: unknown) => this.#trace(`cannot create ${key}: ${String(error)}`),
+    );
+  }
+}

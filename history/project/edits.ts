@@ -1,0 +1,157 @@
+/** What people change in a stack file between two deploys. */
+import type { Dice } from '../../sim/dice.js';
+import type { EditRecord } from '../history.js';
+import { listAdditions, type Project, type Service } from './project.js';
+
+export interface Edit extends Omit<EditRecord, 'at'> {
+  readonly project: Project;
+}
+
+interface EditContext {
+  readonly dice: Dice;
+  readonly project: Project;
+  /** The states of the file so far, oldest first. */
+  readonly earlier: readonly Project[];
+}
+
+/** Returns undefined if the project has nothing that it could change. */
+type DrawEdit = (context: EditContext) => Edit | undefined;
+
+/** Returns an edit of one of the services that `isFit` accepts. */
+function editService(
+  isFit: (service: Service) => unknown,
+  change: (service: Service, context: EditContext) => [Partial<Service>, string, newStorage?: string] | undefined,
+): DrawEdit {
+  return (context) => {
+    const { dice, project } = context;
+    const candidates = project.services.filter(isFit);
+    const service = candidates.length > 0 ? dice.pick(candidates) : undefined;
+    const [changed, description, name] = (service && change(service, context)) ?? [];
+    if (!service || !changed) return undefined;
+    const services = project.services.map((each) => (each === service ? { ...each, ...changed } : each));
+    return {
+      project: { ...project, services },
+      description: `${service.name}: ${description}`,
+      ...(name !== undefined && { newStorage: { site: service.neededBy ?? service.id, name } }),
+    };
+  };
+}
+
+/** Returns a suffix for names that no earlier state of the file has used. */
+const getSerial = ({ earlier }: EditContext): number => earlier.length + 1;
+const hasSiteData = ({ id, program }: Service): boolean => id === 'notes' || program === 'postgres';
+const isOptional = ({ site, program }: Service): boolean => !site && program !== 'postgres' && program !== 'store';
+
+const releaseOne = editService(
+  () => true,
+  ({ release }) => [{ release: release + 1 }, 'a new release'],
+);
+
+const releaseAll: DrawEdit = ({ project }) => ({
+  project: { ...project, services: project.services.map((each) => ({ ...each, release: each.release + 1 })) },
+  description: 'a new release of all services',
+});
+
+const breakRelease = editService(
+  ({ site }) => site,
+  ({ release }, { dice }) => {
+    const defect = dice.pick(['exit', 'exit-later', 'exit-later', 'errors'] as const);
+    return [{ defect, release: release + 1 }, `a release with the defect ${defect}`];
+  },
+);
+
+const addService: DrawEdit = ({ dice, project }) => {
+  const additions = listAdditions(dice, project.services);
+  const [cache] = additions.filter(([first]) => first?.program === 'redis');
+  const added = (dice.chance(400) && cache) || (additions.length > 0 ? dice.pick(additions) : undefined);
+  const description = `add ${added?.map(({ name }) => name).join(' and ')}`;
+  return added && { project: { ...project, services: [...project.services, ...added] }, description };
+};
+
+const removeService: DrawEdit = ({ dice, project }) => {
+  const candidates = project.services.filter((service) => isOptional(service) && service.id !== 'mailer');
+  if (candidates.length === 0) return undefined;
+  const { id, name } = dice.pick(candidates);
+  const services = project.services.filter((each) => each.id !== id && each.sharesWith !== id);
+  return { project: { ...project, services }, description: `remove ${name}` };
+};
+
+/** The members of a store have each other's names in their data. */
+const renameService = editService(
+  ({ program, sharesWith }) => program !== 'store' && !sharesWith,
+  ({ id, name }) => {
+    const next = name === id ? `my${id}` : id;
+    return [{ name: next }, `rename it to ${next}`];
+  },
+);
+
+const replaceStorage = editService(hasSiteData, ({ id, storage }, context) => {
+  const name = `${id}${getSerial(context)}`;
+  return storage && [{ storage: { ...storage, name } }, `use the ${storage.type} ${name}`, name];
+});
+
+const returnToStorage = editService(hasSiteData, ({ id, storage }, { earlier }) => {
+  const services = earlier.flatMap((project) => project.services);
+  const former = services.findLast((each) => each.id === id && each.storage?.name !== storage?.name)?.storage;
+  return former && [{ storage: former }, `use the ${former.type} ${former.name} again`];
+});
+
+const renameDeviceVolume = editService(
+  ({ storage }) => storage?.type === 'bind volume' || storage?.type === 'nfs volume',
+  ({ storage }, context) => {
+    const key = `disk${getSerial(context)}`;
+    return storage && [{ storage: { ...storage, key } }, `rename its volume to ${key}, with the same device`];
+  },
+);
+
+const changeTarget = editService(hasSiteData, (_service, context) => {
+  const target = `/var/lib/state${getSerial(context)}`;
+  return [{ target }, `mount its data at ${target}`];
+});
+
+const changeDataFolder = editService(
+  ({ program }) => program === 'postgres',
+  (_service, context) => {
+    const dataFolder = `pgdata${getSerial(context)}`;
+    return [{ dataFolder }, `set PGDATA to the folder ${dataFolder} of its mount`, dataFolder];
+  },
+);
+
+const changeReplicas = editService(
+  ({ program, storage, sharesWith }) => program === 'app' && !storage && !sharesWith,
+  ({ replicas }) => [{ replicas: replicas === 1 ? 2 : 1 }, `replicas: ${replicas === 1 ? 2 : 1}`],
+);
+
+export const EDITS = {
+  releaseOne,
+  releaseAll,
+  breakRelease,
+  addService,
+  removeService,
+  renameService,
+  replaceStorage,
+  returnToStorage,
+  renameDeviceVolume,
+  changeTarget,
+  changeDataFolder,
+  changeReplicas,
+} satisfies Record<string, DrawEdit>;
+export type EditName = keyof typeof EDITS;
+
+/** Makes the first of the edits that fits the project. */
+export function applyEdit(names: readonly EditName[], context: EditContext): Edit | undefined {
+  for (const name of names) {
+    const edit = EDITS[name](context);
+    if (edit) return edit;
+  }
+  return undefined;
+}
+
+/** Returns undefined if no release is broken. */
+export function repairRelease(project: Project): Edit | undefined {
+  if (!project.services.some(({ defect }) => defect)) return undefined;
+  const services = project.services.map((each) =>
+    each.defect ? { ...each, defect: undefined, release: each.release + 1 } : each,
+  );
+  return { project: { ...project, services }, description: 'repair the broken release' };
+}

@@ -1,0 +1,180 @@
+/** A Compose project as data, and the generator that draws one. */
+import type { Dice } from '../../sim/dice.js';
+import type { Topology } from '../backend.js';
+
+export type StorageType =
+  | 'volume'
+  /** Its `name` is the same in every stack. */
+  | 'fixed volume'
+  /** `./data/NAME`, which does not exist before the first deploy. */
+  | 'project folder'
+  /** `./data/NAME`, which exists on the host from which the operator deploys. */
+  | 'existing project folder'
+  | 'host folder'
+  | 'shared folder'
+  /** These three have `driver_opts`. */
+  | 'bind volume'
+  | 'nfs volume'
+  | 'tmpfs volume';
+
+export interface Storage {
+  readonly type: StorageType;
+  /** Of the volume, or of the folder if there is one. Other names mean other data. */
+  readonly name: string;
+  /** The key of a volume with `driver_opts`. Its data does not depend on that. */
+  readonly key: string;
+}
+
+export type Program =
+  /** The server of the app's image. */
+  | 'app'
+  | 'worker'
+  | 'store'
+  | 'postgres'
+  /** PostgreSQL's image with another command, as for dumps. */
+  | 'dumper'
+  | 'redis';
+
+export interface Service {
+  /** Identifies it across edits. It is not in the file. */
+  readonly id: string;
+  readonly name: string;
+  readonly program: Program;
+  readonly release: number;
+  readonly replicas: number;
+  readonly check: 'none' | 'healthcheck' | 'x-ready';
+  /** How visitors reach it. */
+  readonly site?: 'route' | 'route without hold' | 'port';
+  /** The id of the site that fails without it. */
+  readonly neededBy?: string;
+  readonly storage?: Storage;
+  /** The id of a service whose storage it mounts too. */
+  readonly sharesWith?: string;
+  readonly isReadOnly?: boolean;
+  readonly target?: string;
+  /** A folder below the target that has the data. */
+  readonly dataFolder?: string;
+  /** It has a second volume, whose name changes with each release, and to which nothing writes. */
+  readonly hasStaticVolume?: boolean;
+  readonly hasCustomImage?: boolean;
+  /** It has the variables of its clients too, as from one env file for all services. */
+  readonly hasClientVariables?: boolean;
+  readonly hasStandby?: boolean;
+  /** It is one of several services that form a clustered store. */
+  readonly quorum?: string;
+  readonly startDelay?: number;
+  readonly defect?: 'exit' | 'exit-later' | 'errors' | undefined;
+  readonly host?: string;
+  readonly update?: Readonly<Record<string, string | number>>;
+}
+
+export interface Project {
+  readonly services: readonly Service[];
+  /** Where the file has `x-backup`. */
+  readonly backup: 'none' | 'stack' | 'volumes';
+}
+
+export const POSTGRES_TARGET = '/var/lib/postgresql/data';
+export const STORE_MEMBERS = 3;
+
+const DATA_STORAGE: readonly StorageType[] = [
+  ...(['volume', 'volume', 'volume', 'volume', 'volume', 'fixed volume', 'project folder'] as const),
+  ...(['existing project folder', 'existing project folder', 'host folder', 'host folder'] as const),
+  ...(['shared folder', 'bind volume', 'nfs volume'] as const),
+];
+
+const createStorage = (type: StorageType, id: string): Storage => ({ type, name: `${id}1`, key: id });
+
+function createService(id: string, program: Program, own: Partial<Service> = {}): Service {
+  return { id, name: id, program, release: 1, replicas: 1, check: 'none', ...own };
+}
+
+/** The swarm cannot know when a program without a check serves, so each server of the app's image has one, or a route. */
+function drawServer(dice: Dice, id: string, own: Partial<Service>): Service {
+  const isRouted = own.site !== undefined && own.site !== 'port';
+  const update = {
+    ...(dice.chance(500) && { monitor: '4s' }),
+    ...(dice.chance(250) && { failure_action: 'rollback' }),
+    ...(dice.chance(250) && { parallelism: dice.pick([0, 2]) }),
+    ...(!own.storage && dice.chance(250) && { order: dice.pick(['start-first', 'stop-first']) }),
+  };
+  const check = isRouted && dice.chance(500) ? 'none' : dice.pick(['healthcheck', 'x-ready'] as const);
+  return createService(id, 'app', { check, update, startDelay: dice.pick([0, 0, 1_500]), ...own });
+}
+
+const drawExposure = (dice: Dice): NonNullable<Service['site']> =>
+  dice.pick(['route', 'route', 'route', 'route', 'route without hold', 'port'] as const);
+
+const drawPin = (dice: Dice, { hosts }: Topology): Pick<Service, 'host'> =>
+  dice.chance(150) ? { host: dice.pick(hosts) } : {};
+
+type DrawSite = (dice: Dice, topology: Topology) => Service[];
+
+/** An app with SQLite and uploads. */
+const drawNotes: DrawSite = (dice, topology) => {
+  const storage = createStorage(dice.pick(DATA_STORAGE), 'notes');
+  const own = { site: drawExposure(dice), storage, target: '/data', hasStaticVolume: dice.chance(100) };
+  return [drawServer(dice, 'notes', { ...own, ...drawPin(dice, topology) })];
+};
+
+/** A site that needs PostgreSQL. Like WordPress, it may have a volume of its own. */
+const drawBlog: DrawSite = (dice, topology) => {
+  const hasStandby = topology.managers >= 3 && dice.chance(500);
+  const hasCustomImage = !hasStandby && dice.chance(300);
+  const files = dice.chance(400) && { storage: createStorage('volume', 'files'), target: '/var/www/html' };
+  const own = files || { replicas: dice.pick([1, 2]) };
+  const database = createService('db', 'postgres', {
+    neededBy: 'blog',
+    storage: createStorage(hasStandby ? 'volume' : dice.pick(DATA_STORAGE), 'db'),
+    target: POSTGRES_TARGET,
+    check: dice.chance(700) ? 'healthcheck' : 'none',
+    hasStandby,
+    hasCustomImage,
+    hasClientVariables: dice.chance(300),
+    ...(!hasStandby && drawPin(dice, topology)),
+    ...(!hasCustomImage && dice.chance(100) && { update: { order: 'start-first' } }),
+  });
+  return [drawServer(dice, 'blog', { site: drawExposure(dice), ...own }), database];
+};
+
+/** A site that needs the majority of a clustered store: one service with a volume for each slot, or a service each. */
+const drawBoard: DrawSite = (dice, { hosts }) => {
+  const [check, update] = ['x-ready' as const, dice.chance(400) ? { parallelism: dice.pick([0, 2]) } : {}];
+  const common = { neededBy: 'board', target: '/data', check, update, startDelay: dice.pick([1_500, 5_000]) };
+  const isPinned = dice.chance(500);
+  const members = dice.chance(500)
+    ? [createService('kv', 'store', { ...common, replicas: STORE_MEMBERS, storage: createStorage('volume', 'kv') })]
+    : ['kva', 'kvb', 'kvc'].map((id, index) => {
+        const pin = isPinned && { host: hosts[index] ?? '' };
+        return createService(id, 'store', { ...common, quorum: 'kv', storage: createStorage('volume', id), ...pin });
+      });
+  return [drawServer(dice, 'board', { site: drawExposure(dice) }), ...members];
+};
+
+/** Returns the services that could be added to these. Those of one entry come together. */
+export function listAdditions(dice: Dice, services: readonly Service[]): Service[][] {
+  const has = (id: string): boolean => services.some((service) => service.id === id);
+  const site = dice.pick(services.filter((service) => service.site));
+  const cache = createStorage(dice.pick(['volume', 'volume', 'volume', 'tmpfs volume'] as const), 'cache');
+  const socket = { storage: createStorage('tmpfs volume', 'socket'), target: '/run/app' };
+  const additions = [
+    [createService('cache', 'redis', { storage: cache, target: '/data' })],
+    [drawServer(dice, 'api', { neededBy: site.id, replicas: dice.pick([1, 1, 2]) })],
+    [createService('queue', 'worker', socket), createService('mailer', 'worker', { sharesWith: 'queue' })],
+    has('notes') ? [createService('worker', 'worker', { sharesWith: 'notes' })] : [],
+    has('notes') ? [createService('viewer', 'app', { sharesWith: 'notes', isReadOnly: true })] : [],
+    has('db') ? [createService('dumper', 'dumper', { sharesWith: 'db', isReadOnly: dice.chance(500) })] : [],
+  ];
+  const isStandby = ({ sharesWith }: Service): boolean => services.some((s) => s.id === sharesWith && s.hasStandby);
+  return additions.filter(([first]) => first && !has(first.id) && !isStandby(first));
+}
+
+/** Each task costs processor time, so most projects have one site. */
+export function drawProject(dice: Dice, topology: Topology): Project {
+  const kinds = [drawNotes, drawNotes, drawBlog, drawBlog, drawBlog];
+  if (topology.hosts.length >= STORE_MEMBERS) kinds.push(drawBoard, drawBoard);
+  const drawn = new Set([dice.pick(kinds), ...(dice.chance(100) ? [dice.pick(kinds)] : [])]);
+  const sites = [...drawn].flatMap((drawSite) => drawSite(dice, topology));
+  const others = listAdditions(dice, sites).filter(() => dice.chance(150));
+  return { services: [...sites, ...others.flat()], backup: dice.pick(['none', 'stack', 'stack', 'volumes'] as const) };
+}

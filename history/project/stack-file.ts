@@ -1,0 +1,180 @@
+/** Renders a project as a stack file, and says what else it needs on the hosts. */
+import { posix } from 'node:path';
+import { must } from '../../lib/assert.js';
+import { BACKUP_TARGET, HOST_ROOT, PROJECT_ROOT, SHARED_ROOT, type Backend, type Images } from '../backend.js';
+import type { Site } from '../history.js';
+import { POSTGRES_TARGET, STORE_MEMBERS, type Project, type Service, type Storage } from './project.js';
+
+export const [MAIN_STACK, SECOND_STACK] = ['shop', 'staging'];
+/** Each parent of data folders has a symbolic link with this name, which leads to "data". */
+export const LINK = 'current';
+
+const APP_PORT = 8080;
+const APP_CHECK = `wget -qO /dev/null http://127.0.0.1:${APP_PORT}/health`;
+const SITE_KEYS = ['notes', 'blog', 'board'];
+/** No run meets a scheduled backup. */
+const LEAP_DAY = '0 3 29 2 *';
+
+export interface RenderOptions extends Pick<Backend, 'images' | 'hasNfs'> {
+  readonly stack: string;
+  /** Folders are named through their symbolic link. */
+  readonly usesLinks?: boolean;
+}
+
+const getPort = (stack: string, key: string): number => (stack === MAIN_STACK ? 8000 : 8100) + SITE_KEYS.indexOf(key);
+
+export function listSites({ services }: Project, stack: string): Site[] {
+  return services.flatMap(({ id: key, site }) => {
+    const name = `${key}.${stack}.test`;
+    return site
+      ? { name, stack, key, address: site === 'port' ? { port: getPort(stack, key) } : { hostname: name } }
+      : [];
+  });
+}
+
+/** Returns the folder that must exist before a deploy, and whether every host has it. */
+export function findFolder({ type, name }: Storage): { root: string; path: string; isEverywhere: boolean } | undefined {
+  const roots: Partial<Record<Storage['type'], string>> = {
+    'existing project folder': PROJECT_ROOT,
+    'host folder': HOST_ROOT,
+    'bind volume': HOST_ROOT,
+    'shared folder': SHARED_ROOT,
+    'nfs volume': SHARED_ROOT,
+  };
+  const root = roots[type];
+  return root === undefined ? undefined : { root, path: `${root}/data/${name}`, isEverywhere: root === HOST_ROOT };
+}
+
+/** Returns the names by which commands know the local volumes of a service. */
+export function listVolumeNames({ storage, program, replicas }: Service, stack: string): string[] {
+  if (storage?.type === 'fixed volume') return [`fixed_${storage.name}`];
+  if (storage?.type !== 'volume') return [];
+  if (program !== 'store' || replicas === 1) return [`${stack}_${storage.name}`];
+  return Array.from({ length: replicas }, (_, index) => `${stack}_${storage.name}-${index + 1}`);
+}
+
+/** Returns the source of its mounts, and its entry in `volumes` if it has one. */
+function renderStorage(owner: Service, project: Project, options: RenderOptions): { source: string; volume?: object } {
+  const storage = must(owner.storage, `the storage of ${owner.id}`);
+  const { type, name, key } = storage;
+  const parent = options.usesLinks ? LINK : 'data';
+  const path = `${findFolder(storage)?.root ?? ''}/${parent}/${name}`;
+  const bind = { source: key, volume: { driver_opts: { type: 'none', o: 'bind', device: path } } };
+  const method = owner.hasStandby ? 'postgres' : 'stop';
+  const local = {
+    ...(project.backup === 'volumes' && { 'x-backup': { to: BACKUP_TARGET, method, schedule: LEAP_DAY } }),
+    ...(owner.hasStandby && { 'x-standby': true }),
+    ...(owner.program === 'redis' && { 'x-on-loss': 'empty' }),
+  };
+  switch (type) {
+    case 'volume': {
+      const bySlot = owner.program === 'store' && owner.replicas > 1;
+      return { source: name, volume: { ...local, ...(bySlot && { name: `${options.stack}_${name}-{{.Task.Slot}}` }) } };
+    }
+    case 'fixed volume':
+      return { source: name, volume: { ...local, name: `fixed_${name}` } };
+    case 'project folder':
+      return { source: `./data/${name}` };
+    case 'existing project folder':
+      return { source: `./${parent}/${name}` };
+    case 'host folder':
+    case 'shared folder':
+      return { source: path };
+    case 'bind volume':
+      return bind;
+    case 'nfs volume': {
+      const driver_opts = { type: 'nfs', o: 'addr=192.0.2.200,nfsvers=4', device: `:/data/${name}` };
+      return options.hasNfs ? { source: key, volume: { driver_opts } } : bind;
+    }
+    case 'tmpfs volume':
+      return { source: name, volume: { driver_opts: { type: 'tmpfs', device: 'tmpfs' } } };
+  }
+}
+
+export function getImage({ program, hasCustomImage }: Service, images: Images): string {
+  if (program === 'postgres' || program === 'dumper') return hasCustomImage ? images.customPostgres : images.postgres;
+  return program === 'worker' ? images.app : images[program];
+}
+
+function renderEnvironment(service: Service, needed: readonly Service[]): Record<string, string | number | undefined> {
+  const { id, name, program, release, site, neededBy, target = '', dataFolder = '', defect, startDelay } = service;
+  const dataPath = posix.join(target, dataFolder);
+  const common = { RELEASE: release, SITE: site && id, NEEDED_BY: neededBy };
+  if (program === 'postgres')
+    return {
+      ...common,
+      POSTGRES_PASSWORD: 'secret',
+      PGDATA: dataPath === POSTGRES_TARGET ? undefined : dataPath,
+      POSTGRES_HOST: service.hasClientVariables ? name : undefined,
+    };
+  const members = needed
+    .filter((each) => each.program === 'store')
+    .flatMap((each) =>
+      each.quorum ? each.name : Array.from({ length: STORE_MEMBERS }, (_, index) => `${index + 1}.tasks.${each.name}`),
+    );
+  return {
+    ...common,
+    DEFECT: defect,
+    START_DELAY_MS: startDelay || undefined,
+    DATA_DIR: id === 'notes' || program === 'store' ? dataPath : undefined,
+    DATABASE_HOST: needed.find((each) => each.program === 'postgres')?.name,
+    API_HOST: needed.find((each) => each.program === 'app')?.name,
+    STORE_HOSTS: members.join() || undefined,
+  };
+}
+
+function renderCheck({ check, program }: Service): object {
+  const command = program === 'postgres' ? 'pg_isready --host 127.0.0.1' : APP_CHECK;
+  if (check === 'x-ready') return { 'x-ready': { command, interval: '2s' } };
+  return check === 'none' ? {} : { healthcheck: { test: command, interval: '2s', start_period: '60s' } };
+}
+
+function renderExposure({ id, site }: Service, stack: string): object {
+  if (site === 'port') return { ports: [`${getPort(stack, id)}:${APP_PORT}`] };
+  const hold = site === 'route without hold' ? ',hold=false' : '';
+  return site ? { 'x-route': `${id}.${stack}.test:${APP_PORT},tls=none${hold}` } : {};
+}
+
+const COMMANDS: Partial<Record<Service['program'], object>> = {
+  worker: { command: ['app', 'worker'] },
+  dumper: { command: ['sleep', '1000000'], init: true },
+};
+
+export function renderStackFile(project: Project, options: RenderOptions): string {
+  const volumes: Record<string, object> = {};
+  const renderMounts = (service: Service): string[] => {
+    const owner = project.services.find(({ id }) => id === service.sharesWith) ?? service;
+    if (!owner.storage) return [];
+    const { source, volume } = renderStorage(owner, project, options);
+    if (volume) volumes[source] = volume;
+    if (service.hasStaticVolume) volumes['static'] = { name: `${options.stack}_static-${service.release}` };
+    const data = `${source}:${owner.target}${service.isReadOnly ? ':ro' : ''}`;
+    return service.hasStaticVolume ? [data, 'static:/app/public'] : [data];
+  };
+  const renderService = (service: Service): object => {
+    const { id, program, replicas, update, quorum, sharesWith } = service;
+    const needed = project.services.filter(({ neededBy }) => neededBy === id);
+    const host = (project.services.find((each) => each.id === sharesWith) ?? service).host;
+    const placement = {
+      ...(host !== undefined && { constraints: [`node.hostname==${host}`] }),
+      ...(program === 'store' && !quorum && { max_replicas_per_node: 1 }),
+    };
+    const conditions = needed.map(({ name, check }) => {
+      return [name, { condition: check === 'none' ? 'service_started' : 'service_healthy' }] as const;
+    });
+    return {
+      image: getImage(service, options.images),
+      ...COMMANDS[program],
+      environment: renderEnvironment(service, needed),
+      volumes: renderMounts(service),
+      ...(needed.length > 0 && { depends_on: Object.fromEntries(conditions) }),
+      ...renderCheck(service),
+      ...renderExposure(service, options.stack),
+      'x-quorum': quorum,
+      deploy: { replicas, placement, update_config: update && Object.keys(update).length > 0 ? update : undefined },
+    };
+  };
+  const services = Object.fromEntries(project.services.map((service) => [service.name, renderService(service)]));
+  const backup = project.backup === 'stack' ? { to: BACKUP_TARGET, schedule: LEAP_DAY } : undefined;
+  return JSON.stringify({ 'x-backup': backup, services, volumes }, undefined, 2);
+}

@@ -1,0 +1,80 @@
+/** A model of the app's program, as history/README.md describes it. Its work takes no time, except for a commit. */
+import type { SiteRequest, SiteResponse } from '../../../history/backend.js';
+import { must } from '../../../lib/assert.js';
+import { sleep, type Millis } from '../../../lib/clock.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
+import { openDirectory } from '../host/directories.js';
+import type { Content } from '../host/disk.js';
+import { listMounts } from '../host/engine.js';
+import { dataOf } from '../postgres/programs.js';
+import { hasFreeConnection, type Servers } from '../postgres/servers.js';
+import type { Surroundings } from '../surroundings.js';
+import type { RunningContainer } from './containers.js';
+import type { Routing } from './routing.js';
+
+const ROW_BYTES = 4_008;
+const COMMIT_TIMEOUT: Millis = 75_000;
+const POLL: Millis = 100;
+
+const fail = (error: string): SiteResponse => ({ outcome: 'failed', status: 500, error });
+
+/** The model's files cannot be damaged, so every check passes. */
+function answer(request: SiteRequest, numbers: bigint, server?: RunningContainer): SiteResponse {
+  const results = { add: {}, read: { numbers }, check: { damage: '' } };
+  return { outcome: 'ok', status: 200, ...(server && { server: server.run.id }), ...results[request.type] };
+}
+
+export class App {
+  readonly #routing: Routing;
+  readonly #servers: Servers;
+  readonly #around: Surroundings;
+
+  constructor(routing: Routing, servers: Servers, around: Surroundings) {
+    this.#routing = routing;
+    this.#servers = servers;
+    this.#around = around;
+  }
+
+  handle(app: RunningContainer, request: SiteRequest): SiteResponse | Promise<SiteResponse> {
+    const { DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS } = app.run.env;
+    if (DEFECT === 'errors') return fail('this release answers with errors');
+    if (API_HOST && !this.#routing.resolve(app, API_HOST)) return fail(`cannot connect to ${API_HOST}`);
+    if (DATABASE_HOST) return this.#queryDatabase(app, DATABASE_HOST, request);
+    if (STORE_HOSTS) return this.#queryStore(app, STORE_HOSTS.split(','), request);
+    return answer(request, this.#useFiles(app, request).writes, app);
+  }
+
+  #useFiles({ host, container, run }: RunningContainer, request: SiteRequest): Content {
+    const path = must(run.env['DATA_DIR'], 'the data folder of a site');
+    const mount = listMounts(container.config).find(({ target }) => isWithin(path, target));
+    const content = openDirectory(host, must(mount, 'the mount of a data folder'), path);
+    if (request.type === 'add') {
+      content.writes |= 1n << BigInt(request.number);
+      content.modified = this.#around.clock.now();
+    }
+    return content;
+  }
+
+  #queryStore(app: RunningContainer, names: readonly string[], request: SiteRequest): SiteResponse {
+    const members = names.flatMap((name) => this.#routing.resolve(app, name) ?? []);
+    const numbers = members.reduce((all, member) => all | this.#useFiles(member, request).writes, 0n);
+    return members.length > names.length / 2 ? answer(request, numbers) : fail(`only ${members.length} members answer`);
+  }
+
+  async #queryDatabase(app: RunningContainer, name: string, request: SiteRequest): Promise<SiteResponse> {
+    const server = this.#routing.resolve(app, name);
+    const primary = this.#servers.running('primary').find(({ container }) => container === server?.container);
+    if (!server || !primary || !hasFreeConnection(primary)) return fail(`cannot connect to ${name}`);
+    if (request.type !== 'add') return answer(request, primary.copy.writes, server);
+    if (dataOf(primary).isStandby) return fail('the database is read-only');
+    const commit = { isConfirmed: false };
+    this.#servers.commit(primary, 1n << BigInt(request.number), ROW_BYTES, () => (commit.isConfirmed = true));
+    for (let waited = 0; !commit.isConfirmed; waited += POLL) {
+      if (server.run.end !== undefined || app.run.end !== undefined) return fail('the connection has ended');
+      if (waited >= COMMIT_TIMEOUT) return { outcome: 'unknown', status: 0, error: 'no answer' };
+      await sleep(this.#around.clock, POLL);
+      this.#servers.step();
+    }
+    return answer(request, 0n, server);
+  }
+}

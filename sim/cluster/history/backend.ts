@@ -1,0 +1,194 @@
+/** The simulated back end of the history test: real managers, agents and commands, in virtual time. */
+import type { App as CommandApp } from '../../../cli/app.js';
+import { renderList } from '../../../cli/render/list.js';
+import { toRawOutput } from '../../../cli/render/escape.js';
+import { buildNodeColumns } from '../../../cli/render/node.js';
+import { renderStatus } from '../../../cli/render/status.js';
+import { BACKUP_TARGET, PROJECT_ROOT, SHARED_ROOT } from '../../../history/backend.js';
+import type * as History from '../../../history/backend.js';
+import { must } from '../../../lib/assert.js';
+import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { LATEST_DEFAULTS } from '../../../model/defaults.js';
+import { Cluster } from '../cluster.js';
+import { deriveKeysAtOnce } from '../data/real-time.js';
+import { Terminal } from '../data/terminal.js';
+import { Folders } from '../host/folders.js';
+import type { Host } from '../host/host.js';
+import { NodeCalls } from '../host/node-calls.js';
+import { Run } from '../run.js';
+import { App } from './app.js';
+import { Containers, IMAGES } from './containers.js';
+import { HostFaults } from './faults.js';
+import { Membership } from './membership.js';
+import { mountProjectFolder } from './project-folder.js';
+import { rebootHost } from './reboot.js';
+import { Routing } from './routing.js';
+
+const TICK: Millis = 500;
+/** For all managers to have joined. */
+const FOUNDING_TIME: Millis = 3_000;
+const BOOT_TIME: Millis = 3_000;
+const ignore = (): void => undefined;
+
+type StandIn = (app: CommandApp, host: Host, args: readonly string[]) => Promise<unknown> | void;
+
+class SimulatedBackend implements History.Backend {
+  readonly images = IMAGES;
+  readonly hasNfs = true;
+  readonly canReboot = true;
+  readonly clock: Clock;
+  readonly cluster: Cluster;
+  readonly calls: NodeCalls;
+  readonly #containers: Containers;
+  readonly #routing: Routing;
+  readonly #app: App;
+  readonly #faults: HostFaults;
+  readonly #membership: Membership;
+  readonly #terminal: Terminal;
+
+  constructor(run: Run, { hosts, managers }: History.Topology) {
+    const { around } = run;
+    const observer = {
+      nodeCalls: (...caller: Parameters<NodeCalls['from']>) => this.calls.from(...caller),
+      onStart: ({ hostname }: { hostname: string }) =>
+        run.judge(() => {
+          this.#containers.noteStarts(this.getHost(hostname));
+          this.calls.servers.step();
+        }),
+      onCommit: () => run.judge(() => run.countCommit(this.cluster)),
+      onAssignments: ignore,
+    };
+    this.clock = around.clock;
+    this.cluster = new Cluster(around, observer, { managers, hosts: hosts.length });
+    this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
+    this.#containers = new Containers(around);
+    this.#routing = new Routing(this.cluster, this.#containers, around);
+    this.#app = new App(this.#routing, this.calls.servers, around);
+    this.#faults = new HostFaults(this.cluster, this.#containers);
+    this.#membership = new Membership(this.cluster, around);
+    this.#terminal = new Terminal(this.cluster, { ...around, trace: ignore });
+    const shared = { path: SHARED_ROOT, folders: new Folders() };
+    for (const host of this.cluster.hosts) {
+      host.bootId = 'first';
+      host.disk.folders = new Folders(shared);
+      host.disk.folders.create(PROJECT_ROOT);
+      this.#containers.install(host);
+    }
+  }
+
+  getHost(name: string): Host {
+    return must(
+      this.cluster.hosts.find(({ hostname }) => hostname === name),
+      `the host ${name}`,
+    );
+  }
+  getFolders(host: string): Folders {
+    return must(this.getHost(host).disk.folders, 'the folders of a host');
+  }
+  /** Call it between two ticks of virtual time. */
+  async tick(): Promise<void> {
+    await this.#membership.runDeferred();
+    this.#routing.refresh();
+    this.calls.servers.step();
+  }
+
+  getAddress(host: string): string {
+    return this.getHost(host).ip;
+  }
+  createFolder(host: string, path: string): Promise<void> {
+    return Promise.resolve(void this.getFolders(host).create(path));
+  }
+  createLink(host: string, target: string, path: string): Promise<void> {
+    return Promise.resolve(this.getFolders(host).link(target, path));
+  }
+  async addBackupTarget(): Promise<void> {
+    const spec = { name: BACKUP_TARGET, address: '/vault', credentials: { password: 'secret' } };
+    const { answer, output } = await this.#terminal.standIn('volume target create', ({ cluster }) =>
+      cluster.createBackupTarget({ spec, recovery_key: 'the recovery key of a simulation' }),
+    );
+    if (answer !== 'done') throw new Error(output);
+  }
+
+  async run({ host: name, args, files, answer, onOutput, timeout }: History.Invocation): Promise<History.Outcome> {
+    const [host, line] = [this.getHost(name), args.join(' ')];
+    const input = { host, files, onOutput, cwd: PROJECT_ROOT, patience: timeout, agrees: () => answer === 'y' };
+    const [, standIn] = Object.entries(this.#standIns).find(([words]) => `${line} `.startsWith(`${words} `)) ?? [];
+    // A command takes a moment to start.
+    await sleep(this.clock, 100);
+    const result = await (standIn
+      ? this.#terminal.standIn(line, async (app) => standIn(app, host, args), input)
+      : this.#terminal.run(line, input));
+    return ({ done: 'ok', refused: 'failed', unknown: 'unknown' } as const)[result.answer];
+  }
+
+  async send(name: string, site: History.SiteAddress, request: History.SiteRequest): Promise<History.SiteResponse> {
+    const task = await this.#routing.route(this.getHost(name), site);
+    if (typeof task !== 'number') return this.#app.handle(task, request);
+    return { outcome: 'failed', status: task, error: task === 0 ? 'no connection' : 'an error of the proxy' };
+  }
+
+  inject(fault: History.Fault): Promise<() => Promise<void>> {
+    const end = this.#faults.inject(this.getHost(fault.host), fault);
+    return Promise.resolve(() => Promise.resolve(end()));
+  }
+  listRuns(): Promise<History.ContainerRun[]> {
+    return Promise.resolve(this.#containers.runs);
+  }
+
+  /** These commands need the local daemon, or SSH. */
+  readonly #standIns: Readonly<Record<string, StandIn>> = {
+    status: async ({ cluster, io }) => io.out(renderStatus(await cluster.getHealth({}), false)),
+    'node ls': async ({ cluster, io }, { id }, args) => {
+      const { nodes } = await cluster.listNodes({});
+      io.out(toRawOutput(renderList(nodes, buildNodeColumns(id), { format: args.at(-1) ?? '', quiet: false })));
+    },
+    'node reboot': (app, _host, args) => {
+      const host = this.#requireResponsive(this.getHost(args.at(-1) ?? ''));
+      const fault = { type: 'power-loss', host: host.hostname, choice: 0 } as const;
+      return rebootHost(app, host, () => void this.clock.after(BOOT_TIME, this.#faults.inject(host, fault)));
+    },
+    'join-token': ({ cluster, io }) => cluster.getCluster({}).then(() => io.out('token\n')),
+    init: (_app, host) => this.#membership.init(this.#requireResponsive(host)),
+    join: (_app, host) => this.#membership.join(this.#requireResponsive(host)),
+    leave: async (_app, host, args) => {
+      await this.#membership.leave(this.#requireResponsive(host), args.includes('--force'));
+      this.#containers.install(host);
+    },
+    backup: (_app, host, args) => this.#membership.backUp(this.#requireResponsive(host), args.at(-1) ?? ''),
+    restore: (_app, host, args) => this.#membership.restore(this.#requireResponsive(host), args.at(-1) ?? ''),
+  };
+
+  #requireResponsive(host: Host): Host {
+    if (!this.#faults.isResponsive(host)) throw swarmError('USAGE', { why: `${host.hostname} does not answer` });
+    return host;
+  }
+}
+
+/**
+ * One at a time in a thread. Rejects with a `Violation` if a daemon throws or logs an error that it has not foreseen.
+ * `trace` gets the logs of the daemons.
+ */
+export const createSimulatedBackend =
+  (trace?: (line: string) => void): History.WithBackend =>
+  async (topology, seed, play) => {
+    const run = new Run(seed, trace);
+    const backend = new SimulatedBackend(run, topology);
+    const onUncaught = (error: unknown): void => run.around.onFatal('uncaught', error);
+    const cleanups = [deriveKeysAtOnce(), mountProjectFolder(backend.getFolders('h1')), () => backend.calls.release()];
+    const state = { isOver: false };
+    process.on('uncaughtException', onUncaught);
+    try {
+      backend.cluster.found(LATEST_DEFAULTS);
+      const playing = sleep(backend.clock, FOUNDING_TIME).then(() => play(backend));
+      playing.catch(onUncaught).finally(() => (state.isOver = true));
+      do {
+        await run.advance(TICK);
+        await backend.tick();
+      } while (!state.isOver);
+      return await playing;
+    } finally {
+      process.off('uncaughtException', onUncaught);
+      for (const cleanUp of cleanups) cleanUp();
+    }
+  };

@@ -1,0 +1,117 @@
+/** The containers of all engines: when their programs listen, pass their checks and end. */
+import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../../engine/labels.js';
+import type { ContainerRun, Images } from '../../../history/backend.js';
+import type { Millis } from '../../../lib/clock.js';
+import { stripPrefixLength } from '../../../lib/ip.js';
+import { identifyDirectory } from '../host/directories.js';
+import { listMounts } from '../host/engine.js';
+import type { Host } from '../host/host.js';
+import { CUSTOM_POSTGRES_IMAGE, POSTGRES_IMAGE } from '../postgres/files.js';
+import { runsPostgres, type Container } from '../postgres/programs.js';
+import type { Surroundings } from '../surroundings.js';
+
+export const IMAGES: Images = {
+  app: 'acme/app:1',
+  store: 'acme/store:1',
+  postgres: POSTGRES_IMAGE,
+  customPostgres: CUSTOM_POSTGRES_IMAGE,
+  redis: 'redis:7',
+};
+
+const APP_START: Millis = 100;
+const POSTGRES_STARTS: readonly Millis[] = [800, 3_000, 8_000];
+/** The defect `exit-later` strikes so long after the program began to listen. */
+const LATE_EXIT: Millis = 3_000;
+
+export interface RunningContainer {
+  readonly host: Host;
+  readonly container: Container;
+  readonly run: ContainerRun;
+  readonly taskId: string;
+  readonly addresses: readonly string[];
+  isListening: boolean;
+}
+
+export class Containers {
+  readonly runs: ContainerRun[] = [];
+  readonly #running = new Map<Container, RunningContainer>();
+  readonly #around: Surroundings;
+  readonly #postgresStart: Millis;
+
+  constructor(around: Surroundings) {
+    this.#around = around;
+    this.#postgresStart = around.dice.pick(POSTGRES_STARTS);
+  }
+
+  get running(): RunningContainer[] {
+    return [...this.#running.values()];
+  }
+
+  /** Call it for each new engine. */
+  install(host: Host): void {
+    const { engine, checks } = host;
+    for (const image of Object.values({ ...IMAGES })) engine.images.set(image, {});
+    const listListening = (): RunningContainer[] =>
+      this.running.filter((each) => each.host === host && each.isListening);
+    checks.accepts = (to) => listListening().some(({ addresses }) => addresses.includes(to.host));
+    checks.answer = ({ containerId }) =>
+      listListening().some(({ container }) => container.id === containerId)
+        ? 'passed'
+        : { summary: 'its command ended with 1', output: '' };
+    const exit = engine.exit.bind(engine);
+    engine.exit = (...parameters) => {
+      exit(...parameters);
+      this.#noteExits();
+    };
+  }
+
+  noteStarts(host: Host): void {
+    for (const container of host.engine.containers)
+      if (container.state === 'running' && !this.#running.has(container)) this.#start(host, container);
+  }
+
+  #start(host: Host, container: Container): void {
+    const { clock } = this.#around;
+    const { config, labels } = container;
+    const entries = (config.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
+    const run: ContainerRun = {
+      id: `${host.hostname}-${this.runs.length + 1}`,
+      host: host.hostname,
+      service: labels[SERVICE_NAME_LABEL] ?? '',
+      image: config.Image,
+      command: [config.Entrypoint ?? [], config.Cmd ?? []].flat(),
+      env: Object.fromEntries(entries),
+      mounts: listMounts(config).map((mount) => {
+        const { source, target, isReadOnly } = mount;
+        return { source, target, isReadOnly, directory: identifyDirectory(host, mount) };
+      }),
+      start: clock.now(),
+    };
+    const addresses = host.engine.listAddresses(container.id).map(stripPrefixLength);
+    const running = { host, container, run, addresses, taskId: labels[TASK_LABEL] ?? '', isListening: false };
+    this.runs.push(run);
+    this.#running.set(container, running);
+
+    const after = (ms: Millis, effect: () => void): void =>
+      void clock.after(ms, () => this.#running.get(container) === running && effect());
+    const crash = (): void => host.engine.exit(container.id, 1);
+    if (run.env['DEFECT'] === 'exit') return after(APP_START, crash);
+    const delay = runsPostgres(container) ? this.#postgresStart : APP_START + Number(run.env['START_DELAY_MS'] ?? 0);
+    after(delay, () => {
+      running.isListening = true;
+      if (run.env['DEFECT'] === 'exit-later') after(LATE_EXIT, crash);
+    });
+    // The engine runs a health check only at its interval.
+    const interval = (config.Healthcheck?.Interval ?? 0) / 1e6;
+    if (container.health === 'starting')
+      after(Math.ceil((delay + 1) / interval) * interval, () => host.engine.setHealth(container.id, 'healthy'));
+  }
+
+  #noteExits(): void {
+    for (const [container, { run }] of this.#running) {
+      if (container.state === 'running') continue;
+      Object.assign(run, { end: this.#around.clock.now() });
+      this.#running.delete(container);
+    }
+  }
+}

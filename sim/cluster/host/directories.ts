@@ -1,0 +1,33 @@
+/** Where the files of a container's mount really are. */
+import { posix } from 'node:path';
+import { SHARED_ROOT } from '../../../history/backend.js';
+import { must } from '../../../lib/assert.js';
+import { selectFolder, type Content } from './disk.js';
+import type { ContainerMount } from './engine.js';
+import type { Machine } from './machine.js';
+
+/** Returns the real path behind a bind mount, or behind a volume that names a folder or an export of NFS. */
+function resolvePath({ disk }: Machine, { type, source, options }: ContainerMount): string | undefined {
+  const { device = '', o = '' } = options;
+  const isNfs = options['type'] === 'nfs';
+  if (type !== 'bind' && !isNfs && !o.split(',').includes('bind')) return undefined;
+  const path = type === 'bind' ? source : isNfs ? `${SHARED_ROOT}${device.slice(1)}` : device;
+  return must(disk.folders, 'the folders of a host').resolve(path);
+}
+
+/** Returns the same text for all mounts of one directory, as `RunMount.directory` has it. */
+export function identifyDirectory(host: Machine, mount: ContainerMount): string {
+  const path = resolvePath(host, mount);
+  if (path === undefined)
+    return `${host.hostname}:${mount.options['type'] === 'tmpfs' ? 'tmpfs' : 'volume'}/${mount.source}`;
+  return host.disk.folders?.isShared(path) ? `shared:${path.slice(SHARED_ROOT.length)}` : `${host.hostname}:${path}`;
+}
+
+/** Returns the data that a program finds at `path`, which is in the mount. It must not be a tmpfs. */
+export function openDirectory(host: Machine, mount: ContainerMount, path: string): Content {
+  const [real, folder] = [resolvePath(host, mount), posix.relative(mount.target, path)];
+  if (real !== undefined) return must(host.disk.folders, 'the folders of a host').create(posix.join(real, folder));
+  const volume = host.disk.mount(mount.source);
+  selectFolder(volume, folder);
+  return volume;
+}
