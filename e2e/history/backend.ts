@@ -146,7 +146,7 @@ async function addBackupTarget(lab: Lab): Promise<void> {
 function saveLogs(lab: Lab, folder: string): void {
   mkdirSync(folder, { recursive: true });
   for (const { name } of lab.hosts) {
-    for (const log of ['swarmd.log', 'engine.log']) {
+    for (const log of ['swarmd.log', 'engine.log', 'watcher.log']) {
       const path = join(hostDir(lab.name, name), log);
       if (existsSync(path)) copyFileSync(path, join(folder, `${name}-${log}`));
     }

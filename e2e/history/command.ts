@@ -15,7 +15,7 @@ const KILL_AFTER_MS = 10_000;
 const ANSWERS = 100;
 /** The exit code does not tell a lost manager from a refusal. */
 const LOST_MANAGER =
-  /^Error: .*(no answer from swarmd|swarmd has exited|may or may not have been|does not have a leader|no leader after|manager is stopping|is not the leader|cannot reach (unix:|\S+:2377))/m;
+  /^Error: .*(Cannot connect to swarmd|no answer from swarmd|swarmd has exited|may or may not have been|does not have a leader|no leader after|manager is stopping|is not the leader|cannot reach (unix:|\S+:2377))/m;
 
 export async function runSwarm(lab: Lab, invocation: Invocation): Promise<Outcome> {
   const { host, args, files, answer, onOutput, timeout } = invocation;

@@ -2,16 +2,19 @@
  * Records the runs of one host's containers. The engine tells which there are. Whether one still runs is read from
  * proc(5), since an engine that is stalled, killed or without power reports an end late.
  */
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import { EngineClient } from '../../engine/client.js';
 import { SERVICE_NAME_LABEL } from '../../engine/labels.js';
 import type { ContainerRun } from '../../history/backend.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Image } from '../images/image.js';
 import type { Lab } from '../lab/lab.js';
 import { hasErrno, processStat } from '../lab/processes.js';
 import { pause } from '../lab/run.js';
+import { hostDir } from '../lab/state.js';
 import { describeContainer, type ContainerDescription } from './describe-container.js';
 
 const POLL_MS = 100;
@@ -51,8 +54,7 @@ export class EngineWatcher {
   readonly #outages: number[] = [];
   readonly #stop = new AbortController();
   readonly #timer = setInterval(() => this.#pollProcesses(), POLL_MS);
-  /** Why the last connection ended, for a person who debugs. */
-  lastError: unknown;
+  #lastError = '';
 
   constructor(lab: Lab, host: string, images: readonly Image[]) {
     this.#lab = lab;
@@ -97,11 +99,18 @@ export class EngineWatcher {
       const abort = (): void => connection.abort();
       this.#stop.signal.addEventListener('abort', abort);
       // Faults end the connection in many ways. The next one lists all containers again.
-      await this.#followEvents(connection.signal).catch((error: unknown) => (this.lastError = error));
+      await this.#followEvents(connection.signal).catch((error: unknown) => this.#logError(getErrorMessage(error)));
       this.#stop.signal.removeEventListener('abort', abort);
       abort();
       await pause(POLL_MS);
     }
+  }
+
+  #logError(message: string): void {
+    if (this.#stop.signal.aborted || message === this.#lastError) return;
+    this.#lastError = message;
+    const log = join(hostDir(this.#lab.name, this.#host), 'watcher.log');
+    appendFileSync(log, `${new Date().toISOString()} ${message}\n`);
   }
 
   async #followEvents(signal: AbortSignal): Promise<void> {

@@ -3,9 +3,9 @@ import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { CHECKOUT, isPacked } from '../lab/programs.js';
 
-/** `find` is code of the bundle, and must occur exactly once. */
+/** `find` is code of the bundle, which has no white space, and must occur exactly once. */
 const MISTAKES = {
-  'a move that does not sync its files': { find: /syncToDisk\(clock, rootFolder\)\]/g, replace: 'undefined]' },
+  'a move that does not sync its files': { find: /syncToDisk\(clock,rootFolder\)\]/g, replace: 'undefined]' },
 };
 
 export type Mistake = keyof typeof MISTAKES;
