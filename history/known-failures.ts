@@ -73,7 +73,7 @@ const matchDependency =
   };
 
 const hasUsedBefore = ({ runs }: History, server: ContainerRun | undefined): boolean =>
-  runs.some((run) => run.start < (server?.start ?? 0) && getDirectory(run) === getDirectory(server));
+  runs.some((run) => run.start < (server?.start ?? 0) && getPath(run) === getPath(server));
 
 export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   'failover-on-shared-storage': {
@@ -129,7 +129,8 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       violation.rule === 'separated volume' && violation.directories.every((each) => each.includes(':tmpfs/')),
   },
   'unnamed-empty-start': {
-    description: 'A deploy with a new folder, device or PGDATA does not say that the server starts empty',
+    description:
+      'A deploy does not say that a server starts empty, if it gets a new folder, device or PGDATA, or a new volume at another target',
     matches: matchLoss(
       ({ reader, writer }, history) =>
         !history.runs.some((run) => run.start <= (writer?.start ?? 0) && getPath(run) === getPath(reader)) &&
@@ -137,7 +138,7 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
           ({ newStorage }) =>
             newStorage && getPath(reader).includes(newStorage.name) && !getPath(writer).includes(newStorage.name),
         ) &&
-        !/^volume\/[^/.]+$/.test(getPath(reader)),
+        (!/^volume\/[^/.]+$/.test(getPath(reader)) || getTarget(reader) !== getTarget(writer)),
     ),
   },
   'return-to-other-device-or-pgdata': {
@@ -165,6 +166,18 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       violation.calls.every(
         (call) => call.status === 503 && findCause(history, call)?.args.includes('--convert-folders'),
       ),
+  },
+  'volume-change-without-downtime-line': {
+    description: '"volume restore" and "volume use" stop tasks without a "Downtime:" line',
+    matches: (violation, history) => {
+      if (violation.rule !== 'unannounced failures') return false;
+      const timeline = new SiteTimeline(history, violation.site);
+      const commands = history.commands.filter((command) =>
+        /^volume (restore|use) (?!--test)/.test(formatCommand(command)),
+      );
+      const outages = commands.filter(({ outcome }) => outcome !== 'failed').map((command) => timeline.extend(command));
+      return violation.calls.every((call) => outages.some((outage) => overlaps(outage, call)));
+    },
   },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',

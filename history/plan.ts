@@ -23,6 +23,8 @@ export interface FaultStep {
   readonly duration: Millis;
 }
 
+export type Step = CommandStep | FaultStep;
+
 export interface Plan {
   readonly seed: number;
   readonly topology: Topology;
@@ -30,7 +32,7 @@ export interface Plan {
   /** By the names in COMMANDS. 0: it is not drawn. */
   readonly weights: Readonly<Record<string, number>>;
   readonly edits: readonly EditName[];
-  readonly steps: readonly (CommandStep | FaultStep)[];
+  readonly steps: readonly Step[];
 }
 
 export interface PlanOptions {
@@ -59,6 +61,15 @@ function drawSubset<Item>(dice: Dice, items: readonly Item[], share: number): It
   return subset.length > 0 ? subset : [dice.pick(items)];
 }
 
+export function drawFault(
+  dice: Dice,
+  types: readonly Fault['type'][],
+  hosts: readonly string[],
+): Omit<FaultStep, 'number'> {
+  const fault = { type: dice.pick(types), host: dice.pick(hosts), choice: dice.int(1000) };
+  return { fault, delay: dice.pick([0, 300, 1_500, 4_000, 8_000]), duration: dice.pick(DURATIONS) };
+}
+
 /**
  * Each seed uses only some of the commands, edits and faults (swarm testing, Groce et al., 2012). A sequence of a few
  * particular commands is then far more likely than with one distribution for all seeds.
@@ -78,9 +89,8 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   const steps: (Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>)[] = [];
   for (let count = 0; count < COMMAND_STEPS; count++) steps.push({ seed: dice.int(2 ** 31) });
   for (let count = faultTypes.length > 0 ? dice.between(1, 4) : 0; count > 0; count--) {
-    const fault = { type: dice.pick(faultTypes), host: dice.pick(topology.hosts), choice: dice.int(1000) };
-    const times = { delay: dice.pick([0, 300, 1_500, 4_000, 8_000]), duration: dice.pick(DURATIONS) };
-    steps.splice(dice.int(steps.length + 1), 0, { fault, ...times });
+    const step = drawFault(dice, faultTypes, topology.hosts);
+    steps.splice(dice.int(steps.length + 1), 0, step);
   }
   const numbered = steps.map((step, index) => ({ ...step, number: index + 1 }));
   return {

@@ -6,10 +6,16 @@ import { backUpManagers } from './operator/hosts.js';
 import { Operator } from './operator/operator.js';
 import { recover } from './operator/recovery.js';
 import { takeStep } from './operator/step.js';
-import type { FaultStep, Plan } from './plan.js';
+import type { FaultStep, Plan, Step } from './plan.js';
 import { MAIN_STACK } from './project/stack-file.js';
 
-export async function playPlan(backend: Backend, plan: Plan, trace: (line: string) => void): Promise<History> {
+/** `steps`: in the place of the plan's. Each is taken from it only when its turn has come. */
+export async function playPlan(
+  backend: Backend,
+  plan: Plan,
+  trace: (line: string) => void,
+  steps: Iterable<Step> = plan.steps,
+): Promise<History> {
   const { clock } = backend;
   const start = clock.now();
   const operator = new Operator(backend, plan, trace);
@@ -30,11 +36,12 @@ export async function playPlan(backend: Backend, plan: Plan, trace: (line: strin
   const visits = clients.run();
   try {
     await operator.deploy(MAIN_STACK, '');
-    if (await operator.waitUntilServing(2 * MINUTE)) {
+    const hasStarted = await operator.waitUntilServing(2 * MINUTE);
+    if (hasStarted) {
       await backUpManagers(operator);
       await sleep(clock, 3 * SECOND);
       const sufferings: Promise<void>[] = [];
-      for (const step of plan.steps) {
+      for (const step of steps) {
         trace(`step ${step.number}`);
         if ('fault' in step) sufferings.push(suffer(step));
         else await takeStep(operator, step);
@@ -45,7 +52,7 @@ export async function playPlan(backend: Backend, plan: Plan, trace: (line: strin
     }
     trace('recovery');
     const recoveryStart = clock.now();
-    if (plan.steps.length > 0) await recover(operator);
+    if (hasStarted) await recover(operator);
     clients.stop();
     await visits;
     const recovery = { start: recoveryStart, end: clock.now() };

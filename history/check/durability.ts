@@ -3,7 +3,7 @@ import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import type { CallRecord, History, Site } from '../history.js';
 import { listConsents, type Consent } from './consents.js';
-import { describeRun, findData, formatTime, hasFault, isAbsent } from './facts.js';
+import { describeRun, findData, formatTime, getLife, hasFault, isAbsent } from './facts.js';
 import { findUnrecognizableSharing } from './servers.js';
 import type { Violation } from './violation.js';
 
@@ -75,6 +75,8 @@ class SiteLedger {
   #isStaleRead(read: CallRecord, write: CallRecord): boolean {
     const [reader, writer] = [this.#runs.get(read.server), this.#runs.get(write.server)];
     if (!reader || !writer || reader.start >= writer.start) return false;
+    // A start-first update to another directory has two servers for a while. The newer one's answers count.
+    if (findData(reader)?.directory !== findData(writer)?.directory && read.start < getLife(writer).end) return true;
     const since = { start: writer.start, end: read.end };
     const isReplaced = [...this.#switches.values()].some((time) => reader.start < time && time <= writer.start);
     return isReplaced || hasFault(this.#history, reader.host, since) || isAbsent(this.#history, reader.host, since);

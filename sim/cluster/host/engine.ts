@@ -7,6 +7,7 @@ import { POSTGRES_IMAGE } from '../postgres/files.js';
 import { IMAGES } from '../users/specs.js';
 import type { Disk } from './disk.js';
 import { EventLoop } from './event-loop.js';
+import { TASK_FILES } from './storage.js';
 
 interface Options {
   clock: Clock;
@@ -105,7 +106,7 @@ export class DiskEngine extends FakeEngine {
     const { folders } = this.#options.disk;
     if (!folders) return;
     for (const { type, source, creates } of listMounts(config)) {
-      if (type !== 'bind' || folders.exists(source)) continue;
+      if (type !== 'bind' || folders.exists(source) || source.startsWith(TASK_FILES)) continue;
       const detail = `invalid mount config for type "bind": bind source path does not exist: ${source}`;
       if (!creates) throw swarmError('ENGINE_REFUSED', { action: 'creating container failed', detail });
       folders.create(source);

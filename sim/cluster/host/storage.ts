@@ -73,13 +73,15 @@ export function createJournalStorage(): JournalStorage {
   return { read: () => Promise.resolve(stored), write: (text) => done((stored = text)) };
 }
 
+export const TASK_FILES = '/tasks/';
+
 /** The tmpfs with the files of secrets. `tasks`: the ids of the tasks that have files there. */
 export const taskFiles = (tasks: Set<string>): TaskFileStore => ({
   sweep: (kept) => done([...tasks].map((id) => kept.has(id) || tasks.delete(id))),
   has: (id) => Promise.resolve(tasks.has(id)),
   write: (id, files) => {
     tasks.add(id);
-    return Promise.resolve(files.map(({ path, target }) => ({ source: `/tasks/${id}/${path}`, target })));
+    return Promise.resolve(files.map(({ path, target }) => ({ source: `${TASK_FILES}${id}/${path}`, target })));
   },
   release: (id) => done(tasks.delete(id)),
   remove: () => done(void tasks.clear()),
