@@ -4,10 +4,10 @@
  */
 import type { ContainerRun } from './backend.js';
 import { findCause, SiteTimeline } from './check/availability.js';
-import { findData, formatCommand, hasFault, isPostgres, overlaps } from './check/facts.js';
+import { findData, formatCommand, isPostgres, overlaps } from './check/facts.js';
 import { checkSingleServers } from './check/servers.js';
 import type { Violation } from './check/violation.js';
-import type { CommandRecord, History } from './history.js';
+import { getOutput, type CommandRecord, type History } from './history.js';
 
 type Of<Rule extends Violation['rule']> = Violation & { rule: Rule };
 type Matcher = (violation: Violation, history: History) => boolean;
@@ -82,7 +82,7 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       (first, second, history) =>
         isShared(first) &&
         first.host !== second.host &&
-        hasFault(history, first.host, { start: first.start, end: second.start }),
+        history.faults.some((fault) => overlaps(fault, { start: first.start, end: second.start })),
     ),
   },
   'rename-with-another-edit': {
@@ -160,11 +160,11 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
     ),
   },
   'conversion-without-hold': {
-    description: 'A conversion of folders says that requests wait, but they get 503 while it copies the last changes',
+    description: 'A conversion of folders pauses services without holding their requests, whatever its forecast says',
     matches: (violation, history) =>
       violation.rule === 'unannounced failures' &&
       violation.calls.every(
-        (call) => call.status === 503 && findCause(history, call)?.args.includes('--convert-folders'),
+        (call) => call.status >= 500 && findCause(history, call)?.args.includes('--convert-folders'),
       ),
   },
   'volume-change-without-downtime-line': {
@@ -178,6 +178,25 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       const outages = commands.filter(({ outcome }) => outcome !== 'failed').map((command) => timeline.extend(command));
       return violation.calls.every((call) => outages.some((outage) => overlaps(outage, call)));
     },
+  },
+  'rollback-before-dependency': {
+    description: 'A rollback updates a service without waiting for a service that it creates again, and depends on',
+    matches: (violation, history) =>
+      violation.rule === 'unannounced failures' &&
+      violation.calls.every((call) => {
+        const command = findLastCommand(history, /^stack (rollback|deploy) /, call.end);
+        const isRollback = command && /back to revision|Rolling back stack/.test(getOutput(command));
+        return call.status === 500 && isRollback && /^(Creating|\+) service \w+_(my)?api/m.test(getOutput(command));
+      }),
+  },
+  'deferred-update-without-downtime-line': {
+    description: 'An update that waits for a paused or drained node stops its task later, without a "Downtime:" line',
+    matches: (violation, history) =>
+      violation.rule === 'unannounced failures' &&
+      violation.calls.every((call) => findCause(history, call)?.args.includes('active')) &&
+      history.commands.some(
+        ({ outcome, args, start }) => start < violation.at && (outcome === 'unknown' || args.includes('--detach')),
+      ),
   },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',

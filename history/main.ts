@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
+import { stopSignal } from '../e2e/lab/signals.js';
 import { MINUTE, SECOND, SystemClock } from '../lib/clock.js';
 import { getErrorMessage } from '../lib/errors.js';
 import { SystemRandom } from '../lib/random.js';
@@ -85,14 +86,16 @@ type CommandLine = ReturnType<typeof parseCommandLine>;
 
 async function runSeeds({ job, first, seeds, duration, jobs }: CommandLine, summary: Summary): Promise<void> {
   const start = clock.monotonic();
-  const state = { next: first, isFound: false, reportedAt: start };
+  const state = { next: first, isOver: false, reportedAt: start };
+  // A lab ends its seed at such a signal, and removes its hosts.
+  if (job.isReal) void stopSignal().then(() => (state.isOver = true));
   const takeSeed = (): number | undefined =>
-    state.isFound || state.next - first >= seeds || clock.monotonic() - start >= duration ? undefined : state.next++;
+    state.isOver || state.next - first >= seeds || clock.monotonic() - start >= duration ? undefined : state.next++;
   print(`Beginning with seed ${first}, ${job.isReal ? 'on real engines' : 'in the simulator'}`);
   await search(jobs, job, takeSeed, ({ result, shrunk }) => {
     summary.add(result);
     if (shrunk) print(renderFailure(shrunk, job));
-    state.isFound ||= job.wanted !== undefined && result.findings.some(({ known }) => known === job.wanted);
+    state.isOver ||= job.wanted !== undefined && result.findings.some(({ known }) => known === job.wanted);
     if (clock.monotonic() - state.reportedAt < PROGRESS_EVERY) return;
     state.reportedAt = clock.monotonic();
     process.stderr.write(`${summary.renderTotals()}\n`);
@@ -135,3 +138,5 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error; // a reader such as `head` may end first
 });
 process.exitCode = await main();
+// After an early end, the operator and the visitors of that seed are still at work.
+process.stdout.write('', () => process.exit());

@@ -82,7 +82,7 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
     const isDrawn = dice.chance(share);
     return [name, (only?.includes(name) ?? isDrawn) ? weight : 0] as const;
   });
-  const edits = drawSubset(dice, Object.keys(EDITS) as EditName[], 350);
+  const edits = (Object.keys(EDITS) as EditName[]).filter((name) => dice.chance(EDITS[name].share));
   const drawnTypes = dice.chance(667) ? drawSubset(dice, FAULT_TYPES, 350) : [];
   const faultTypes = only ? FAULT_TYPES.filter((type) => only.includes(type)) : drawnTypes;
 

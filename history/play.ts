@@ -9,6 +9,9 @@ import { takeStep } from './operator/step.js';
 import type { FaultStep, Plan, Step } from './plan.js';
 import { MAIN_STACK } from './project/stack-file.js';
 
+/** Generous, since the first deploy must succeed, also on a busy machine. */
+const START_TIMEOUT = 4 * MINUTE;
+
 /** `steps`: in the place of the plan's. Each is taken from it only when its turn has come. */
 export async function playPlan(
   backend: Backend,
@@ -35,8 +38,8 @@ export async function playPlan(
   await backend.addBackupTarget();
   const visits = clients.run();
   try {
-    await operator.deploy(MAIN_STACK, '');
-    const hasStarted = await operator.waitUntilServing(2 * MINUTE);
+    await operator.deploy(MAIN_STACK, '', { timeout: START_TIMEOUT });
+    const hasStarted = await operator.waitUntilServing(START_TIMEOUT);
     if (hasStarted) {
       await backUpManagers(operator);
       await sleep(clock, 3 * SECOND);

@@ -26,7 +26,7 @@ npm run sim -- --standby …
 --failover N  how long N groups of three are without a leader when it is lost
 --trace       print what happens in it
 --clusters    whole clusters, with agents and engines, instead of raft groups; with the options of the first two lines
---world W     of clusters: services, data, directories or disruptions (services for odd seeds, data for even seeds)
+--world W     of clusters: services or data (services for odd seeds, data for even seeds)
 --standby     the model of a database with a standby; with the same options, on one thread
 `;
 const PROGRESS_EVERY = 1000; // seeds

@@ -19,6 +19,16 @@ jobs:
       - run: npm ci --ignore-scripts
       - run: npm run audit
 
+  # Each run begins at a random seed.
+  history:
+    strategy:
+      fail-fast: false
+      matrix:
+        flags: ['--minutes 60', '--real --minutes 60']
+    uses: ./.github/workflows/lab.yml
+    with:
+      command: npm run history -- ${{ matrix.flags }}
+
   test:
     strategy:
       fail-fast: false

@@ -8,8 +8,8 @@ import type { Violation } from './violation.js';
 const AFTERMATH: Millis = 30 * SECOND;
 /** Failures that are further apart belong to different outages. */
 const GAP: Millis = 10 * SECOND;
-/** A hold may begin a little before the command has printed its line. */
-const HOLD_TOLERANCE: Millis = 5 * SECOND;
+/** A task gets no requests a little before it stops, and a command's line may reach the operator a little late. */
+const TOLERANCE: Millis = 5 * SECOND;
 
 const DOWNTIME = /^\s*(?:Warning: )?Downtime: (\S+) is down (?!during each backup)/;
 const HOLD = /requests wait for up to (\d+) s/;
@@ -42,13 +42,10 @@ export class SiteTimeline {
       command.lines.flatMap(({ at, text }) => {
         const [, service = ''] = DOWNTIME.exec(text) ?? [];
         if (!services.includes(service)) return [];
-        return {
-          ...this.extend(command),
-          start: at,
-          command,
-          service,
-          hold: Number(HOLD.exec(text)?.[1] ?? 0) * SECOND,
-        };
+        const line = { command, service, hold: Number(HOLD.exec(text)?.[1] ?? 0) * SECOND };
+        const times = [{ ...this.extend(command), start: at }];
+        if (isUnfinished(command)) times.push(...this.#findReplacement(service, at));
+        return times.map((time) => ({ ...time, ...line }));
       }),
     );
   }
@@ -66,7 +63,7 @@ export class SiteTimeline {
       ...faults.map((fault) => ({ start: fault.start, end: this.#findRecovery(fault.end + AFTERMATH) })),
       ...broken.map(getLife).map((life) => ({ start: life.start, end: this.#findRecovery(life.end) })),
       ...commands.filter(isRequested).map((command) => this.extend(command)),
-      ...this.listAnnouncements('SITE').map((line) => ({ ...line, start: line.start + line.hold - HOLD_TOLERANCE })),
+      ...this.listAnnouncements('SITE').map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
   }
 
@@ -74,6 +71,14 @@ export class SiteTimeline {
   extend(command: CommandRecord): Interval {
     const isPending = isUnfinished(command) || REQUESTED_OUTAGE.test(formatCommand(command));
     return { start: command.start, end: this.#findRecovery(command.end + (isPending ? AFTERMATH : 0)) };
+  }
+
+  /** Returns the time around the next replacement of the service's task. The managers may get to that much later. */
+  #findReplacement(service: string, after: Millis): Interval[] {
+    const runs = this.#history.runs.filter((run) => run.service === service);
+    const next = runs.find(({ start }) => start > after);
+    const stop = Math.min(...runs.map((run) => getLife(run).end).filter((end) => end > after));
+    return next && stop <= next.start ? [{ start: stop - TOLERANCE, end: this.#findRecovery(next.start) }] : [];
   }
 
   #listServices(role: 'SITE' | 'NEEDED_BY'): string[] {

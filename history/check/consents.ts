@@ -51,7 +51,7 @@ function findScope(
 
   if (/^stack restore /.test(line) && args.includes(stack) && !isDeclined)
     return { allows: () => true, isExplicit: hasAgreed(command, '--replace', '--yes') };
-  if (/^stack rm .*--volumes/.test(line) && args.includes(stack) && hasAgreed(command, '--yes'))
+  if (/^stack rm .*--volumes/.test(line) && args.includes(stack) && !isDeclined)
     return allowSources(
       [...sources].filter((source) => !source.startsWith('/')),
       true,

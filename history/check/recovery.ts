@@ -10,7 +10,7 @@ const ROLLBACK_TIME: Millis = 70 * SECOND;
 const STEADY_TIME: Millis = 4 * SECOND;
 const AFTERMATH: Millis = 30 * SECOND;
 
-export const AUTOMATIC_ROLLBACK = /roll(ed|ing)? ?back/i;
+export const AUTOMATIC_ROLLBACK = /^Rolling back stack |service rolled back|update rolled back/m;
 
 /** Every generated project is one that people write, so its first deploy must work. */
 export function checkFirstDeploy({ commands: [deploy], calls, recovery }: History): Violation[] {

@@ -15,8 +15,6 @@ export interface CommandKind {
   readonly share: number;
   /** Relative to the other commands of such a seed. Default: 1. */
   readonly weight?: number;
-  /** The commands of `swarm` that it types. Default: its own name. */
-  readonly types?: readonly string[];
   /** Default: the main stack has been deployed to this swarm. */
   readonly applies?: (operator: Operator) => boolean;
   readonly run: (operator: Operator, dice: Dice) => Promise<unknown>;
@@ -56,16 +54,18 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
   const repair = dice.chance(800) && repairRelease(operator.project);
   if (repair) operator.edit(repair);
   const isFirst = !operator.stacks.has(MAIN_STACK);
-  for (let count = isFirst ? dice.pick([0, 0, 1]) : dice.pick([1, 1, 2, 2]); count > 0; count--) {
+  let names = dice.shuffled(operator.plan.edits);
+  for (let count = isFirst ? dice.pick([0, 0, 1]) : dice.pick([1, 2, 2]); count > 0; count--) {
     const { project, versions: earlier } = operator;
-    const edit = applyEdit([...dice.shuffled(operator.plan.edits), 'releaseOne'], { dice, project, earlier });
+    const [name, edit] = applyEdit([...names, 'releaseOne'], { dice, project, earlier }) ?? [];
     if (edit) operator.edit(edit);
+    names = names.filter((each) => each !== name);
   }
   const { services } = operator.project;
   const canConvert = services.some(({ storage }) => storage?.type === 'existing project folder');
   const flags = [
     flag(dice, 600, '--prune'),
-    flag(dice, 500, '--rollback-on-failure'),
+    flag(dice, 600, '--rollback-on-failure'),
     flag(dice, 100, '--detach'),
     flag(dice, canConvert ? 400 : 0, '--convert-folders'),
   ];
@@ -113,7 +113,7 @@ async function undo(operator: Operator, dice: Dice): Promise<void> {
   if ((await operator.run(line)).outcome === 'ok') operator.undoings.delete(line);
 }
 
-/** Typed in the order in which they are needed: a restore first makes the backup that the operator still lacks. */
+/** Without a backup, every restore would be refused. So the first such step makes one. */
 function backUpOrRestore(
   backup: RegExp,
   lines: (operator: Operator, dice: Dice) => [string, string],
@@ -128,7 +128,6 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
   'stack deploy': { share: 850, weight: 3, applies: ({ hasSwarm }) => hasSwarm, run: deploy },
   'second stack': {
     share: 200,
-    types: ['stack deploy'],
     run: (operator, dice) => operator.deploy(SECOND_STACK, '--prune --detach', { usesLinks: dice.chance(400) }),
   },
   'stack rollback': {
@@ -146,7 +145,6 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
   },
   'stack stop': {
     share: 100,
-    types: ['stack stop', 'stack start'],
     run: (operator) => runWithUndo(operator, `stack stop ${MAIN_STACK}`, `stack start ${MAIN_STACK}`),
   },
   'stack backup': { share: 350, applies: hasSets, run: (operator) => operator.run(`stack backup ${MAIN_STACK}`) },
@@ -189,7 +187,6 @@ const SERVICE_COMMANDS: Record<string, CommandKind> = {
   'service scale': { share: 100, run: scale },
   'service stop': {
     share: 100,
-    types: ['service stop', 'service start'],
     run: (operator, dice) => {
       const name = pickService(operator, dice);
       return runWithUndo(operator, `service stop ${name}`, `service start ${name}`);
@@ -274,7 +271,6 @@ const NODE_COMMANDS: Record<string, CommandKind> = {
   },
   'node promote': {
     share: 70,
-    types: ['node promote', 'node demote'],
     applies: hasNodes,
     run: async (operator, dice) => {
       const rows = (await operator.listNodes()).filter(({ host, isReady }) => host !== HOME && isReady);
@@ -299,7 +295,6 @@ const NODE_COMMANDS: Record<string, CommandKind> = {
   backup: { share: 100, applies: ({ hasSwarm }) => hasSwarm, run: backUpManagers },
   status: {
     share: 400,
-    types: [],
     run: async (operator, dice) => {
       const remedies = await readRemedies(operator);
       if (remedies.length > 0) await applyRemedy(operator, dice.pick(remedies.slice(0, dice.pick([1, 1, 9]))));
@@ -317,10 +312,9 @@ export const COMMANDS: Readonly<Record<string, CommandKind>> = {
 
 /** Every seed has these, since they end what its other commands have begun. */
 export const FOLLOW_UPS: Readonly<Record<string, Omit<CommandKind, 'share'>>> = {
-  undo: { weight: 6, types: [], applies: ({ hasSwarm, undoings }) => hasSwarm && undoings.size > 0, run: undo },
+  undo: { weight: 6, applies: ({ hasSwarm, undoings }) => hasSwarm && undoings.size > 0, run: undo },
   'first deploy': {
     weight: 9,
-    types: [],
     applies: (operator) => operator.hasSwarm && !hasStack(operator),
     run: deploy,
   },

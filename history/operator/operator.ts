@@ -27,6 +27,7 @@ export interface RunOptions {
   readonly files?: Readonly<Record<string, string>>;
   /** Default: yes. */
   readonly answer?: 'y' | 'n';
+  readonly timeout?: Millis;
 }
 
 export class Operator {
@@ -96,7 +97,10 @@ export class Operator {
   }
 
   /** `line`: without "swarm". No word of it has a blank. */
-  async run(line: string, { host = HOME, files = {}, answer = 'y' }: RunOptions = {}): Promise<CommandRecord> {
+  async run(
+    line: string,
+    { host = HOME, files = {}, answer = 'y', timeout = COMMAND_TIMEOUT }: RunOptions = {},
+  ): Promise<CommandRecord> {
     const { clock } = this.backend;
     const args = line.split(' ').filter(Boolean);
     const [start, lines] = [clock.now(), [] as { at: Millis; text: string }[]];
@@ -108,7 +112,7 @@ export class Operator {
       for (const each of complete) this.#trace(`  ${each}`);
     };
     this.#trace(`${host}$ swarm ${args.join(' ')}`);
-    const outcome = await this.backend.run({ host, args, files, answer, onOutput, timeout: COMMAND_TIMEOUT });
+    const outcome = await this.backend.run({ host, args, files, answer, onOutput, timeout });
     if (rest !== '') onOutput('\n');
     this.#trace(`  (${outcome})`);
     const record = { host, args, answer, outcome, lines, start, end: clock.now() };
@@ -124,7 +128,11 @@ export class Operator {
   }
 
   /** Deploys the present file. */
-  async deploy(stack: string, flags: string, { accepts = false, usesLinks = false } = {}): Promise<CommandRecord> {
+  async deploy(
+    stack: string,
+    flags: string,
+    { accepts = false, usesLinks = false, timeout = COMMAND_TIMEOUT } = {},
+  ): Promise<CommandRecord> {
     const { project, backend } = this;
     await this.#prepareFolders();
     const files = {
@@ -133,7 +141,7 @@ export class Operator {
     this.stacks.add(stack);
     this.clients.addSites(listSites(project, stack));
     const line = `stack deploy -c compose.yaml --resolve-image never ${flags} ${stack}`;
-    const record = await this.runWithConsent(line, accepts, { files });
+    const record = await this.runWithConsent(line, accepts, { files, timeout });
     if (stack === MAIN_STACK) this.isFileDeployed = record.outcome === 'ok';
     return record;
   }

@@ -38,32 +38,34 @@ async function isSteady(operator: Operator, timeout: Millis): Promise<boolean> {
   );
 }
 
+/** A node that has left may be listed as ready for a while. */
+const countReady = (rows: readonly NodeRow[], host: string): number =>
+  rows.filter((row) => row.host === host && row.isReady).length;
+
+async function waitForNodes(operator: Operator): Promise<NodeRow[]> {
+  const { clock } = operator.backend;
+  for (const deadline = clock.now() + NODE_TIMEOUT; ; await sleep(clock, 3 * SECOND)) {
+    const rows = await operator.listNodes();
+    if (operator.nodes.every((host) => countReady(rows, host) === 1) || clock.now() > deadline) return rows;
+  }
+}
+
 /** Makes each host one active node again. */
 async function restoreNodes(operator: Operator): Promise<void> {
-  const { clock } = operator.backend;
-  const isReady = (rows: NodeRow[], host: string): boolean => rows.some((row) => row.host === host && row.isReady);
-  const waitForNodes = async (): Promise<NodeRow[]> => {
-    for (const deadline = clock.now() + NODE_TIMEOUT; ; await sleep(clock, 3 * SECOND)) {
-      const rows = await operator.listNodes();
-      if (operator.nodes.every((host) => isReady(rows, host)) || clock.now() > deadline) return rows;
-    }
-  };
   if (!operator.hasSwarm) {
     await operator.run('leave --force'); // after an `init` or a `restore` that a fault has interrupted
     await init(operator);
   }
-  const before = await waitForNodes();
-  for (const host of operator.topology.hosts.filter((each) => each !== HOME)) {
-    if (isReady(before, host)) operator.markPresent(host);
-    else {
-      operator.markAbsent(host, clock.now());
-      await join(operator, host);
-    }
-  }
-  const rows = await waitForNodes();
+  const before = await waitForNodes(operator);
+  // A `leave` or a `node rm` that has failed may have taken effect.
+  for (const host of operator.nodes)
+    if (host !== HOME && countReady(before, host) === 0) operator.markAbsent(host, operator.backend.clock.now());
+  const { outsiders } = operator;
+  for (const host of outsiders) await join(operator, host);
+  const rows = outsiders.length > 0 ? await waitForNodes(operator) : before;
   for (const row of rows) {
     if (row.isReady && !row.isActive) await operator.run(`node update --availability active ${row.id}`);
-    if (!row.isReady && isReady(rows, row.host)) await removeNode(operator, row, rows, '--force');
+    if (!row.isReady && countReady(rows, row.host) > 0) await removeNode(operator, row, rows, '--force');
   }
 }
 

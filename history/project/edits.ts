@@ -122,27 +122,28 @@ const changeReplicas = editService(
   ({ replicas }) => [{ replicas: replicas === 1 ? 2 : 1 }, `replicas: ${replicas === 1 ? 2 : 1}`],
 );
 
+/** `share`: in how many of a thousand seeds the edit is drawn. */
 export const EDITS = {
-  releaseOne,
-  releaseAll,
-  breakRelease,
-  addService,
-  removeService,
-  renameService,
-  replaceStorage,
-  returnToStorage,
-  renameDeviceVolume,
-  changeTarget,
-  changeDataFolder,
-  changeReplicas,
-} satisfies Record<string, DrawEdit>;
+  releaseOne: { share: 300, draw: releaseOne },
+  releaseAll: { share: 250, draw: releaseAll },
+  breakRelease: { share: 550, draw: breakRelease },
+  addService: { share: 550, draw: addService },
+  removeService: { share: 200, draw: removeService },
+  renameService: { share: 300, draw: renameService },
+  replaceStorage: { share: 250, draw: replaceStorage },
+  returnToStorage: { share: 400, draw: returnToStorage },
+  renameDeviceVolume: { share: 300, draw: renameDeviceVolume },
+  changeTarget: { share: 150, draw: changeTarget },
+  changeDataFolder: { share: 100, draw: changeDataFolder },
+  changeReplicas: { share: 150, draw: changeReplicas },
+} satisfies Record<string, { share: number; draw: DrawEdit }>;
 export type EditName = keyof typeof EDITS;
 
-/** Makes the first of the edits that fits the project. */
-export function applyEdit(names: readonly EditName[], context: EditContext): Edit | undefined {
+/** Makes the first of the edits that fits the project. Returns it with its name. */
+export function applyEdit(names: readonly EditName[], context: EditContext): [EditName, Edit] | undefined {
   for (const name of names) {
-    const edit = EDITS[name](context);
-    if (edit) return edit;
+    const edit = EDITS[name].draw(context);
+    if (edit) return [name, edit];
   }
   return undefined;
 }

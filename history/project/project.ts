@@ -105,8 +105,10 @@ function drawServer(dice: Dice, id: string, own: Partial<Service>): Service {
 const drawExposure = (dice: Dice): NonNullable<Service['site']> =>
   dice.pick(['route', 'route', 'route', 'route', 'route without hold', 'port'] as const);
 
-const drawPin = (dice: Dice, { hosts }: Topology): Pick<Service, 'host'> =>
-  dice.chance(150) ? { host: dice.pick(hosts) } : {};
+/** Only the first host has the project's own folders. */
+function drawPin(dice: Dice, { hosts }: Topology, { type }: Storage): Pick<Service, 'host'> {
+  return dice.chance(150) ? { host: dice.pick(type === 'existing project folder' ? hosts.slice(0, 1) : hosts) } : {};
+}
 
 type DrawSite = (dice: Dice, topology: Topology) => Service[];
 
@@ -114,7 +116,7 @@ type DrawSite = (dice: Dice, topology: Topology) => Service[];
 const drawNotes: DrawSite = (dice, topology) => {
   const storage = createStorage(dice.pick(DATA_STORAGE), 'notes');
   const own = { site: drawExposure(dice), storage, target: '/data', hasStaticVolume: dice.chance(100) };
-  return [drawServer(dice, 'notes', { ...own, ...drawPin(dice, topology) })];
+  return [drawServer(dice, 'notes', { ...own, ...drawPin(dice, topology, storage) })];
 };
 
 /** A site that needs PostgreSQL. Like WordPress, it may have a volume of its own. */
@@ -123,15 +125,16 @@ const drawBlog: DrawSite = (dice, topology) => {
   const hasCustomImage = !hasStandby && dice.chance(300);
   const files = dice.chance(400) && { storage: createStorage('volume', 'files'), target: '/var/www/html' };
   const own = files || { replicas: dice.pick([1, 2]) };
+  const storage = createStorage(hasStandby ? 'volume' : dice.pick(DATA_STORAGE), 'db');
   const database = createService('db', 'postgres', {
     neededBy: 'blog',
-    storage: createStorage(hasStandby ? 'volume' : dice.pick(DATA_STORAGE), 'db'),
+    storage,
     target: POSTGRES_TARGET,
     check: dice.chance(700) ? 'healthcheck' : 'none',
     hasStandby,
     hasCustomImage,
     hasClientVariables: dice.chance(300),
-    ...(!hasStandby && drawPin(dice, topology)),
+    ...(!hasStandby && drawPin(dice, topology, storage)),
     ...(!hasCustomImage && dice.chance(100) && { update: { order: 'start-first' } }),
   });
   return [drawServer(dice, 'blog', { site: drawExposure(dice), ...own }), database];
@@ -155,10 +158,16 @@ const drawBoard: DrawSite = (dice, { hosts }) => {
 export function listAdditions(dice: Dice, services: readonly Service[]): Service[][] {
   const has = (id: string): boolean => services.some((service) => service.id === id);
   const site = dice.pick(services.filter((service) => service.site));
-  const cache = createStorage(dice.pick(['volume', 'volume', 'volume', 'tmpfs volume'] as const), 'cache');
+  const createCache = (type: StorageType): Service =>
+    createService('cache', 'redis', { storage: createStorage(type, 'cache'), target: '/data' });
+  const [cache, cacheReader] = [
+    createCache('volume'),
+    createService('replay', 'redis', { sharesWith: 'cache', isReadOnly: true }),
+  ];
+  const caches = dice.pick([[cache], [cache], [cache, cacheReader], [createCache('tmpfs volume')]]);
   const socket = { storage: createStorage('tmpfs volume', 'socket'), target: '/run/app' };
   const additions = [
-    [createService('cache', 'redis', { storage: cache, target: '/data' })],
+    caches,
     [drawServer(dice, 'api', { neededBy: site.id, replicas: dice.pick([1, 1, 2]) })],
     [createService('queue', 'worker', socket), createService('mailer', 'worker', { sharesWith: 'queue' })],
     has('notes') ? [createService('worker', 'worker', { sharesWith: 'notes' })] : [],

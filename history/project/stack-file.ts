@@ -140,6 +140,8 @@ const COMMANDS: Partial<Record<Service['program'], object>> = {
   dumper: { command: ['sleep', '1000000'], init: true },
 };
 
+const READ_ONLY_REDIS = { command: ['redis-server', '--appendonly', 'no', '--save', ''] };
+
 export function renderStackFile(project: Project, options: RenderOptions): string {
   const volumes: Record<string, object> = {};
   const renderMounts = (service: Service): string[] => {
@@ -164,7 +166,7 @@ export function renderStackFile(project: Project, options: RenderOptions): strin
     });
     return {
       image: getImage(service, options.images),
-      ...COMMANDS[program],
+      ...(program === 'redis' && service.isReadOnly ? READ_ONLY_REDIS : COMMANDS[program]),
       environment: renderEnvironment(service, needed),
       volumes: renderMounts(service),
       ...(needed.length > 0 && { depends_on: Object.fromEntries(conditions) }),

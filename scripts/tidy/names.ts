@@ -3,7 +3,7 @@ import { groupBy } from '../../lib/group-by.js';
 import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated, isTypeScript, getLineNumber, parse } from './project.js';
 
-const NOT_PRODUCT = /^(e2e|sim|bench|scripts|site)\//;
+const NOT_PRODUCT = /^(e2e|sim|history|bench|scripts|site)\//;
 
 /** Suffixes that hide whether a function looks up, parses or computes its result. */
 const VAGUE_SUFFIX = /[a-z0-9]Of$/;

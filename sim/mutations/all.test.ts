@@ -6,6 +6,7 @@ import { mutations } from './all.js';
 import { changesOf } from './cluster-mutation.js';
 import { clusterMutations } from './cluster.js';
 import { folderMutations } from './folders.js';
+import { historyMutations } from './history.js';
 import { compiled } from './plant.js';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
@@ -16,7 +17,7 @@ test('sim: each planted mistake replaces a text that its file has exactly once',
     [],
   );
   assert.deepEqual(
-    [...clusterMutations, ...folderMutations]
+    [...clusterMutations, ...folderMutations, ...historyMutations]
       .flatMap(changesOf)
       .filter((change) => readFileSync(compiled(change), 'utf8').split(change.find).length !== 2),
     [],

@@ -1,8 +1,6 @@
 /** Mistakes for the simulated clusters to find. */
 import type { ClusterMutation } from './cluster-mutation.js';
 import { dataMutations } from './data.js';
-import { directoryMutations } from './directories.js';
-import { disruptionMutations } from './disruptions.js';
 import { slownessMutations } from './slowness.js';
 
 const LEDGER = [
@@ -208,6 +206,4 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   ...slownessMutations,
   ...dataMutations,
-  ...directoryMutations,
-  ...disruptionMutations,
 ];

@@ -21,6 +21,7 @@ const FOLDERS = [
   'web',
   'cli',
   'sim',
+  'history',
 ];
 
 export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { ContainerRun, Fault, SiteResponse } from '../backend.js';
+import { decodeHistory, encodeHistory, type CallRecord, type CommandRecord, type History } from '../history.js';
+import { checkHistory } from './check.js';
+
+const SITE = { name: 'blog.shop.test', stack: 'shop', key: 'blog', address: { port: 80 } };
+const SECONDS = 300;
+const FAILURE: SiteResponse = { outcome: 'failed', status: 500 };
+
+/** All times are in seconds. */
+const command = (at: number, line: string, output = '', more: Partial<CommandRecord> = {}): CommandRecord => ({
+  ...{ host: 'h1', args: line.split(' '), answer: 'y', outcome: 'ok', start: at * 1000, end: (at + 5) * 1000 },
+  lines: output.split('\n').map((text) => ({ at: at * 1000, text })),
+  ...more,
+});
+const database = (id: string, directory: string, from: number, to?: number, host = 'h1'): ContainerRun => ({
+  ...{ id, host, service: 'shop_db', image: 'postgres', command: [], start: from * 1000 },
+  ...(to !== undefined && { end: to * 1000 }),
+  env: { POSTGRES_PASSWORD: '', PGDATA: '/data', NEEDED_BY: 'blog' },
+  mounts: [{ source: directory.replace(/.*\//, ''), target: '/data', isReadOnly: false, directory }],
+});
+const fault = (type: Fault['type'], from: number, to: number) =>
+  ({ type, host: 'h1', choice: 0, start: from * 1000, end: to * 1000 }) as const;
+
+/** Each second, the newest server adds a number and reads those of its directory. `answer` may replace that. */
+function record(parts: Partial<History>, answer = (_second: number): SiteResponse | undefined => undefined): History {
+  const servers = parts.runs ?? [database('a', 'h1:volume/db1', 0)];
+  const directories = new Map<string | undefined, bigint>();
+  const calls = Array.from({ length: SECONDS + 1 }, (_, second): CallRecord[] => {
+    const at = second * 1000;
+    const server = servers.findLast(({ start, end = Infinity }) => start <= at && at < end);
+    const [directory, other] = [server?.mounts[0]?.directory, answer(second)];
+    const response = other ?? { outcome: 'ok', status: 200, server: server?.id ?? '' };
+    const numbers = (directories.get(directory) ?? 0n) | (other ? 0n : 1n << BigInt(second));
+    directories.set(directory, numbers);
+    const call = { ...response, site: SITE.name, host: 'h1' };
+    return [
+      { ...call, request: { type: 'add', number: second }, start: at, end: at + 10 },
+      { ...call, request: { type: 'read' }, start: at + 500, end: at + 510, ...(!other && { numbers }) },
+    ];
+  }).flat();
+  const front = { ...database('web', '', 0), service: 'shop_blog', env: { SITE: 'blog' }, mounts: [] };
+  return {
+    ...{ start: 0, hosts: ['h1', 'h2'], sites: [SITE], edits: [], faults: [], absences: [], calls },
+    recovery: { start: (SECONDS - 10) * 1000, end: SECONDS * 1000 },
+    ...parts,
+    runs: [front, ...servers],
+    commands: [command(0, 'stack deploy shop'), ...(parts.commands ?? [])],
+  };
+}
+const judge = (...parameters: Parameters<typeof record>): string[] =>
+  checkHistory(decodeHistory(encodeHistory(record(...parameters)))).map(({ rule }) => rule);
+const failBetween = (from: number, to: number) => (second: number) =>
+  second >= from && second < to ? FAILURE : undefined;
+
+const SWITCH = [database('a', 'h1:volume/db2', 0, 102), database('b', 'h1:volume/db1', 102)];
+const NOTICE = 'shop_db would get older data from the volume db1 on h1';
+
+test('history checker: a loss needs a command that names it, and a flag or an answer', () => {
+  const judgeAfter = (...commands: CommandRecord[]): string[] => judge({ runs: SWITCH, commands });
+  const accept = command(100, 'stack rollback shop --accept-older-data');
+  assert.deepEqual(judge({}), []);
+  assert.deepEqual(judgeAfter(command(100, 'stack rollback shop', `Warning: ${NOTICE}`)), ['lost numbers']);
+  assert.deepEqual(judgeAfter(command(90, 'stack rollback shop', `Error: ${NOTICE}`), accept), []);
+  assert.deepEqual(judgeAfter(command(90, 'stack rollback shop', NOTICE.replace('db1', 'db2')), accept), [
+    'lost numbers',
+  ]);
+  assert.deepEqual(judgeAfter(command(100, 'volume restore db1', 'Continue? [y/N]')), []);
+  assert.deepEqual(judgeAfter(command(100, 'volume restore db1', 'Continue? [y/N]', { answer: 'n' })), [
+    'lost numbers',
+  ]);
+  assert.deepEqual(judgeAfter(command(100, 'volume restore --test db1')), ['lost numbers']);
+});
+
+test('history checker: a consent counts only once', () => {
+  const runs = [
+    database('a', 'h1:volume/db1', 0, 52),
+    database('b', 'h1:volume/db1', 52, 102),
+    database('c', 'h2:volume/db1', 102),
+  ];
+  assert.deepEqual(judge({ runs, commands: [command(50, 'volume restore --replace db1')] }), ['lost numbers']);
+  assert.deepEqual(judge({ runs, commands: [command(100, 'volume restore --replace db1')] }), []);
+});
+
+test('history checker: a deploy with a new volume must say that it starts empty', () => {
+  const edits = [{ at: 100_000, description: '', newStorage: { site: 'blog', name: 'db1' } }];
+  const judgeDeploy = (output: string) =>
+    judge({ runs: SWITCH, edits, commands: [command(100, 'stack deploy shop', output)] });
+  assert.deepEqual(judgeDeploy('its new volume shop_db1 starts empty'), []);
+  assert.deepEqual(judgeDeploy('its new volume shop_db10 starts empty'), ['lost numbers']);
+});
+
+test('history checker: a database must pass its own check', () => {
+  const check = (damage: string) => (second: number) =>
+    second === SECONDS ? { outcome: 'ok' as const, status: 200, damage } : undefined;
+  assert.deepEqual(judge({}, check('')), []);
+  assert.deepEqual(judge({}, check('a row lacks its file')), ['damaged database']);
+});
+
+test('history checker: a directory has one server, also across hosts, unless a host is outside the swarm', () => {
+  const createRuns = (end: number) => [
+    database('a', 'shared:/db', 0, end),
+    database('b', 'shared:/db', 100, undefined, 'h2'),
+  ];
+  assert.deepEqual(judge({ runs: createRuns(100) }), []);
+  assert.deepEqual(judge({ runs: createRuns(101), faults: [fault('cut', 50, 150)] }), ['two servers']);
+  assert.deepEqual(judge({ runs: createRuns(101), absences: [{ host: 'h1', start: 90_000, end: 200_000 }] }), []);
+});
+
+test('history checker: a request fails only with a fault, a line on its own site, or a stop that was asked for', () => {
+  const judgeOutage = (parts: Partial<History>): string[] => judge(parts, failBetween(101, 110));
+  const deploy = (output: string, at = 100) => ({ commands: [command(at, 'stack deploy shop', output)] });
+  const line = 'Downtime: shop_blog is down during the update';
+  const unannounced = ['unannounced failures'];
+  assert.deepEqual(judgeOutage({}), unannounced);
+  assert.deepEqual(judgeOutage(deploy(line)), []);
+  assert.deepEqual(judgeOutage(deploy(line, 80)), unannounced);
+  assert.deepEqual(judgeOutage(deploy(line.replace('blog', 'db'))), unannounced);
+  assert.deepEqual(judgeOutage(deploy(line.replace('the update', 'each backup'))), unannounced);
+  assert.deepEqual(judgeOutage(deploy(`${line}. Its routes' requests wait for up to 60 s`)), unannounced);
+  assert.deepEqual(judgeOutage({ commands: [command(100, 'service stop shop_db')] }), []);
+  assert.deepEqual(judgeOutage({ faults: [fault('power-loss', 100, 105)] }), []);
+  assert.deepEqual(judgeOutage({ faults: [fault('power-loss', 20, 25)] }), unannounced);
+});
+
+test('history checker: an automatic rollback and the advice must bring the site back', () => {
+  const output = 'Downtime: shop_blog is down during the update\nRolling back stack shop: returning to revision 1';
+  const commands = [
+    command(100, 'stack deploy shop', output, { outcome: 'failed' }),
+    command(200, 'stack deploy shop'),
+  ];
+  assert.deepEqual(judge({ commands }, failBetween(101, 120)), []);
+  assert.deepEqual(judge({ commands }, failBetween(101, 202)), ['failed rollback']);
+  assert.deepEqual(judge({ faults: [fault('cut', 100, 110)] }, failBetween(101, Infinity)), ['no recovery']);
+});
+
+test('history checker: it shares no code with the product but general utilities', () => {
+  const folder = join(import.meta.dirname, '../../../history/check');
+  const sources = readdirSync(folder).filter((name) => !name.endsWith('.test.ts'));
+  const imports = sources.flatMap(
+    (name) => readFileSync(join(folder, name), 'utf8').match(/(?<=from '\.\.\/\.\.\/)\w+/g) ?? [],
+  );
+  assert.deepEqual(new Set(imports), new Set(['lib']));
+});

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nouns, swarmVerbs } from '../../cli/registry.js';
+import type { CommandNoun } from '../../cli/verb.js';
+import { IMAGES } from '../../sim/cluster/history/containers.js';
+import { Run } from '../../sim/cluster/run.js';
+import type { Backend } from '../backend.js';
+import { drawPlan } from '../plan.js';
+import { EXCLUSIONS, READ_ONLY_COMMANDS, READ_ONLY_VERBS } from './exclusions.js';
+import { Operator } from './operator.js';
+import { takeStep } from './step.js';
+
+const SEEDS = 300;
+
+const listGroup = (noun: CommandNoun, parent = ''): string[] => [
+  ...(noun.load ? [`${parent}${noun.name}`] : []),
+  ...noun.verbs.map(({ name }) => `${parent}${noun.name} ${name}`),
+  ...(noun.nouns ?? []).flatMap((each) => listGroup(each, `${parent}${noun.name} `)),
+];
+const ALL = [...swarmVerbs.map(({ name }) => name), ...nouns.flatMap((noun) => listGroup(noun))];
+const covers = (name: string, line: string): boolean => `${line} `.startsWith(`${name} `);
+
+/** Returns what the operator types in a swarm where every command succeeds. */
+async function listTypedLines(seed: number): Promise<string[]> {
+  const [plan, run] = [drawPlan(seed), new Run(seed, undefined)];
+  const { hosts, managers } = plan.topology;
+  const rows = hosts.map((host, index) => `${host},${host},Ready,Active,${index < managers ? 'Reachable' : ''}\n`);
+  const done = () => Promise.resolve();
+  const backend: Partial<Backend> = {
+    ...{ clock: run.around.clock, images: IMAGES, hasNfs: true, canReboot: true },
+    ...{ getAddress: String, createFolder: done, createLink: done, addBackupTarget: done },
+    run: ({ args, onOutput }) => {
+      if (args[1] === 'ls') onOutput(rows.join(''));
+      return Promise.resolve('ok');
+    },
+  };
+  const operator = new Operator(backend as Backend, plan, () => undefined);
+  const playing = (async () => {
+    for (const step of plan.steps) if ('seed' in step) await takeStep(operator, step);
+  })();
+  await run.advance(600_000);
+  await playing;
+  return operator.commands.map(({ args }) => args.join(' '));
+}
+
+test('history: each command that changes something is drawn, or else excluded with a reason', async () => {
+  const lines: string[] = [];
+  for (let seed = 1; seed <= SEEDS; seed++) lines.push(...(await listTypedLines(seed)));
+  const excluded = Object.values(EXCLUSIONS).flat();
+  const changing = ALL.filter(
+    (name) => !READ_ONLY_COMMANDS.includes(name) && !READ_ONLY_VERBS.includes(name.split(' ').at(-1) ?? ''),
+  );
+  const isDrawn = (name: string): boolean => lines.some((line) => covers(name, line));
+  const isExcluded = (name: string): boolean => excluded.some((each) => covers(each, name));
+
+  assert.ok(changing.includes('stack env set') && isDrawn('stack deploy'));
+  assert.deepEqual(
+    changing.filter((name) => isDrawn(name) === isExcluded(name)),
+    [],
+    'these are in neither list, or in both',
+  );
+  assert.deepEqual(
+    [...excluded, ...READ_ONLY_COMMANDS].filter((each) => !ALL.some((name) => covers(each, name))),
+    [],
+    'these are no commands',
+  );
+});
