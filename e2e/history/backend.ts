@@ -30,6 +30,8 @@ export interface RealBackendOptions {
   logFolder?: string | undefined;
   /** More flags for the first `swarm init`. */
   initFlags?: readonly string[];
+  /** More keys for the daemon.json of each engine. */
+  engineConfig?: Readonly<Record<string, unknown>>;
 }
 
 export interface RealBackend extends Backend {
@@ -47,10 +49,15 @@ const BACKUP_SECRETS = { 'password-file': 'a long password', 'recovery-key-file'
 
 let labs = 0;
 
-export function createRealBackend({ mistake, logFolder, initFlags = [] }: RealBackendOptions = {}): WithRealBackend {
+export function createRealBackend({
+  mistake,
+  logFolder,
+  initFlags = [],
+  engineConfig,
+}: RealBackendOptions = {}): WithRealBackend {
   return async (topology, seed, play) => {
     const { images, imageStore } = await prepareImages();
-    const engines = Object.fromEntries(topology.hosts.map((host) => [host, ENGINE_CONFIG]));
+    const engines = Object.fromEntries(topology.hosts.map((host) => [host, { ...ENGINE_CONFIG, ...engineConfig }]));
     const options = { name: `history-${process.pid}-${++labs}`, hosts: topology.hosts.length, engines };
     const scratch = mkdtempSync(join(tmpdir(), 'swarm-history-'));
     try {
