@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../lib/clock.js';
+import type { Gauge, Sample } from './gauges.js';
 import { judgeLevels } from './levels.js';
-import { nothingSeen, type Gauge, type Sample } from './seen.js';
 
 const MIB = 2 ** 20;
-const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'layers', 'archive', 'state', 'engine'];
+const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'archive', 'state', 'engine'];
 
 /** Judges two hours of two hosts. All is flat, except for one gauge of h2. */
-function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): string {
+function judgeCourse(changed: Gauge, change: (minute: number) => Partial<Sample>): string {
   const samples = Array.from({ length: 120 }, (_, minute) =>
     GAUGES.flatMap((gauge) => {
       const flat = { at: minute * MINUTE, gauge, life: 0, value: 10 };
@@ -18,7 +18,7 @@ function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): st
       ];
     }),
   ).flat();
-  return judgeLevels({ ...nothingSeen(), samples }).objections.join('\n');
+  return judgeLevels({ samples, errors: [] }).objections.join('\n');
 }
 
 test('soak levels: warming up, garbage, a peak and a new role are no leak', () => {
@@ -30,7 +30,7 @@ test('soak levels: warming up, garbage, a peak and a new role are no leak', () =
   ];
   for (const shape of shapes)
     assert.equal(
-      judged('memory', (minute) => ({ value: shape(minute) })),
+      judgeCourse('memory', (minute) => ({ value: shape(minute) })),
       '',
     );
 });
@@ -39,7 +39,7 @@ test('soak levels: a steady growth fails each gauge', () => {
   for (const gauge of GAUGES) {
     const step = ['files', 'containers', 'volumes'].includes(gauge) ? 0.25 : 4 * MIB;
     assert.match(
-      judged(gauge, (minute) => ({ value: minute * step })),
+      judgeCourse(gauge, (minute) => ({ value: minute * step })),
       /^[\w ]+: h2 [^\n]+$/,
       gauge,
     );
@@ -48,13 +48,13 @@ test('soak levels: a steady growth fails each gauge', () => {
 
 test('soak levels: memory may neither jump far nor creep', () => {
   const jumps = (minute: number) => ({ value: (minute < 80 ? 100 : 150) * MIB });
-  assert.equal(judged('memory', jumps), 'memory of swarmd: h2 100.0 MiB to 150.0 MiB');
+  assert.equal(judgeCourse('memory', jumps), 'memory of swarmd: h2 100.0 MiB to 150.0 MiB');
   const creeps = (minute: number) => ({ value: Math.floor(minute / 20) * 6 * MIB });
-  assert.equal(judged('memory', creeps), 'memory of swarmd: h2 12.0 MiB to 18.0 MiB to 24.0 MiB to 30.0 MiB');
+  assert.equal(judgeCourse('memory', creeps), 'memory of swarmd: h2 12.0 MiB to 18.0 MiB to 24.0 MiB to 30.0 MiB');
 });
 
 test('soak levels: kept logs may be over their limit only for a compaction', () => {
-  const logs = (mibAt: (minute: number) => number) => judged('logs', (minute) => ({ value: mibAt(minute) * MIB }));
+  const logs = (mibAt: (minute: number) => number) => judgeCourse('logs', (minute) => ({ value: mibAt(minute) * MIB }));
   assert.equal(
     logs((minute) => (minute === 3 ? 4.6 : 2)),
     '',
@@ -69,20 +69,12 @@ test('soak levels: kept logs may be over their limit only for a compaction', () 
   );
 });
 
-test('soak levels: a layer may pass through the cache, but not stay there a second time', () => {
-  const twiceIf = (has: (minute: number) => boolean) =>
-    judged('layers', (minute) => ({ value: (has(minute) ? 76 : 38) * MIB }));
-  assert.equal(
-    twiceIf((minute) => minute === 90),
-    '',
-  );
-  assert.equal(
-    twiceIf((minute) => minute >= 90),
-    'cache of layers: h2 76.0 MiB (peak 76.0 MiB)',
-  );
-});
-
 test('soak levels: restarts cannot hide a leak', () => {
   const restarted = (minute: number) => ({ life: 1 + Math.floor(minute / 30), value: (minute % 30) * 10 * MIB });
-  assert.equal(judged('memory', restarted), 'memory of swarmd: too few hosts were seen for long enough');
+  assert.equal(judgeCourse('memory', restarted), 'memory of swarmd: too few hosts were seen for long enough');
+});
+
+test('soak levels: a host that could not be measured is an objection', () => {
+  const errors = ['h2 cannot be measured: no swarmd'];
+  assert.equal(judgeLevels({ samples: [], errors }).objections[0], errors[0]);
 });

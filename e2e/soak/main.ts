@@ -1,31 +1,25 @@
 /** `npm run soak`: see README.md. */
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { encodeHistory } from '../../history/history.js';
 import { MINUTE } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { SystemRandom } from '../../lib/random.js';
 import { countOf } from '../lab/flags.js';
-import { Lab } from '../lab/lab.js';
-import { stopSignal } from '../lab/signals.js';
-import { hostDir } from '../lab/state.js';
-import { METHODS, type Method } from './app.js';
-import { judgeBackups, judgeOrders, judgeRounds, judgeStatus } from './judges.js';
 import { judgeLevels } from './levels.js';
-import { NODES, planOf } from './plan.js';
-import { nothingSeen, timeOfDay, type Seen, type Verdict } from './seen.js';
-import { HOSTS, Shop } from './shop.js';
-import { Soak } from './soak.js';
+import type { Measurements } from './sampler.js';
+import { runSoak } from './soak.js';
+import { judgeFindings, renderVerdict, type Verdict } from './verdict.js';
 
 /** A shorter run has too few samples for its daemons. */
 const MINUTES_MIN = 10;
-const USAGE = `Usage: npm run soak -- [--minutes ${MINUTES_MIN} or more] [--seed N] [--method ${METHODS.join('|')}] [--keep]`;
+const USAGE = `Usage: npm run soak -- [--minutes ${MINUTES_MIN} or more] [--seed N] [--keep]`;
 
 interface Options {
   minutes: number;
   seed: number;
-  method: Method;
   keep: boolean;
 }
 
@@ -35,64 +29,45 @@ function parseOptions(): Options | undefined {
     options: {
       minutes: { type: 'string', default: '120' },
       seed: { type: 'string', default: String(1 + new SystemRandom().int(1e6)) },
-      method: { type: 'string', default: 'postgres' },
       keep: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   });
   if (values.help) return undefined;
-  const [minutes, method] = [countOf(values, 'minutes'), METHODS.find((each) => each === values.method)];
+  const minutes = countOf(values, 'minutes');
   if (minutes < MINUTES_MIN) throw new Error(`--minutes takes ${MINUTES_MIN} or more`);
-  if (!method) throw new Error(`--method takes ${METHODS.join(' or ')}`);
-  return { minutes, seed: countOf(values, 'seed'), method, keep: values.keep };
+  return { minutes, seed: countOf(values, 'seed'), keep: values.keep };
 }
 
-const tell = (line: string): void => console.log(`${timeOfDay(Date.now())} ${line}`);
-
-function saveEvidence(lab: Lab, seen: Seen, folder: string): void {
-  writeFileSync(join(folder, 'seen.json'), JSON.stringify(seen));
-  for (const host of NODES) {
-    for (const name of ['swarmd.log', 'engine.log']) {
-      const log = join(hostDir(lab.name, host), name);
-      if (existsSync(log)) copyFileSync(log, join(folder, `${host}-${name}`));
-    }
-  }
-  console.log(`The logs and all that was seen are in ${folder}`);
-}
-
-function report({ claim, facts, objections }: Verdict): string {
-  const lines = [...facts, ...objections.map((objection) => `WRONG: ${objection}`)];
-  return [`${objections.length === 0 ? 'ok    ' : 'FAILED'} ${claim}`, ...lines].join('\n         ');
+/** The output of commands, which is indented, goes only to the file. The times are in UTC, as in the daemons' logs. */
+function traceLine(file: string, line: string): void {
+  const stamped = `${new Date().toISOString().slice(11, 19)} ${line}`;
+  appendFileSync(file, `${stamped}\n`);
+  if (!line.startsWith(' ')) console.log(stamped);
 }
 
 /** Returns whether the soak has passed. */
-async function main({ minutes, seed, method, keep }: Options): Promise<boolean> {
-  const [plan, seen] = [planOf(seed, minutes * MINUTE), nothingSeen()];
-  const stopped = stopSignal().then((signal) => `ended by ${signal}`);
-  const lab = await Lab.up({ name: `soak-${process.pid}`, hosts: HOSTS.length, owned: true, progress: tell });
+async function main({ minutes, seed, keep }: Options): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), `swarm-soak-${seed}-`));
-  const soak = async (): Promise<undefined> => {
-    tell(`seed ${seed}: ${plan.longLived.join(' and ')} are hit last`);
-    const shop = await Shop.open(lab, plan.longLived, method, join(folder, 'commands.log'));
-    tell(`the shop is open for ${minutes} minutes; its commands are in ${folder}`);
-    await new Soak(shop, plan, seen, tell).run();
-  };
-  const early = await Promise.race([stopped, soak().catch(getErrorMessage)]);
-  const verdicts = [judgeOrders, judgeBackups, judgeStatus, judgeRounds, judgeLevels].map((judge) => judge(seen));
-  const hasPassed = early === undefined && verdicts.every(({ objections }) => objections.length === 0);
+  const trace = (line: string): void => traceLine(join(folder, 'commands.log'), line);
+  const measurements: Measurements = { samples: [], errors: [] };
+  const verdicts: Verdict[] = [];
+  trace(`seed ${seed}, for ${minutes} minutes; the output of the commands is in ${folder}`);
   try {
-    console.log(`\n${verdicts.map(report).join('\n')}\n`);
-    if (early !== undefined) console.log(`It did not run to its end: ${early}`);
-    const rounds = `${seen.played.length} of ${plan.rounds.length + 1} rounds`;
-    console.log(
-      `${hasPassed ? 'Passed' : 'Failed'}: --minutes ${minutes} --seed ${seed} --method ${method}, ${rounds}`,
-    );
-    if (hasPassed && !keep) rmSync(folder, { recursive: true });
-    else saveEvidence(lab, seen, folder);
-  } finally {
-    tell('removing the lab');
-    await lab.down();
+    const history = await runSoak({ seed, length: minutes * MINUTE, logFolder: folder, trace, measurements });
+    writeFileSync(join(folder, 'history.json'), encodeHistory(history));
+    verdicts.push(judgeFindings(history));
+  } catch (error) {
+    verdicts.push({ claim: 'The soak runs to its end', facts: [], objections: [getErrorMessage(error)] });
   }
+  writeFileSync(join(folder, 'measurements.json'), JSON.stringify(measurements));
+  verdicts.push(judgeLevels(measurements));
+
+  const hasPassed = verdicts.every(({ objections }) => objections.length === 0);
+  console.log(`\n${verdicts.map(renderVerdict).join('\n')}\n`);
+  console.log(`${hasPassed ? 'Passed' : 'Failed'}: --minutes ${minutes} --seed ${seed}`);
+  if (hasPassed && !keep) rmSync(folder, { recursive: true });
+  else console.log(`All that was recorded is in ${folder}`);
   return hasPassed;
 }
 
@@ -104,5 +79,5 @@ try {
   console.error(getErrorMessage(error));
   process.exitCode = 1;
 }
-// After an early end, rounds and waits are still under way.
+// After an early end, steps and waits are still under way.
 process.exit();

@@ -1,61 +1,51 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MINUTE } from '../../lib/clock.js';
-import { describeRound, MANAGERS, planOf, LONG_LIFE } from './plan.js';
+import { listVocabulary, type Step } from '../../history/plan.js';
+import { MINUTE, SECOND, type Millis } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
+import { createPlan, drawSteps } from './plan.js';
 
-const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
-const HOURS = 120 * MINUTE;
+const LENGTH = 120 * MINUTE;
 
-test('soak plan: the same seed gives the same plan, and another seed another', () => {
-  assert.deepEqual(planOf(7, HOURS), planOf(7, HOURS));
-  assert.equal(new Set(SEEDS.map((seed) => JSON.stringify(planOf(seed, HOURS)))).size, SEEDS.length);
-});
-
-test('soak plan: even the shortest has an outage of two minutes', () => {
-  for (const seed of SEEDS) {
-    const { rounds } = planOf(seed, 10 * MINUTE);
-    assert.ok(rounds.map(describeRound).includes("the primary's host is dead for 2 min"), `seed ${seed}`);
+/** Returns the steps with their times, if each command takes `commandTime`. */
+function listSteps(seed: number, commandTime: Millis = 20 * SECOND): (Step & { at: Millis })[] {
+  const steps: (Step & { at: Millis })[] = [];
+  let at = 0;
+  for (const step of drawSteps(seed, LENGTH, { now: () => at })) {
+    steps.push({ ...step, at });
+    if ('seed' in step) at += commandTime;
   }
+  return steps;
+}
+
+const listFaults = (seed: number) => listSteps(seed).filter((step) => 'fault' in step);
+
+test('soak plan: the operator knows all its commands', () => {
+  assertEvery(Object.keys(createPlan(1).weights), (name) => listVocabulary().includes(name));
 });
 
-test('soak plan: half an hour has every kind of work and of fault', () => {
-  for (const seed of SEEDS) {
-    const { rounds } = planOf(seed, 30 * MINUTE);
-    const kinds = rounds.flatMap(({ work, fault }) => [
-      work?.kind === 'release' ? work.defect : work?.kind,
-      fault?.part,
-    ]);
-    const all = [
-      'none',
-      'migration',
-      'crash',
-      'errors',
-      'backup',
-      'flood',
-      'switchover',
-      'swarmd',
-      'engine',
-      'host',
-      'table',
-    ];
-    assert.deepEqual(new Set(kinds), new Set([...all, undefined]), `seed ${seed}`);
-  }
+test('soak plan: the steps end when the time is over', () => {
+  assert.equal(listSteps(1).at(-1)?.at, LENGTH - 20 * SECOND);
 });
 
-test('soak plan: a manager and another node are hit, but only near the end', () => {
-  for (const seed of SEEDS) {
-    const { longLived, rounds } = planOf(seed, HOURS);
-    assert.deepEqual(
-      longLived.map((host) => MANAGERS.includes(host)),
-      [true, false],
-    );
-    const first = rounds.find(({ fault }) => fault && 'host' in fault && longLived.includes(fault.host));
-    assert.ok(first && first.at >= LONG_LIFE * HOURS, `seed ${seed}`);
-  }
+test('soak plan: a manager and the worker are hit only in the last 15%', () => {
+  const faults = [1, 2, 3].flatMap(listFaults);
+  const listHosts = (isLate: boolean): Set<string> =>
+    new Set(faults.filter(({ at }) => at >= 0.85 * LENGTH === isLate).map(({ fault }) => fault.host));
+  assert.deepEqual(listHosts(false), new Set(['h2', 'h3']));
+  assert.deepEqual(listHosts(true), new Set(['h1', 'h4']));
 });
 
-test('soak plan: each fault ends before the next round, and before the end', () => {
-  const { rounds } = planOf(1, HOURS);
-  for (const [index, { at, fault }] of rounds.entries())
-    assert.ok(at + (fault ? fault.after + fault.lasts : 0) < (rounds[index + 1]?.at ?? HOURS));
+test('soak plan: a minute or more lies between two faults', () => {
+  const faults = listFaults(1);
+  const gaps = faults.slice(0, -1).map(({ at, delay, duration }, index) => {
+    return (faults[index + 1]?.at ?? 0) - (at + delay + duration);
+  });
+  assertEvery(gaps, (gap) => gap >= MINUTE);
+});
+
+test('soak plan: a slow machine gets the same command steps, but fewer', () => {
+  const listSeeds = (commandTime: Millis): number[] =>
+    listSteps(7, commandTime).flatMap((step) => ('seed' in step ? step.seed : []));
+  assert.deepEqual(listSeeds(MINUTE), listSeeds(20 * SECOND).slice(0, 120));
 });
