@@ -3,8 +3,9 @@ import { SECOND, type Millis } from '../lib/clock.js';
 import { Dice } from '../sim/dice.js';
 import { FAULT_TYPES, type Fault, type Topology } from './backend.js';
 import { COMMANDS } from './operator/commands.js';
+import type { OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
-import { drawProject, type Project } from './project/project.js';
+import { drawProject } from './project/project.js';
 
 /**
  * The operator draws a command when its turn has come, since that depends on what earlier commands have done. Each step
@@ -25,13 +26,8 @@ export interface FaultStep {
 
 export type Step = CommandStep | FaultStep;
 
-export interface Plan {
+export interface Plan extends OperatorPlan {
   readonly seed: number;
-  readonly topology: Topology;
-  readonly project: Project;
-  /** By the names in COMMANDS. 0: it is not drawn. */
-  readonly weights: Readonly<Record<string, number>>;
-  readonly edits: readonly EditName[];
   readonly steps: readonly Step[];
 }
 

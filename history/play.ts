@@ -24,7 +24,7 @@ export async function playPlan(
   const operator = new Operator(backend, plan, trace);
   const { clients } = operator;
   const faults: FaultRecord[] = [];
-  const suffer = async ({ fault, delay, duration }: FaultStep): Promise<void> => {
+  const inject = async ({ fault, delay, duration }: FaultStep): Promise<void> => {
     await sleep(clock, delay);
     const begin = clock.now();
     trace(`fault: ${fault.type} on ${fault.host} for ${duration / SECOND} s`);
@@ -35,7 +35,18 @@ export async function playPlan(
     faults.push({ ...fault, start: begin, end: clock.now() });
   };
 
-  await backend.addBackupTarget();
+  const takeSteps = async (): Promise<void> => {
+    const injections: Promise<unknown>[] = [];
+    const errors: unknown[] = [];
+    for (const step of steps) {
+      trace(`step ${step.number}`);
+      if ('fault' in step) injections.push(inject(step).catch((error: unknown) => errors.push(error)));
+      else await takeStep(operator, step);
+    }
+    await Promise.all(injections);
+    if (errors.length > 0) throw errors[0];
+  };
+
   const visits = clients.run();
   try {
     await operator.deploy(MAIN_STACK, '', { timeout: START_TIMEOUT });
@@ -43,15 +54,7 @@ export async function playPlan(
     if (hasStarted) {
       await backUpManagers(operator);
       await sleep(clock, 3 * SECOND);
-      const sufferings: Promise<void>[] = [];
-      for (const step of steps) {
-        trace(`step ${step.number}`);
-        if ('fault' in step) sufferings.push(suffer(step));
-        else await takeStep(operator, step);
-        // Without a handler, a rejection would end the process before the hosts are removed.
-        sufferings.at(-1)?.catch(() => undefined);
-      }
-      await Promise.all(sufferings);
+      await takeSteps();
     }
     trace('recovery');
     const recoveryStart = clock.now();

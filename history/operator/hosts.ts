@@ -21,11 +21,7 @@ export async function init(operator: Operator): Promise<void> {
   const { backend } = operator;
   if ((await operator.run(`init --advertise-addr ${backend.getAddress(HOME)}`)).outcome !== 'ok') return;
   operator.markPresent(HOME);
-  operator.stacks.clear();
-  operator.undoings.clear();
-  operator.isFileDeployed = false;
-  // A fault may strike meanwhile. The deploys that need the target are then refused, until the recovery adds it.
-  await backend.addBackupTarget().catch(() => undefined);
+  operator.forgetSwarm();
 }
 
 /** A host that has been removed, or whose swarm has ended, must leave first. */

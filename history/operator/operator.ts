@@ -1,11 +1,10 @@
 /** The person who runs the swarm: what they have in their files and in their head, and the record of what they type. */
 import { sleep, SECOND, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
-import type { Backend, Topology } from '../backend.js';
+import { BACKUP_TARGET, type Backend, type Topology } from '../backend.js';
 import { Clients } from '../clients.js';
 import { getOutput, type Absence, type CommandRecord, type EditRecord } from '../history.js';
-import type { Plan } from '../plan.js';
-import type { Edit } from '../project/edits.js';
+import type { Edit, EditName } from '../project/edits.js';
 import type { Project } from '../project/project.js';
 import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../project/stack-file.js';
 
@@ -13,6 +12,15 @@ import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../pro
 export const HOME = 'h1';
 const COMMAND_TIMEOUT: Millis = 90 * SECOND;
 const POLL: Millis = 500;
+
+/** The part of a plan that the operator knows. */
+export interface OperatorPlan {
+  readonly topology: Topology;
+  readonly project: Project;
+  /** By the names in COMMANDS. 0: it is not drawn. */
+  readonly weights: Readonly<Record<string, number>>;
+  readonly edits: readonly EditName[];
+}
 
 export interface NodeRow {
   readonly id: string;
@@ -32,7 +40,7 @@ export interface RunOptions {
 
 export class Operator {
   readonly backend: Backend;
-  readonly plan: Plan;
+  readonly plan: OperatorPlan;
   readonly clients: Clients;
   readonly commands: CommandRecord[] = [];
   readonly edits: EditRecord[] = [];
@@ -51,7 +59,7 @@ export class Operator {
   readonly #prepared = new Set<string>();
   readonly #trace: (line: string) => void;
 
-  constructor(backend: Backend, plan: Plan, trace: (line: string) => void) {
+  constructor(backend: Backend, plan: OperatorPlan, trace: (line: string) => void) {
     this.backend = backend;
     this.plan = plan;
     this.versions = [plan.project];
@@ -87,6 +95,14 @@ export class Operator {
     const start = this.#absentSince.get(host);
     if (start !== undefined) this.#absences.push({ host, start, end: this.backend.clock.now() });
     this.#absentSince.delete(host);
+  }
+
+  /** Call it after `init`. */
+  forgetSwarm(): void {
+    this.stacks.clear();
+    this.undoings.clear();
+    this.isFileDeployed = false;
+    this.#prepared.delete(BACKUP_TARGET);
   }
 
   edit({ project, ...record }: Edit): void {
@@ -135,6 +151,7 @@ export class Operator {
   ): Promise<CommandRecord> {
     const { project, backend } = this;
     await this.#prepareFolders();
+    await this.#once(BACKUP_TARGET, () => backend.addBackupTarget());
     const files = {
       'compose.yaml': renderStackFile(project, { images: backend.images, hasNfs: backend.hasNfs, stack, usesLinks }),
     };
@@ -191,7 +208,7 @@ export class Operator {
       }
     }
   }
-  /** A host that is off gets its folder before the next deploy. */
+  /** If a fault makes the work fail, it is tried again before the next deploy. */
   async #once(key: string, work: () => Promise<void>): Promise<void> {
     if (this.#prepared.has(key)) return;
     await work().then(

@@ -85,6 +85,5 @@ async function restoreStack(operator: Operator): Promise<void> {
   for (const { name } of typed('maintenance') ? operator.clients.sites : [])
     await operator.run(`route maintenance off ${name}`);
   if (operator.isFileDeployed && !undoings.some((line) => line.includes(' scale '))) return;
-  if (typed('init')) await operator.backend.addBackupTarget().catch(() => undefined); // it may exist
   await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
 }

@@ -26,7 +26,7 @@ const BANNED_MODULES: Record<string, string> = { 'node:timers': CLOCK, 'node:tim
 
 /** Files that may use time, chance and the process directly. */
 const ALLOWED =
-  /^(lib\/(clock|random)\.ts|(e2e|bench|scripts|site|stackfiles\/examples)\/.*|(cli|node)\/start\.ts|host\/loader\/main\.ts|.*\.test\.ts)$/;
+  /^(lib\/(clock|random)\.ts|(e2e|bench|scripts|site|stackfiles\/examples)\/.*|(cli|node)\/start\.ts|(host\/loader|history)\/main\.ts|.*\.test\.ts)$/;
 
 export function checkCalls(files: readonly ProjectFile[]): Finding[] {
   const findings: Finding[] = [];

@@ -68,7 +68,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace: '!isTemporary',
     rule: 'refused project',
     isPromising: ({ project }) => project.services.some(({ id }) => id === 'replay'),
-    seed: 1,
+    seed: 6,
   },
   {
     title: 'returns to the original of a converted folder after a restore of the managers',
@@ -77,7 +77,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace: '!isWritable || project !== undefined',
     rule: 'lost numbers',
     isPromising: (plan) => hasStorage(plan, 'existing project folder') && draws(plan, 'stack deploy', 'leave'),
-    seed: 1,
+    seed: 2432,
   },
   {
     title: 'rolls back across a renamed volume without asking',
@@ -87,7 +87,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'lost numbers',
     isPromising: (plan) =>
       hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && draws(plan, 'stack rollback'),
-    seed: 1,
+    seed: 143,
   },
   {
     title: 'forecasts no downtime for a reboot',
@@ -96,7 +96,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace: "affectedTasks === 0 || action === 'node_stop'",
     rule: 'unannounced failures',
     isPromising: (plan) => draws(plan, 'node reboot'),
-    seed: 1,
+    seed: 15,
   },
   {
     title: 'stops the only task of a drained node first, against the forecast',
@@ -105,7 +105,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace: 'true',
     rule: 'unannounced failures',
     isPromising: (plan) => draws(plan, 'node update'),
-    seed: 1,
+    seed: 22,
   },
   {
     title: 'stops a member while another is down',
@@ -114,6 +114,6 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace: 'undefined',
     rule: 'unannounced failures',
     isPromising: ({ project }) => project.services.some(({ program }) => program === 'store'),
-    seed: 1,
+    seed: 196,
   },
 ];

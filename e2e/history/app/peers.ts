@@ -4,7 +4,8 @@ import { text } from 'node:stream/consumers';
 import type { Answer, NumberStore } from './numbers.js';
 
 export const PORT = 8080;
-const TIMEOUT_MS = 5_000;
+/** A busy machine is slow, and must fail no request. */
+const TIMEOUT_MS = 30_000;
 
 /** Uses a new connection. Rejects unless the status is 200. */
 export async function callPeer(host: string, method: string, path: string): Promise<Answer> {

@@ -2,7 +2,7 @@
 import pg from 'pg';
 import { findContainerId, type Answer, type NumberStore } from './numbers.js';
 
-const LOGIN = { user: 'postgres', password: 'secret', database: 'postgres', connectionTimeoutMillis: 5_000 };
+const LOGIN = { user: 'postgres', password: 'secret', database: 'postgres', connectionTimeoutMillis: 30_000 };
 /** The SQLSTATEs of a table that another request has created at the same time. */
 const CREATED_TWICE = /^(23505|42P07|42710)$/;
 /** The SQLSTATEs of corrupt data, and of a missing file. */

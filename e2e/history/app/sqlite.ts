@@ -86,7 +86,7 @@ export class SqliteStore implements NumberStore {
   }
 
   async #query(sql: string): Promise<string[]> {
-    const args = ['-bail', '-cmd', '.timeout 5000', join(this.#folder, 'site.db'), `${PREAMBLE} ${sql}`];
+    const args = ['-bail', '-cmd', '.timeout 30000', join(this.#folder, 'site.db'), `${PREAMBLE} ${sql}`];
     const { stdout } = await promisify(execFile)('sqlite3', args);
     return stdout.split('\n').filter((line) => line !== '');
   }

@@ -1,7 +1,15 @@
 /** The folders and symbolic links of a host, which containers use through bind mounts. */
 import { posix } from 'node:path';
+import type { Millis } from '../../../lib/clock.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
-import type { Content } from './disk.js';
+import type { DataFolder } from '../postgres/files.js';
+
+/** As the content of a volume. */
+interface Folder {
+  writes: bigint;
+  modified: Millis;
+  database?: DataFolder | undefined;
+}
 
 /** A network file system, which all its hosts mount at the same path. */
 export interface SharedMount {
@@ -11,7 +19,7 @@ export interface SharedMount {
 
 export class Folders {
   /** By their real paths. A parent exists without an entry. */
-  readonly #folders = new Map<string, Content>();
+  readonly #folders = new Map<string, Folder>();
   readonly #links = new Map<string, string>();
   readonly #shared: SharedMount | undefined;
 
@@ -29,7 +37,7 @@ export class Folders {
     return link ? posix.join(link[1], posix.relative(link[0], path)) : path;
   }
   /** As `mkdir -p`. Returns the folder. */
-  create(path: string): Content {
+  create(path: string): Folder {
     const real = this.resolve(path);
     const folders = this.#findOwner(real).#folders;
     const folder = folders.get(real) ?? { writes: 0n, modified: 0 };
@@ -49,7 +57,7 @@ export class Folders {
   #findOwner(path: string): Folders {
     return this.#shared && isWithin(path, this.#shared.path) ? this.#shared.folders : this;
   }
-  #listWithin(path: string): Content[] {
+  #listWithin(path: string): Folder[] {
     const real = this.resolve(path);
     return [...this.#findOwner(real).#folders].flatMap(([name, folder]) => (isWithin(name, real) ? folder : []));
   }
