@@ -7,7 +7,7 @@ export const [HOST_ROOT, SHARED_ROOT] = ['/srv', '/mnt/shared'];
 export const PROJECT_ROOT = `${HOST_ROOT}/project`;
 export const BACKUP_TARGET = 'vault';
 
-/** README.md says what their programs do. */
+/** e2e/history/README.md says what the app does. */
 export interface Images {
   readonly app: string;
   /** The program of `app`, under the name of a clustered store. */

@@ -64,6 +64,15 @@ export class Clients {
     return calls.length > 0 && calls.every((call) => call?.outcome === 'ok' && call.start >= since);
   }
 
+  /** Like `isServing`, and no call since then has failed. */
+  isSteady(stack: string, since: Millis): boolean {
+    const names = this.sites.filter((site) => site.stack === stack).map(({ name }) => name);
+    const hasFailed = this.calls.some(
+      ({ site, start, outcome }) => start >= since && outcome !== 'ok' && names.includes(site),
+    );
+    return !hasFailed && this.isServing(stack, since);
+  }
+
   /** Reads and checks each site through each node. */
   async audit(): Promise<void> {
     const pairs = this.#visited.flatMap((site) => this.#listNodes().map((host) => ({ site, host })));

@@ -4,7 +4,7 @@
  */
 import type { ContainerRun } from './backend.js';
 import { findCause, SiteTimeline } from './check/availability.js';
-import { findData, formatCommand, isPostgres, overlaps } from './check/facts.js';
+import { AFTERMATH, findData, formatCommand, isPostgres, overlaps } from './check/facts.js';
 import { checkSingleServers } from './check/servers.js';
 import type { Violation } from './check/violation.js';
 import { getOutput, type CommandRecord, type History } from './history.js';
@@ -32,13 +32,12 @@ const findLastCommand = ({ commands }: History, pattern: RegExp, time: number): 
 function matchTwoServers(isMeant: (first: ContainerRun, second: ContainerRun, history: History) => boolean): Matcher {
   return (violation, history) => {
     if (violation.rule === 'two servers') return isMeant(violation.first, violation.second, history);
-    if (!('site' in violation) || violation.rule === 'failed rollback') return false;
-    const { key } = violation.site;
+    if (violation.rule !== 'lost numbers' && violation.rule !== 'damaged database') return false;
     return checkSingleServers(history).some(
       (earlier) =>
         earlier.rule === 'two servers' &&
         earlier.at <= violation.at &&
-        [earlier.first.env['SITE'], earlier.first.env['NEEDED_BY']].includes(key) &&
+        [earlier.first.env['SITE'], earlier.first.env['NEEDED_BY']].includes(violation.site.key) &&
         (violation.rule !== 'lost numbers' || getDirectory(violation.reader) === getDirectory(earlier.first)) &&
         isMeant(earlier.first, earlier.second, history),
     );
@@ -82,7 +81,10 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       (first, second, history) =>
         isShared(first) &&
         first.host !== second.host &&
-        history.faults.some((fault) => overlaps(fault, { start: first.start, end: second.start })),
+        history.faults.some(
+          (fault) =>
+            fault.type !== 'kill-container' && overlaps(fault, { start: second.start - AFTERMATH, end: second.start }),
+        ),
     ),
   },
   'rename-with-another-edit': {
@@ -94,6 +96,10 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   'bind-volume-through-link': {
     description: 'A second server starts on a folder, if the device of its volume names that through a symbolic link',
     matches: matchTwoServers((first, second) => first.service !== second.service && isBindVolume(second)),
+  },
+  'successor-beside-task-on-bind-volume': {
+    description: 'A node that returns starts a server on a volume with "o: bind" before its old task there has stopped',
+    matches: matchTwoServers((first, second) => first.service === second.service && isBindVolume(second)),
   },
   'rollback-held-by-new-service': {
     description: 'The volume of a service that a release adds is taken for newer data, and holds the rollback',
@@ -119,7 +125,9 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
     description: 'A task whose volume has "o: bind" starts on another node, without its data',
     matches: (violation) =>
       violation.rule === 'lost numbers'
-        ? isBindVolume(violation.reader) && violation.reader?.host !== violation.writer?.host
+        ? isBindVolume(violation.reader) &&
+          violation.reader?.host !== violation.writer?.host &&
+          getPath(violation.reader) === getPath(violation.writer)
         : violation.rule === 'separated volume' &&
           violation.directories.every((each) => /^h\d+:\/srv\/data\//.test(each)),
   },

@@ -1,4 +1,4 @@
-/** `npm run history`: see README.md. The exit code is 1 if a seed fails, and 2 after a wrong option. */
+/** `npm run history`: see README.md. The exit code is 1 if a seed fails, and 2 after a wrong option or file. */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
@@ -10,7 +10,7 @@ import { SystemRandom } from '../lib/random.js';
 import { decodeHistory } from './history.js';
 import type { JobOptions } from './job.js';
 import { KNOWN_FAILURES } from './known-failures.js';
-import { listVocabulary } from './plan.js';
+import { drawPlan, listVocabulary } from './plan.js';
 import { renderFailure, Summary } from './report.js';
 import { search } from './search.js';
 import { judgeHistory, listUnknown } from './seed.js';
@@ -24,7 +24,8 @@ npm run history -- --check FILE...
 --first K      the first of them (a random one)
 --minutes M    begin no seed after this time
 --jobs J       seeds at a time (as many as there are cores; with --real, 1)
---only LIST    draw only these commands and faults, such as "volume move,power-loss"
+--only LIST    draw only these commands and faults, such as "volume move,power-loss".
+               What undoes them is drawn too, such as init, restore and join after leave
 --find NAME    stop at the first seed with this known failure, and shrink it
 --shrink N     shorter plans to try for a seed that fails (20; with --real or --seed, 0)
 --save FOLDER  write each history to FOLDER/SEED.json
@@ -57,11 +58,14 @@ function parseChoice(name: string, value: string, choices: readonly string[]): s
 
 function parseCommandLine() {
   const { values, positionals: files } = parseArgs({ options: OPTIONS, allowPositionals: true });
-  if (files.length > 0 !== Boolean(values.check)) throw new Error('--check takes files, and no other option does');
+  if (values.check && files.length === 0) throw new Error('--check needs the files of histories');
+  if (!values.check && files.length > 0) throw new Error(`"${files[0]}" is no option. For one seed, use --seed N`);
   const isReal = values.real ?? false;
   const [seed, minutes] = [parseNumber('seed', values.seed), parseNumber('minutes', values.minutes)];
   const isSingle = seed !== undefined;
   if (values.steps !== undefined && !isSingle) throw new Error('--steps needs --seed');
+  if (isSingle && (values.seeds ?? values.first) !== undefined)
+    throw new Error('--seed goes with neither --seeds nor --first');
   const job: JobOptions = {
     isReal,
     only: values.only?.split(',').map((name) => parseChoice('only', name.trim(), listVocabulary())),
@@ -71,6 +75,8 @@ function parseCommandLine() {
     trace: values.logs ? 'logs' : values.trace ? 'commands' : undefined,
     saveTo: values.save,
   };
+  const count = seed === undefined ? Infinity : drawPlan(seed, { only: job.only }).steps.length;
+  if (job.steps?.some((step) => step > count)) throw new Error(`seed ${seed} has the steps 1 to ${count}`);
   const isUnlimited = minutes !== undefined || job.wanted !== undefined;
   return {
     job,
@@ -105,9 +111,17 @@ async function runSeeds({ job, first, seeds, duration, jobs }: CommandLine, summ
   print(`It took ${Math.round((clock.monotonic() - start) / SECOND)} s${processorTime}`);
 }
 
+function judgeFile(file: string): ReturnType<typeof judgeHistory> {
+  try {
+    return judgeHistory(decodeHistory(readFileSync(file, 'utf8')));
+  } catch (error) {
+    throw new Error(`${file} is no history from --save: ${getErrorMessage(error)}`, { cause: error });
+  }
+}
+
 function checkFiles({ files, job }: CommandLine, summary: Summary): void {
   for (const file of files) {
-    const verdict = judgeHistory(decodeHistory(readFileSync(file, 'utf8')));
+    const verdict = judgeFile(file);
     const result = { ...verdict, seed: parseInt(basename(file), 10), steps: [] };
     const isWanted = result.findings.some(({ known }) => known !== undefined && known === job.wanted);
     summary.add(result);
@@ -116,13 +130,7 @@ function checkFiles({ files, job }: CommandLine, summary: Summary): void {
 }
 
 async function main(): Promise<number> {
-  let commandLine: CommandLine;
-  try {
-    commandLine = parseCommandLine();
-  } catch (error) {
-    process.stderr.write(`${getErrorMessage(error)}\nSee "npm run history -- --help".\n`);
-    return 2;
-  }
+  const commandLine = parseCommandLine();
   if (commandLine.needsHelp) {
     print(USAGE);
     return 0;
@@ -131,12 +139,19 @@ async function main(): Promise<number> {
   if (commandLine.files.length > 0) checkFiles(commandLine, summary);
   else await runSeeds(commandLine, summary);
   print([summary.renderTotals(), ...summary.renderKnownFailures()].join('\n'));
+  const { wanted } = commandLine.job;
+  if (wanted !== undefined && !summary.hasMet(wanted)) print(`No seed has met ${wanted}`);
   return summary.failed.length > 0 ? 1 : 0;
 }
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error; // a reader such as `head` may end first
 });
-process.exitCode = await main();
+process.exitCode = await main().catch((error: unknown) => {
+  // The rest of a message of `parseArgs` is advice on "--", which misleads under npm.
+  const message = getErrorMessage(error).replace(/\. To specify a positional.*/s, '');
+  process.stderr.write(`${message}\nSee "npm run history -- --help".\n`);
+  return 2;
+});
 // After an early end, the operator and the visitors of that seed are still at work.
 process.stdout.write('', () => process.exit());

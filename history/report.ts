@@ -13,7 +13,7 @@ export function renderFailure(result: SeedResult, options: Pick<JobOptions, 'isR
   const shown = findings.filter(({ known }) => known === undefined || known === wanted);
   const flags = [isReal ? '--real' : [], only ? `--only ${shellQuote(only.join())}` : [], `--seed ${seed}`].flat();
   return [
-    `Seed ${seed} fails:`,
+    `Seed ${seed} ${listUnknown(result).length > 0 ? 'fails' : `meets ${wanted}`}:`,
     ...shown.map(({ rule, message }) => indent(`${rule}: ${message}`)),
     ...events.map(indent),
     ...(steps.length > 0 ? [indent(`npm run history -- ${flags.join(' ')} --steps ${steps.join()} --trace`)] : []),
@@ -36,6 +36,9 @@ export class Summary {
       this.#known.set(name, [...(this.#known.get(name) ?? []), result.seed]);
   }
 
+  hasMet(knownFailure: string): boolean {
+    return this.#known.has(knownFailure);
+  }
   renderTotals(): string {
     const counts = [...this.#counts].map(([name, count]) => `${count.toLocaleString('en-US')} ${name}`);
     const which = this.failed.length > 0 ? ` (${this.failed.join(', ')})` : '';

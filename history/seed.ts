@@ -2,7 +2,7 @@
 import { getErrorMessage } from '../lib/errors.js';
 import type { WithBackend } from './backend.js';
 import { checkHistory } from './check/check.js';
-import { formatCommand, formatTime } from './check/facts.js';
+import { formatCommand, formatTime, isReadOnly } from './check/facts.js';
 import type { Violation } from './check/violation.js';
 import type { History } from './history.js';
 import { findKnownFailure } from './known-failures.js';
@@ -78,7 +78,7 @@ function listEvents(history: History): string[] {
     ...edits.map(({ at, description }) => ({ at, text: `edit: ${description}` })),
     { at: recovery.start, text: 'the recovery begins' },
     ...commands
-      .filter((command) => !/^(status|node ls|join-token)/.test(formatCommand(command)))
+      .filter((command) => !isReadOnly(command))
       .map((command) => ({
         at: command.start,
         text: `${command.host}$ swarm ${formatCommand(command)} (${command.outcome})`,

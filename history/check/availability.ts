@@ -1,11 +1,21 @@
 /** Without a fault, a request fails only if the operator was told so, or has asked for it. */
 import { SECOND, type Millis } from '../../lib/clock.js';
+import type { ContainerRun } from '../backend.js';
 import type { CallRecord, CommandRecord, History, Interval, Site } from '../history.js';
-import { formatCommand, formatTime, getLife, isStopRequested, isUnfinished, listSiteRuns, overlaps } from './facts.js';
+import {
+  AFTERMATH,
+  isRefused,
+  formatCommand,
+  formatTime,
+  getLife,
+  isReadOnly,
+  isStopRequested,
+  isUnfinished,
+  listSiteRuns,
+  overlaps,
+} from './facts.js';
 import type { Violation } from './violation.js';
 
-/** For the work that follows a fault, such as a failover, and for that of a command which has not waited. */
-const AFTERMATH: Millis = 30 * SECOND;
 /** Failures that are further apart belong to different outages. */
 const GAP: Millis = 10 * SECOND;
 /** A task gets no requests a little before it stops, and a command's line may reach the operator a little late. */
@@ -14,7 +24,9 @@ const TOLERANCE: Millis = 5 * SECOND;
 const DOWNTIME = /^\s*(?:Warning: )?Downtime: (\S+) is down (?!during each backup)/;
 const HOLD = /requests wait for up to (\d+) s/;
 /** These take a host's containers away, or put a page in their place. */
-const REQUESTED_OUTAGE = /^(leave|init|restore|join|node rm|route maintenance on)\b/;
+const REQUESTED_OUTAGE = /^(leave|init|restore|node rm|route maintenance on)( |$)/;
+/** The outages of these end only by another command. */
+const LASTING_OUTAGE = /^node update /;
 
 /** A `Downtime:` line. It counts until the site serves again after its command. */
 export interface Announcement extends Interval {
@@ -41,10 +53,10 @@ export class SiteTimeline {
     return this.#history.commands.flatMap((command) =>
       command.lines.flatMap(({ at, text }) => {
         const [, service = ''] = DOWNTIME.exec(text) ?? [];
-        if (!services.includes(service)) return [];
+        if (!services.includes(service) || isRefused(command)) return [];
         const line = { command, service, hold: Number(HOLD.exec(text)?.[1] ?? 0) * SECOND };
-        const times = [{ ...this.extend(command), start: at }];
-        if (isUnfinished(command)) times.push(...this.#findReplacement(service, at));
+        const times = [{ start: at, end: this.#findAnnouncedEnd(command) }];
+        if (isUnfinished(command) && command.outcome !== 'failed') times.push(...this.#findReplacement(service, at));
         return times.map((time) => ({ ...time, ...line }));
       }),
     );
@@ -57,11 +69,14 @@ export class SiteTimeline {
     const isRequested = (command: CommandRecord): boolean =>
       (REQUESTED_OUTAGE.test(formatCommand(command)) && command.outcome !== 'failed') ||
       services.some((service) => isStopRequested(command, service));
-    const broken = listSiteRuns(this.#history, this.#site, 'SITE').filter(({ env }) => env['DEFECT']);
+    const broken = listSiteRuns(this.#history, this.#site, 'SITE').filter((run) => this.#isBroken(run));
     return [
       { start, end: this.#findRecovery(start) },
       ...faults.map((fault) => ({ start: fault.start, end: this.#findRecovery(fault.end + AFTERMATH) })),
       ...broken.map(getLife).map((life) => ({ start: life.start, end: this.#findRecovery(life.end) })),
+      ...commands
+        .filter(({ args }) => args[0] === 'join')
+        .map((join) => ({ start: join.start, end: this.#findAnnouncedEnd(join) })),
       ...commands.filter(isRequested).map((command) => this.extend(command)),
       ...this.listAnnouncements('SITE').map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
@@ -73,12 +88,31 @@ export class SiteTimeline {
     return { start: command.start, end: this.#findRecovery(command.end + (isPending ? AFTERMATH : 0)) };
   }
 
+  /** An outage that a finished command has announced ends soon after it. */
+  #findAnnouncedEnd(command: CommandRecord): Millis {
+    const isBounded = !isUnfinished(command) && !LASTING_OUTAGE.test(formatCommand(command));
+    return Math.min(this.extend(command).end, isBounded ? command.end + 2 * AFTERMATH : Infinity);
+  }
+
   /** Returns the time around the next replacement of the service's task. The managers may get to that much later. */
   #findReplacement(service: string, after: Millis): Interval[] {
     const runs = this.#history.runs.filter((run) => run.service === service);
     const next = runs.find(({ start }) => start > after);
     const stop = Math.min(...runs.map((run) => getLife(run).end).filter((end) => end > after));
     return next && stop <= next.start ? [{ start: stop - TOLERANCE, end: this.#findRecovery(next.start) }] : [];
+  }
+
+  /** It has a defect, or a rollback of its service alone has made it call a service that the operator has removed. */
+  #isBroken({ env, start }: ContainerRun): boolean {
+    const { commands, runs } = this.#history;
+    const isRemoved = (name: string | undefined): boolean => {
+      const service = `${this.#site.stack}_${name}`;
+      const last = commands.findLast((command) => command.start < start && !isReadOnly(command));
+      const isRunning = runs.some((run) => run.service === service && overlaps(getLife(run), { start, end: start }));
+      const isRollback = last !== undefined && formatCommand(last).startsWith('service rollback ');
+      return isRollback && !isRunning && commands.some((each) => each.end < start && isStopRequested(each, service));
+    };
+    return 'DEFECT' in env || [env['DATABASE_HOST'], env['API_HOST']].some(isRemoved);
   }
 
   #listServices(role: 'SITE' | 'NEEDED_BY'): string[] {
@@ -129,6 +163,4 @@ export function checkAvailability(history: History, site: Site): Violation[] {
 
 /** Returns the last command before the call's end that may have changed something. */
 export const findCause = ({ commands }: History, call: CallRecord): CommandRecord | undefined =>
-  commands.findLast(
-    (command) => command.start <= call.end && !/^(status|node ls|join-token)/.test(formatCommand(command)),
-  );
+  commands.findLast((command) => command.start <= call.end && !isReadOnly(command));

@@ -51,8 +51,9 @@ function record(parts: Partial<History>, answer = (_second: number): SiteRespons
     commands: [command(0, 'stack deploy shop'), ...(parts.commands ?? [])],
   };
 }
-const judge = (...parameters: Parameters<typeof record>): string[] =>
-  checkHistory(decodeHistory(encodeHistory(record(...parameters)))).map(({ rule }) => rule);
+const judge = (...parameters: Parameters<typeof record>): string[] => [
+  ...new Set(checkHistory(decodeHistory(encodeHistory(record(...parameters)))).map(({ rule }) => rule)),
+];
 const failBetween = (from: number, to: number) => (second: number) =>
   second >= from && second < to ? FAILURE : undefined;
 
@@ -83,6 +84,18 @@ test('history checker: a consent counts only once', () => {
   ];
   assert.deepEqual(judge({ runs, commands: [command(50, 'volume restore --replace db1')] }), ['lost numbers']);
   assert.deepEqual(judge({ runs, commands: [command(100, 'volume restore --replace db1')] }), []);
+});
+
+test('history checker: a refusal, a command without a switch, and the removal of another copy are no consent', () => {
+  const runs = [database('a', 'h1:volume/db1', 0, 202), database('b', 'h2:volume/db1', 202, undefined, 'h2')];
+  const judgeAfter = (earlier: CommandRecord): string[] => judge({ runs, commands: [earlier] });
+  assert.deepEqual(
+    judgeAfter(command(200, 'volume restore --replace db1', 'Error: no backup', { outcome: 'failed' })),
+    ['lost numbers'],
+  );
+  assert.deepEqual(judgeAfter(command(20, 'volume use db1 h1')), ['lost numbers']);
+  assert.deepEqual(judgeAfter(command(200, 'volume rm --force h3:db1')), ['lost numbers']);
+  assert.deepEqual(judgeAfter(command(200, 'volume rm --force h1:db1')), []);
 });
 
 test('history checker: a deploy with a new volume must say that it starts empty', () => {
@@ -121,7 +134,13 @@ test('history checker: a request fails only with a fault, a line on its own site
   assert.deepEqual(judgeOutage(deploy(line.replace('blog', 'db'))), unannounced);
   assert.deepEqual(judgeOutage(deploy(line.replace('the update', 'each backup'))), unannounced);
   assert.deepEqual(judgeOutage(deploy(`${line}. Its routes' requests wait for up to 60 s`)), unannounced);
+  assert.deepEqual(judge(deploy(line), failBetween(101, 200)), unannounced);
   assert.deepEqual(judgeOutage({ commands: [command(100, 'service stop shop_db')] }), []);
+  assert.deepEqual(
+    judgeOutage({ commands: [command(100, 'service stop shop_db', '', { outcome: 'failed' })] }),
+    unannounced,
+  );
+  assert.deepEqual(judgeOutage({ commands: [command(100, 'join-token worker')] }), unannounced);
   assert.deepEqual(judgeOutage({ faults: [fault('power-loss', 100, 105)] }), []);
   assert.deepEqual(judgeOutage({ faults: [fault('power-loss', 20, 25)] }), unannounced);
 });

@@ -2,9 +2,14 @@
 import { posix } from 'node:path';
 import { SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun, RunMount } from '../backend.js';
+import { POSTGRES_TARGET } from '../project/project.js';
 import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
 
-const POSTGRES_DATA = '/var/lib/postgresql/data';
+/** For the work that follows a fault, such as a failover, and for that of a command which has not waited. */
+export const AFTERMATH: Millis = 30 * SECOND;
+
+/** What commands print once they have begun: a step of a deploy, or the progress of a service or a volume. */
+const WORK = /^(Creating|Updating|Removing|Rolling back|Copying) |^(?!Error|Warning|Downtime|Note|Target)\S+: /;
 
 export const formatTime = ({ start }: History, at: Millis): string => `${((at - start) / SECOND).toFixed(1)} s`;
 export const formatCommand = ({ args }: CommandRecord): string => args.join(' ');
@@ -19,7 +24,7 @@ export const isPostgres = ({ env, command }: ContainerRun): boolean =>
 
 /** Returns the mount in which the container's program keeps its data, with the real directory of that data. */
 export function findData(run: ContainerRun): RunMount | undefined {
-  const path = isPostgres(run) ? (run.env['PGDATA'] ?? POSTGRES_DATA) : run.env['DATA_DIR'];
+  const path = isPostgres(run) ? (run.env['PGDATA'] ?? POSTGRES_TARGET) : run.env['DATA_DIR'];
   const mount = run.mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`));
   if (path === undefined || !mount || mount.isReadOnly) return undefined;
   return { ...mount, directory: posix.join(mount.directory, posix.relative(mount.target, path)) };
@@ -35,6 +40,9 @@ export const hasFault = ({ faults }: History, host: string, during: Interval, ty
 export const isAbsent = ({ absences }: History, host: string, during: Interval): boolean =>
   absences.some((absence) => absence.host === host && overlaps(absence, during));
 
+export const isReadOnly = (command: CommandRecord): boolean =>
+  /^(status|node ls|join-token)/.test(formatCommand(command));
+
 /** Whether the managers may have gone on with the command's work after it had ended. */
 export function isUnfinished(command: CommandRecord): boolean {
   const line = formatCommand(command);
@@ -43,15 +51,16 @@ export function isUnfinished(command: CommandRecord): boolean {
 
 /** Whether the command has only been refused, before it began anything. */
 export const isRefused = ({ outcome, lines }: CommandRecord): boolean =>
-  outcome === 'failed' && !lines.some(({ text }) => /^(Creating|Updating|Removing) /.test(text));
+  outcome === 'failed' && !lines.some(({ text }) => WORK.test(text));
 
 /** Whether the operator has asked for this service to stop or to go, so that no `Downtime:` line is due. */
 export function isStopRequested(command: CommandRecord, service: string): boolean {
+  if (isRefused(command)) return false;
   const { args } = command;
   const [verb, stack] = [args.slice(0, 2).join(' '), service.slice(0, service.indexOf('_'))];
   if (['stack stop', 'stack rm'].includes(verb)) return args.includes(stack);
   if (['service stop', 'service rm'].includes(verb)) return args.includes(service);
   if (verb === 'service scale') return args.includes(`${service}=0`);
   if (verb === 'service rollback') return args.includes(service) && /replicas: \d+ -> 0$/m.test(getOutput(command));
-  return new RegExp(`^(Removing|-) service ${service}\\b`, 'm').test(getOutput(command)) && !isRefused(command);
+  return new RegExp(`^(Removing|-) service ${service}\\b`, 'm').test(getOutput(command));
 }

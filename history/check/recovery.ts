@@ -1,14 +1,13 @@
 /** The rules on getting back to a site that serves. */
 import { SECOND, type Millis } from '../../lib/clock.js';
-import { getOutput, type CallRecord, type History, type Site } from '../history.js';
-import { formatCommand, overlaps } from './facts.js';
+import { getOutput, type History, type Site } from '../history.js';
+import { AFTERMATH, formatCommand, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
-/** An automatic rollback has so long. The operator waits a little longer before the next command. */
-const ROLLBACK_TIME: Millis = 70 * SECOND;
+/** An automatic rollback has so long. The rule applies only if the operator has waited for it. */
+export const ROLLBACK_TIME: Millis = 70 * SECOND;
 /** A site counts as well if all its requests of this time have succeeded. */
 const STEADY_TIME: Millis = 4 * SECOND;
-const AFTERMATH: Millis = 30 * SECOND;
 
 export const AUTOMATIC_ROLLBACK = /^Rolling back stack |service rolled back|update rolled back/m;
 
@@ -21,10 +20,10 @@ export function checkFirstDeploy({ commands: [deploy], calls, recovery }: Histor
 }
 
 export function checkRollbacks({ commands, calls, faults }: History, site: Site): Violation[] {
-  const listCalls = (end: Millis): CallRecord[] =>
-    calls.filter(
-      (call) => call.site === site.name && overlaps(call, { start: end - STEADY_TIME, end }) && call.end <= end,
-    );
+  const isWellAt = (end: Millis): boolean => {
+    const last = calls.filter((call) => call.site === site.name && call.end > end - STEADY_TIME && call.end <= end);
+    return last.length > 0 && last.every(({ outcome }) => outcome === 'ok');
+  };
   return commands.flatMap((command, index) => {
     const { start, end, outcome, args } = command;
     const output = getOutput(command);
@@ -32,11 +31,8 @@ export function checkRollbacks({ commands, calls, faults }: History, site: Site)
       formatCommand(command).startsWith('stack deploy ') && outcome === 'failed' && AUTOMATIC_ROLLBACK.test(output);
     const deadline = end + ROLLBACK_TIME;
     if (!isRollback || !args.includes(site.stack) || (commands[index + 1]?.start ?? 0) < deadline) return [];
-    const before = listCalls(start);
-    const wasWell = before.length > 0 && before.every((call) => call.outcome === 'ok');
     const hasFault = faults.some((fault) => overlaps(fault, { start: start - AFTERMATH, end: deadline }));
-    const isBack = listCalls(deadline).some((call) => call.outcome === 'ok');
-    if (!wasWell || hasFault || isBack) return [];
+    if (!isWellAt(start) || hasFault || isWellAt(deadline)) return [];
     return { rule: 'failed rollback', site, at: deadline, output, message: `${site.name} stays down:\n${output}` };
   });
 }

@@ -1,7 +1,7 @@
 /** The rules on directories. They see only the containers and their real mounts. */
 import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
-import type { History, Site } from '../history.js';
+import { getOutput, type History, type Site } from '../history.js';
 import { describeRun, findData, getLife, hasFault, isAbsent, isPostgres, isStopRequested, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
@@ -67,6 +67,7 @@ export function checkDisplacements(history: History): Violation[] {
         (command) =>
           overlaps(command, since) &&
           (isStopRequested(command, first.service) ||
+            getOutput(command).includes('Rolling back stack') ||
             /^(leave|init|restore|node rm|stack restore)/.test(command.args.join(' '))),
       );
       const next = runs.find(({ service, start }) => service === first.service && start > first.start);

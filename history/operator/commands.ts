@@ -1,7 +1,6 @@
 /** The commands that the operator draws. Any of them may be refused. exclusions.ts lists the others. */
-import { SECOND } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
-import { AUTOMATIC_ROLLBACK } from '../check/recovery.js';
+import { AUTOMATIC_ROLLBACK, ROLLBACK_TIME } from '../check/recovery.js';
 import { getOutput, type CommandRecord } from '../history.js';
 import { applyEdit, repairRelease } from '../project/edits.js';
 import type { Service } from '../project/project.js';
@@ -21,8 +20,6 @@ export interface CommandKind {
 }
 
 export const EXTRA_SERVICE = 'extra';
-/** By then, an automatic rollback must have brought the site back. */
-export const ROLLBACK_TIME = 75 * SECOND;
 
 export const hasStack = ({ hasSwarm, stacks }: Operator): boolean => hasSwarm && stacks.has(MAIN_STACK);
 const hasNodes = ({ hasSwarm, nodes }: Operator): boolean => hasSwarm && nodes.length > 1;
@@ -71,7 +68,7 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
   ];
   const record = await operator.deploy(MAIN_STACK, flags.join(' '), { accepts: dice.chance(500) });
   if (record.outcome === 'failed' && AUTOMATIC_ROLLBACK.test(getOutput(record)))
-    await operator.waitUntilServing(ROLLBACK_TIME);
+    await operator.waitUntilSteady(ROLLBACK_TIME);
 }
 
 /** A second service on the data of the first, as to look into it. */

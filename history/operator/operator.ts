@@ -11,6 +11,7 @@ import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../pro
 /** The operator's checkout is on this host, so it stays a manager, and founds each new swarm. */
 export const HOME = 'h1';
 const COMMAND_TIMEOUT: Millis = 90 * SECOND;
+const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
 
 /** The part of a plan that the operator knows. */
@@ -191,6 +192,18 @@ export class Operator {
       await sleep(clock, POLL);
     }
     return true;
+  }
+
+  /** Like `waitUntilServing`, but it must go on serving. A broken release may serve for three seconds at a time. */
+  async waitUntilSteady(timeout: Millis): Promise<boolean> {
+    const { clock } = this.backend;
+    const deadline = clock.now() + timeout;
+    while (await this.waitUntilServing(deadline - clock.now())) {
+      const since = clock.now();
+      await sleep(clock, STEADY_TIME);
+      if (this.clients.isSteady(MAIN_STACK, since)) return true;
+    }
+    return false;
   }
 
   /** Mostly returns the main stack. */

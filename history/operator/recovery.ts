@@ -14,28 +14,23 @@ const NODE_TIMEOUT: Millis = 90 * SECOND;
 export async function recover(operator: Operator): Promise<void> {
   const { clock } = operator.backend;
   await restoreNodes(operator);
-  await restoreStack(operator);
+  await undoChanges(operator);
+  // A site that the operator has removed or broken needs its file again, and `status` cannot know that. Otherwise a
+  // deploy could hide that advice is missing.
+  let mayDeploy = !operator.isFileDeployed;
   const applied = new Set<string>();
   const deadline = clock.now() + TIMEOUT;
-  for (let wait = 15 * SECOND; !(await isSteady(operator, wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
+  for (let wait = 10 * SECOND; !(await operator.waitUntilSteady(wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
     const remedy = (await readRemedies(operator)).find((line) => !applied.has(line));
     if (clock.now() > deadline) return;
-    if (remedy === undefined) continue;
-    applied.add(remedy);
-    await applyRemedy(operator, remedy);
-    await restoreStack(operator);
+    if (remedy !== undefined) {
+      applied.add(remedy);
+      await applyRemedy(operator, remedy);
+    } else if (mayDeploy) {
+      mayDeploy = false;
+      await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
+    }
   }
-}
-
-/** A broken release may serve for three seconds at a time. */
-async function isSteady(operator: Operator, timeout: Millis): Promise<boolean> {
-  if (!(await operator.waitUntilServing(timeout))) return false;
-  const [{ clock }, { calls }] = [operator.backend, operator.clients];
-  const since = clock.now();
-  await sleep(clock, 6 * SECOND);
-  return (
-    !calls.some(({ start, outcome }) => start > since && outcome !== 'ok') && operator.waitUntilServing(3 * SECOND)
-  );
 }
 
 /** A node that has left may be listed as ready for a while. */
@@ -69,7 +64,7 @@ async function restoreNodes(operator: Operator): Promise<void> {
   }
 }
 
-async function restoreStack(operator: Operator): Promise<void> {
+async function undoChanges(operator: Operator): Promise<void> {
   const typed = (word: string): boolean => operator.commands.some(({ args }) => args.includes(word));
   // After a restore of the managers, the swarm may again have what the operator has undone since.
   const isRestored = operator.commands.some(({ args }) => args[0] === 'restore');
@@ -84,6 +79,5 @@ async function restoreStack(operator: Operator): Promise<void> {
     await operator.run(`stack start --detach ${MAIN_STACK}`);
   for (const { name } of typed('maintenance') ? operator.clients.sites : [])
     await operator.run(`route maintenance off ${name}`);
-  if (operator.isFileDeployed && !undoings.some((line) => line.includes(' scale '))) return;
-  await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
+  for (const line of undoings.filter((each) => each.startsWith('service scale '))) await operator.run(line);
 }

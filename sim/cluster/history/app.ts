@@ -1,4 +1,4 @@
-/** A model of the app's program, as history/README.md describes it. Its work takes no time, except for a commit. */
+/** A model of the app's program, as e2e/history/README.md describes it. Its work takes no time, except for a commit. */
 import type { SiteRequest, SiteResponse } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
