@@ -28,6 +28,10 @@ const getPath = (run: ContainerRun | undefined): string => getDirectory(run).rep
 const findLastCommand = ({ commands }: History, pattern: RegExp, time: number): CommandRecord | undefined =>
   commands.findLast((command) => command.start <= time && pattern.test(formatCommand(command)));
 
+/** Whether a node may have been down. A cut of a manager takes other nodes down. */
+const hasRecentFault = ({ faults }: History, time: number): boolean =>
+  faults.some((fault) => fault.type !== 'kill-container' && overlaps(fault, { start: time - AFTERMATH, end: time }));
+
 /** Matches two servers on one directory, and what becomes of that directory's data afterwards. */
 function matchTwoServers(isMeant: (first: ContainerRun, second: ContainerRun, history: History) => boolean): Matcher {
   return (violation, history) => {
@@ -79,12 +83,7 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
     description: 'A node that is down loses its server on shared storage to another node, while that server still runs',
     matches: matchTwoServers(
       (first, second, history) =>
-        isShared(first) &&
-        first.host !== second.host &&
-        history.faults.some(
-          (fault) =>
-            fault.type !== 'kill-container' && overlaps(fault, { start: second.start - AFTERMATH, end: second.start }),
-        ),
+        isShared(first) && first.host !== second.host && hasRecentFault(history, second.start),
     ),
   },
   'rename-with-another-edit': {
@@ -97,9 +96,15 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
     description: 'A second server starts on a folder, if the device of its volume names that through a symbolic link',
     matches: matchTwoServers((first, second) => first.service !== second.service && isBindVolume(second)),
   },
-  'successor-beside-task-on-bind-volume': {
-    description: 'A node that returns starts a server on a volume with "o: bind" before its old task there has stopped',
-    matches: matchTwoServers((first, second) => first.service === second.service && isBindVolume(second)),
+  'successor-on-returning-node': {
+    description: 'A node that was down starts the next server on a host folder before its old task there has stopped',
+    matches: matchTwoServers(
+      (first, second, history) =>
+        first.service === second.service &&
+        first.host === second.host &&
+        !getPath(first).startsWith('volume/') &&
+        hasRecentFault(history, second.start),
+    ),
   },
   'rollback-held-by-new-service': {
     description: 'The volume of a service that a release adds is taken for newer data, and holds the rollback',
@@ -205,6 +210,13 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       history.commands.some(
         ({ outcome, args, start }) => start < violation.at && (outcome === 'unknown' || args.includes('--detach')),
       ),
+  },
+  'failed-restore-is-all-well': {
+    description: 'After a restore that has failed halfway, the stack stays stopped, and status says that all is well',
+    matches: (violation, history) =>
+      violation.rule === 'no recovery' &&
+      /All is well.*stopped by a user/s.test(violation.output) &&
+      history.commands.some((command) => getOutput(command).includes('so no service runs: restore again')),
   },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',

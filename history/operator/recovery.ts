@@ -29,6 +29,7 @@ export async function recover(operator: Operator): Promise<void> {
     } else if (mayDeploy) {
       mayDeploy = false;
       await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
+      await startStack(operator);
     }
   }
 }
@@ -62,22 +63,30 @@ async function restoreNodes(operator: Operator): Promise<void> {
     if (row.isReady && !row.isActive) await operator.run(`node update --availability active ${row.id}`);
     if (!row.isReady && countReady(rows, row.host) > 0) await removeNode(operator, row, rows, '--force');
   }
+  if (!operator.project.services.some(({ hasStandby }) => hasStandby)) return;
+  // A file with a standby is refused without them.
+  const managers = operator.topology.hosts.slice(0, operator.topology.managers);
+  for (const { id, host, isReady, isManager } of rows)
+    if (isReady && !isManager && managers.includes(host)) await operator.run(`node promote ${id}`);
+}
+
+const hasTyped = ({ commands }: Operator, word: string): boolean => commands.some(({ args }) => args.includes(word));
+
+/** A rollback or a restore may bring back a stop that the operator has undone, and a deploy starts nothing. */
+async function startStack(operator: Operator): Promise<void> {
+  if (hasTyped(operator, 'stop')) await operator.run(`stack start --detach ${MAIN_STACK}`);
 }
 
 async function undoChanges(operator: Operator): Promise<void> {
-  const typed = (word: string): boolean => operator.commands.some(({ args }) => args.includes(word));
-  // After a restore of the managers, the swarm may again have what the operator has undone since.
-  const isRestored = operator.commands.some(({ args }) => args[0] === 'restore');
   const repair = repairRelease(operator.project);
   if (repair) operator.edit(repair);
-  if (typed(EXTRA_SERVICE)) await operator.run(`service rm ${EXTRA_SERVICE}`);
-  if (typed(SECOND_STACK)) await operator.run(`stack rm ${SECOND_STACK}`);
+  if (hasTyped(operator, EXTRA_SERVICE)) await operator.run(`service rm ${EXTRA_SERVICE}`);
+  if (hasTyped(operator, SECOND_STACK)) await operator.run(`stack rm ${SECOND_STACK}`);
   operator.clients.leaveStack(SECOND_STACK);
   const undoings = [...operator.undoings];
   operator.undoings.clear();
-  if (isRestored || undoings.some((line) => line.includes(' start ')))
-    await operator.run(`stack start --detach ${MAIN_STACK}`);
-  for (const { name } of typed('maintenance') ? operator.clients.sites : [])
+  await startStack(operator);
+  for (const { name } of hasTyped(operator, 'maintenance') ? operator.clients.sites : [])
     await operator.run(`route maintenance off ${name}`);
   for (const line of undoings.filter((each) => each.startsWith('service scale '))) await operator.run(line);
 }
