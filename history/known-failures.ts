@@ -75,8 +75,9 @@ const matchDependency =
     return violation.calls.every((call) => call.status >= 500 && lines.some((line) => overlaps(line, call)));
   };
 
-const hasUsedBefore = ({ runs }: History, server: ContainerRun | undefined): boolean =>
-  runs.some((run) => run.start < (server?.start ?? 0) && getPath(run) === getPath(server));
+/** Returns the servers that have had the same path before, on any host. */
+const listEarlierRuns = ({ runs }: History, server: ContainerRun | undefined): ContainerRun[] =>
+  runs.filter((run) => run.start < (server?.start ?? 0) && getPath(run) === getPath(server));
 
 export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   'failover-on-shared-storage': {
@@ -112,7 +113,9 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   },
   'rollback-held-by-unwritten-volume': {
     description: 'A volume to which nothing has written is taken for newer data, and holds the rollback',
-    matches: matchOutput(/would get older data from the volume \w+_static-/),
+    matches: matchOutput(
+      /would get older data from the volume \w+_static-|Rolling back stack .* though it has since used the \w+ \S*notes\d/,
+    ),
   },
   'new-swarm-on-stale-copy': {
     description: 'A new swarm starts a server on the copy that a move has replaced',
@@ -135,6 +138,14 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
           getPath(violation.reader) === getPath(violation.writer)
         : violation.rule === 'separated volume' &&
           violation.directories.every((each) => /^h\d+:\/srv\/data\//.test(each)),
+  },
+  'node-rm-forgets-host-folder': {
+    description: 'After "node rm --force", a server starts on the empty folder of another host, with only a warning',
+    matches: matchLoss(({ reader, writer, at }, history) => {
+      const removal = findLastCommand(history, /^node rm /, at);
+      const isNamed = removal !== undefined && getOutput(removal).includes(`${getSource(reader)} (`);
+      return isNamed && reader?.host !== writer?.host && getPath(reader) === getPath(writer);
+    }),
   },
   'tmpfs-volume-on-two-nodes': {
     description: 'Services that share a volume with "type: tmpfs" run on different nodes, and share nothing',
@@ -160,16 +171,17 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       ({ reader, writer }, history) =>
         getSource(reader) === getSource(writer) &&
         getPath(reader) !== getPath(writer) &&
-        hasUsedBefore(history, reader),
+        listEarlierRuns(history, reader).length > 0,
     ),
   },
   'return-with-other-target': {
-    description: 'A return to older data needs no consent if the target of the mount changes too',
+    description: 'A return to older data needs no consent if the target of the mount has changed since',
     matches: matchLoss(
       ({ reader, writer }, history) =>
-        getTarget(reader) !== getTarget(writer) &&
         getPath(reader) !== getPath(writer) &&
-        hasUsedBefore(history, reader),
+        listEarlierRuns(history, reader).some((run) =>
+          [run, writer].some((each) => getTarget(each) !== getTarget(reader)),
+        ),
     ),
   },
   'conversion-without-hold': {

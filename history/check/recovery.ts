@@ -1,7 +1,8 @@
 /** The rules on getting back to a site that serves. */
 import { SECOND, type Millis } from '../../lib/clock.js';
+import type { ContainerRun } from '../backend.js';
 import { getOutput, type History, type Site } from '../history.js';
-import { AFTERMATH, formatCommand, overlaps } from './facts.js';
+import { AFTERMATH, findData, formatCommand, getLife, isPostgres, listSiteRuns, overlaps } from './facts.js';
 import type { Violation } from './violation.js';
 
 /** An automatic rollback has so long. The rule applies only if the operator has waited for it. */
@@ -19,20 +20,30 @@ export function checkFirstDeploy({ commands: [deploy], calls, recovery }: Histor
   ];
 }
 
-export function checkRollbacks({ commands, calls, faults }: History, site: Site): Violation[] {
+/** Whether a rollback had to choose between the site and data, which only a person may do. */
+function wouldLoseData({ calls, runs }: History, output: string): boolean {
+  const newer = [...output.matchAll(/has since used the (?:volume|folder) (\S+)/g)].map(([, source]) => source);
+  const hasWritten = (run: ContainerRun): boolean =>
+    isPostgres(run) || calls.some(({ server, request }) => server === run.id && request.type === 'add');
+  return runs.some((run) => newer.includes(findData(run)?.source) && hasWritten(run));
+}
+
+export function checkRollbacks(history: History, site: Site): Violation[] {
+  const { commands, calls, faults } = history;
+  const broken = listSiteRuns(history, site, 'SITE').filter(({ env }) => 'DEFECT' in env);
   const isWellAt = (end: Millis): boolean => {
     const last = calls.filter((call) => call.site === site.name && call.end > end - STEADY_TIME && call.end <= end);
-    return last.length > 0 && last.every(({ outcome }) => outcome === 'ok');
+    const isBroken = broken.some((run) => overlaps(getLife(run), { start: end - STEADY_TIME, end }));
+    return !isBroken && last.length > 0 && last.every(({ outcome }) => outcome === 'ok');
   };
   return commands.flatMap((command, index) => {
     const { start, end, outcome, args } = command;
-    const output = getOutput(command);
-    const isRollback =
-      formatCommand(command).startsWith('stack deploy ') && outcome === 'failed' && AUTOMATIC_ROLLBACK.test(output);
-    const deadline = end + ROLLBACK_TIME;
-    if (!isRollback || !args.includes(site.stack) || (commands[index + 1]?.start ?? 0) < deadline) return [];
+    const [output, deadline] = [getOutput(command), end + ROLLBACK_TIME];
+    const isDeploy = formatCommand(command).startsWith('stack deploy ') && args.includes(site.stack);
+    if (!isDeploy || outcome !== 'failed' || !AUTOMATIC_ROLLBACK.test(output)) return [];
+    const hasWaited = (commands[index + 1]?.start ?? 0) >= deadline;
     const hasFault = faults.some((fault) => overlaps(fault, { start: start - AFTERMATH, end: deadline }));
-    if (!isWellAt(start) || hasFault || isWellAt(deadline)) return [];
+    if (!hasWaited || hasFault || !isWellAt(start) || isWellAt(deadline) || wouldLoseData(history, output)) return [];
     return { rule: 'failed rollback', site, at: deadline, output, message: `${site.name} stays down:\n${output}` };
   });
 }

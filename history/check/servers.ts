@@ -1,8 +1,19 @@
 /** The rules on directories. They see only the containers and their real mounts. */
 import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
-import { getOutput, type History, type Site } from '../history.js';
-import { describeRun, findData, getLife, hasFault, isAbsent, isPostgres, isStopRequested, overlaps } from './facts.js';
+import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
+import {
+  describeRun,
+  findData,
+  formatCommand,
+  getLife,
+  isUnfinished,
+  hasFault,
+  isAbsent,
+  isPostgres,
+  isStopRequested,
+  overlaps,
+} from './facts.js';
 import type { Violation } from './violation.js';
 
 type Pair = readonly [first: ContainerRun, second: ContainerRun];
@@ -54,26 +65,31 @@ export function checkSingleServers(history: History): Violation[] {
   });
 }
 
+/** Whether the operator may have taken the service's directory from it in that time, or has let a rollback do so. */
+function isGivenUp({ commands }: History, service: string, during: Interval): boolean {
+  const replacesServices = (command: CommandRecord): boolean =>
+    /^(leave|init|restore|node rm|stack restore)/.test(formatCommand(command)) ||
+    getOutput(command).includes('Rolling back stack');
+  const deploy = commands.findLast(({ args, start }) => args[1] === 'deploy' && start < during.end);
+  const mayRollBack = deploy !== undefined && isUnfinished(deploy) && deploy.args.includes('--rollback-on-failure');
+  return (
+    mayRollBack ||
+    commands.some((each) => overlaps(each, during) && (isStopRequested(each, service) || replacesServices(each)))
+  );
+}
+
 /** A second server that waits must not take the directory between two tasks of the first. */
 export function checkDisplacements(history: History): Violation[] {
-  const { commands, runs } = history;
   return groupServers(history).flatMap((servers) =>
     servers.flatMap((second, index) => {
       const first = servers[index - 1];
       if (!first || !isPostgres(first) || first.service === second.service || getLife(first).end > second.start)
         return [];
-      const since = { start: first.start, end: second.start };
-      const isGivenUp = commands.some(
-        (command) =>
-          overlaps(command, since) &&
-          (isStopRequested(command, first.service) ||
-            getOutput(command).includes('Rolling back stack') ||
-            /^(leave|init|restore|node rm|stack restore)/.test(command.args.join(' '))),
-      );
-      const next = runs.find(({ service, start }) => service === first.service && start > first.start);
+      const next = history.runs.find(({ service, start }) => service === first.service && start > first.start);
       const hasMoved = next !== undefined && findData(next)?.directory !== findData(first)?.directory;
+      if (hasMoved || isGivenUp(history, first.service, { start: first.start, end: second.start })) return [];
       const message = `${describeRun(second)} takes the place of ${first.service}, which nobody has stopped`;
-      return isGivenUp || hasMoved ? [] : { rule: 'displaced server', at: second.start, message, first, second };
+      return { rule: 'displaced server', at: second.start, message, first, second };
     }),
   );
 }

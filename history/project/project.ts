@@ -126,16 +126,17 @@ const drawBlog: DrawSite = (dice, topology) => {
   const files = dice.chance(400) && { storage: createStorage('volume', 'files'), target: '/var/www/html' };
   const own = files || { replicas: dice.pick([1, 2]) };
   const storage = createStorage(hasStandby ? 'volume' : dice.pick(DATA_STORAGE), 'db');
+  const check = dice.chance(700) ? 'healthcheck' : 'none';
   const database = createService('db', 'postgres', {
     neededBy: 'blog',
     storage,
     target: POSTGRES_TARGET,
-    check: dice.chance(700) ? 'healthcheck' : 'none',
+    check,
     hasStandby,
     hasCustomImage,
     hasClientVariables: dice.chance(300),
     ...(!hasStandby && drawPin(dice, topology, storage)),
-    ...(!hasCustomImage && dice.chance(100) && { update: { order: 'start-first' } }),
+    ...(!hasCustomImage && dice.chance(100) && check !== 'none' && { update: { order: 'start-first' } }),
   });
   return [drawServer(dice, 'blog', { site: drawExposure(dice), ...own }), database];
 };
