@@ -31,6 +31,7 @@ import type { VolumeOptions, VolumeOptionsInput } from './gen/swarm/v1/VolumeOpt
 import type { VolumeCopy, VolumeCopyInput } from './gen/swarm/v1/VolumeCopy.js';
 import type { VolumeOperation, VolumeOperationInput } from './gen/swarm/v1/VolumeOperation.js';
 import type { VolumePolicy, VolumePolicyInput } from './gen/swarm/v1/VolumePolicy.js';
+import type { WriteRecord, WriteRecordInput } from './gen/swarm/v1/WriteRecord.js';
 import { getCodec } from './messages.js';
 
 function createMaker<Input extends object, Output extends object>(name: string): (input?: Partial<Input>) => Output {
@@ -67,3 +68,4 @@ export const makeStandbyStatus = createMaker<StandbyStatusInput, StandbyStatus>(
 export const makeVolumeCopy = createMaker<VolumeCopyInput, VolumeCopy>('VolumeCopy');
 export const makeVolumeOperation = createMaker<VolumeOperationInput, VolumeOperation>('VolumeOperation');
 export const makeVolumePolicy = createMaker<VolumePolicyInput, VolumePolicy>('VolumePolicy');
+export const makeWriteRecord = createMaker<WriteRecordInput, WriteRecord>('WriteRecord');

@@ -1,9 +1,9 @@
 /** Normalizes the volumes and host folders that a task mounts, so that mounts of the same files can be recognized. */
-import { posix } from 'node:path';
-import type { Mount } from '../../proto/types.js';
+import type { Mount, Node } from '../../proto/types.js';
 import { isUserPath, isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
+import { classifyStorage } from './storage.js';
 
 export interface DataDirectory {
   /** The volume's name, "TYPE:SERVER" for an export of a file server, or "" for a folder of the host. */
@@ -21,44 +21,60 @@ export interface DirectoryMount {
   /** The directory as the mount names it, without resolving driver options, which not every user may see. */
   named: DataDirectory;
   isWritable: boolean;
-  /** The volume is an export of a file server, so all nodes reach the same files. */
-  isRemote: boolean;
+  /** The mount with its templates expanded, for `classifyStorage`. */
+  expanded: Mount;
 }
 
 const VOLUME_FOLDER = /\/volumes\/([^/]+)\/_data(\/.*)?$/;
-const REMOTE_TYPES = new Set(['nfs', 'nfs4', 'cifs', 'smb3']);
 
 /** Omits system paths, anonymous volumes, and sources that depend on the node or on the task's id. */
 export function listDirectoryMounts(task: MountingTask): DirectoryMount[] {
   return task.spec.container_spec.mounts.flatMap((mount) => {
-    const name = mount.type === 'tmpfs' ? undefined : resolveNodeIndependentVolumeName(mount.source, task);
-    if (!name || (mount.type === 'bind' && !isUserPath(cleanPath(name)))) return [];
+    const expanded = expandMount(mount, task);
+    if (!expanded || (mount.type === 'bind' && !isUserPath(cleanPath(expanded.source)))) return [];
     const { source, target, read_only, volume_options } = mount;
     const named =
-      mount.type === 'bind' ? parseHostPath(name) : { volume: name, path: cleanPath(volume_options?.subpath ?? '') };
-    return { source, target: cleanPath(target), isWritable: !read_only, named, ...locateMount(mount, named) };
+      mount.type === 'bind'
+        ? parseHostPath(expanded.source)
+        : { volume: expanded.source, path: cleanPath(volume_options?.subpath ?? '') };
+    const directory = locateMount(expanded);
+    return { source, target: cleanPath(target), isWritable: !read_only, named, directory, expanded };
   });
 }
 
-/**
- * Resolves driver options. Volumes with different names are the same directory if their options name the same folder or
- * export.
- */
-function locateMount({ volume_options }: Mount, named: DataDirectory): Pick<DirectoryMount, 'directory' | 'isRemote'> {
-  const { path } = named;
-  const { device = '', o = '', type: fileSystem = '' } = volume_options?.driver_config?.options ?? {};
-  const options = o.split(',').map((option) => option.trim());
-  if (device.startsWith('/') && options.some((option) => option === 'bind' || option === 'rbind'))
-    return { directory: parseHostPath(posix.join(device, path)), isRemote: false };
-  if (device === '' || !REMOTE_TYPES.has(fileSystem)) return { directory: named, isRemote: false };
-  const colonIndex = device.indexOf(':');
-  const address = options.find((option) => option.startsWith('addr='))?.slice('addr='.length);
-  const server = address ?? device.slice(0, Math.max(colonIndex, 0));
-  return {
-    directory: { volume: `${fileSystem}:${server}`, path: cleanPath(`${device.slice(colonIndex + 1)}/${path}`) },
-    isRemote: true,
-  };
+function expandMount(mount: Mount, task: MountingTask): Mount | undefined {
+  const source = mount.type === 'tmpfs' ? undefined : resolveNodeIndependentVolumeName(mount.source, task);
+  const { volume_options: volume } = mount;
+  const driver = volume?.driver_config;
+  const template = driver?.options['device'] ?? '';
+  const device = resolveNodeIndependentVolumeName(template, task);
+  if (!source || device === undefined) return undefined;
+  if (!driver || device === template) return source === mount.source ? mount : { ...mount, source };
+  const driver_config = { ...driver, options: { ...driver.options, device } };
+  return { ...mount, source, volume_options: { ...volume, driver_config } };
 }
+
+/**
+ * Returns where the files of an expanded mount really are. Volumes with different names are the same directory if their
+ * options name the same folder or export. `node` resolves symbolic links.
+ */
+export function locateMount(mount: Mount, node?: Node): DataDirectory {
+  const storage = classifyStorage(mount, node);
+  const subpath = cleanPath(mount.volume_options?.subpath ?? '');
+  if (storage.kind !== 'folder' && storage.kind !== 'shared') return { volume: storage.name, path: subpath };
+  const path = cleanPath(storage.path + subpath);
+  return storage.kind === 'shared' && storage.fileSystem !== ''
+    ? { volume: storage.fileSystem, path }
+    : parseHostPath(path);
+}
+
+/** Whether the mount leads to a shared file system on one of the nodes. */
+export const isOnSharedStorage = ({ expanded }: DirectoryMount, nodes: readonly Node[]): boolean =>
+  [undefined, ...nodes].some((node) => classifyStorage(expanded, node).kind === 'shared');
+
+/** Returns the name of the database whose files the node has found in the mount's directory, or undefined. */
+export const findDatabaseByFiles = ({ named }: DirectoryMount, node: Node | undefined): string | undefined =>
+  node?.description?.write_records.find((record) => record.database !== '' && isSameDirectory(record, named))?.database;
 
 /** A bind mount may point into the engine's folder of a volume. The result is then that volume. */
 export function parseHostPath(path: string): DataDirectory {

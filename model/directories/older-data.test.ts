@@ -10,7 +10,7 @@ const HOUR = 3_600_000;
 
 /** `until`: in hours. Without it, the volume is in use. */
 const wrote = (service: string, volume: string, epoch: number, until?: number, target = '/db'): NodeWriteRecord => ({
-  ...{ service, volume, epoch, target, stack: 'shop', path: '/', node: 'h1', is_project_folder: false },
+  ...{ service, volume, epoch, target, stack: 'shop', path: '/', node: 'h1', is_project_folder: false, database: '' },
   last_write: formatRfc3339((until ?? 0) * HOUR),
   in_use: until === undefined,
 });

@@ -80,6 +80,7 @@ export function buildWriteRecords(
       target,
       ...directory,
       is_project_folder: project !== undefined,
+      database: '',
     };
   });
 }

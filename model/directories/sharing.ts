@@ -21,6 +21,7 @@ import {
   areOverlapping,
   formatDirectory,
   isHostFolder,
+  isOnSharedStorage,
   isStatePath,
   listDirectoryMounts,
   parseHostPath,
@@ -252,6 +253,13 @@ function holdsState([own, { directory, target }]: MountedWorkload, other: Worklo
 export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
   verdict === 'server' ||
   (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
+
+/** Whether both mounts lead to the same files, although their tasks are on different nodes. */
+export const isSharedStorage = (
+  { own, other }: MountOverlap,
+  ownNodes: readonly Node[],
+  otherNodes: readonly Node[],
+): boolean => isOnSharedStorage(own, ownNodes) && isOnSharedStorage(other, otherNodes);
 
 /**
  * Describes the conflict, without a final period. `holder` uses the directory, and `own` wants to use it. A mount's

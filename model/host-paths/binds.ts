@@ -1,5 +1,6 @@
 /** Classifies the host paths that tasks bind-mount: system paths, and paths in which a task may keep data. */
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { findHostFolder } from '../directories/storage.js';
 import { SHARED_PATHS_LABEL } from '../labels.js';
 import { isSoleUser } from '../volume/binding.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
@@ -34,10 +35,10 @@ export const mayHaveData = (path: string): boolean =>
  */
 export const isUserPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
 
-/** Returns the sources of the writable bind mounts that may have data. They may be templates. */
+/** Returns the writable host folders that may have data. They may be templates. */
 export function listWritableFolders({ container_spec: { mounts } }: TaskSpec): string[] {
-  const writable = mounts.filter(({ type, source, read_only }) => type === 'bind' && !read_only && mayHaveData(source));
-  return [...new Set(writable.map(({ source }) => trimTrailingSlash(source)))].sort();
+  const writable = mounts.flatMap((mount) => (mount.read_only ? [] : (findHostFolder(mount) ?? [])));
+  return [...new Set(writable.filter(mayHaveData).map(trimTrailingSlash))].sort();
 }
 
 /** Returns the writable host folders, except those that a user has declared to be the same on all nodes. */
@@ -55,15 +56,17 @@ export interface HostBind {
 }
 
 /**
- * Returns the host paths that a task bind-mounts, each once. Omits templated paths that depend on the node or on the
+ * Returns the host paths that a task mounts, each once. Omits templated paths that depend on the node or on the
  * task's id, since nodes are not queried about those.
  */
 export function listHostBinds(task: MountingTask): HostBind[] {
   const { mounts } = task.spec.container_spec;
-  if (!mounts.some(({ type }) => type === 'bind')) return [];
+  if (mounts.length === 0) return [];
   const binds = new Map<string, HostBind>();
-  for (const { type, source, read_only, bind_options } of mounts) {
-    const expanded = type === 'bind' ? resolveNodeIndependentVolumeName(source, task) : undefined;
+  for (const mount of mounts) {
+    const { read_only, bind_options } = mount;
+    const source = findHostFolder(mount) ?? '';
+    const expanded = resolveNodeIndependentVolumeName(source, task);
     if (!expanded?.startsWith('/') || expanded.includes('\0')) continue;
     const path = cleanPath(expanded);
     const existing = binds.get(path);

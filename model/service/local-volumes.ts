@@ -1,16 +1,14 @@
 /** Finds a task's local volumes: named volumes whose data exists only on one node. Pure. */
+import { classifyStorage } from '../directories/storage.js';
 import { expandForNode } from '../template/context.js';
 import type { Node, Task, TaskSpec } from '../../proto/types.js';
 
 /**
- * Returns the named volumes whose data is on the task's node. The names are those in the specification, and may be
- * templates. Volumes with driver options or another driver are left out, since every node may reach their data.
+ * Returns the named volumes whose data is in the engine's folder on the task's node. The names are those in the
+ * specification, and may be templates.
  */
 export function listLocalVolumes({ container_spec: { mounts } }: TaskSpec): string[] {
-  const local = mounts.filter(({ type, source, volume_options: options }) => {
-    const { name = '', options: driver = {} } = options?.driver_config ?? {};
-    return type === 'volume' && source !== '' && (name === '' || name === 'local') && Object.keys(driver).length === 0;
-  });
+  const local = mounts.filter((mount) => mount.source !== '' && classifyStorage(mount).kind === 'volume');
   return [...new Set(local.map(({ source }) => source))].sort();
 }
 

@@ -153,7 +153,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "SetStackVariablesRequest": () => ({ set: [], remove: [], stack: "", imported_file: "", dry_run: false }),
   "VariableSetting": () => ({ derived_from: [], name: "", value: "", generate: false, visibility: "as_before" }),
   "HostPath": () => ({ services: [], path: "", content: "unknown", shared: false, written: false, asked_after: 0, real_path: "" }),
-  "WriteRecord": () => ({ service: "", target: "", volume: "", path: "", is_project_folder: false, epoch: 0, last_write: "", in_use: false, stack: "" }),
+  "WriteRecord": () => ({ service: "", target: "", volume: "", path: "", is_project_folder: false, epoch: 0, last_write: "", in_use: false, stack: "", database: "" }),
   "FindHostPathsRequest": () => ({ paths: [] }),
   "FindHostPathsResponse": () => ({ paths: [], unanswered_node_ids: [] }),
   "FoundHostPath": () => ({ node_ids: [], path: "" }),

@@ -131,6 +131,7 @@ const writeRecordRule = fields<WriteRecord>({
   epoch: integerBetween(0, limits.data_epoch_max),
   last_write: time,
   in_use: anything,
+  database: anything,
 });
 
 /**

@@ -130,6 +130,7 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderDataMo
         target: mount.target,
         node: node ? getNodeName(node) : '',
         is_project_folder: true,
+        database: '',
         ...times,
       };
       return listTrackedMounts(buildFirstSlotTask(spec))

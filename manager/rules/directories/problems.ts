@@ -27,6 +27,7 @@ import {
   toWorkload,
   findMountOverlaps,
   isConflict,
+  isSharedStorage,
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
@@ -47,7 +48,6 @@ import {
   needsConsent,
   withoutServices,
 } from './older-data.js';
-import { isSharedStorage } from './storage.js';
 
 export interface ProposedServices {
   /** The specifications to create, or to update if a service has the same name. */

@@ -5,7 +5,12 @@
  * keeps its data there. A node's "write records" say which services have run there with which writable directories.
  * Pure.
  */
-import { isHostFolder, isSameDirectory, type DataDirectory } from '../../../model/directories/directory.js';
+import {
+  isHostFolder,
+  isOnSharedStorage,
+  isSameDirectory,
+  type DataDirectory,
+} from '../../../model/directories/directory.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
@@ -14,6 +19,7 @@ import {
   findMountOverlaps,
   hasServerData,
   isConflict,
+  isSharedStorage,
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
@@ -27,7 +33,6 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, WriteRecord } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { describeUnacceptedData, findUnacceptedData, hasSameDirectories } from '../directories/older-data.js';
-import { isOnNetworkStorage, isSharedStorage } from '../directories/storage.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
@@ -249,7 +254,7 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   #findOnOtherNodes(node: Node): DirectoryHolder[] {
-    if (!this.#workload.mounts.some((mount) => isOnNetworkStorage(mount, [node]))) return [];
+    if (!this.#workload.mounts.some((mount) => isOnSharedStorage(mount, [node]))) return [];
     const view = this.#view;
     this.#remoteTasks ??= [...view.tasks.values()].filter(
       (task) =>

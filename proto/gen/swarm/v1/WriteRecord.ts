@@ -12,6 +12,7 @@ export interface WriteRecordInput {
   'last_write'?: (string);
   'in_use'?: (boolean);
   'stack'?: (string);
+  'database'?: (string);
 }
 
 export interface WriteRecord {
@@ -24,4 +25,5 @@ export interface WriteRecord {
   'last_write': (string);
   'in_use': (boolean);
   'stack': (string);
+  'database': (string);
 }
