@@ -7,6 +7,7 @@ import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { recognizeServer } from '../directories/servers.js';
+import { hasState } from '../directories/state.js';
 import { UNSET_ORDER_LEVEL } from '../features/table.js';
 import { withoutDigest } from '../image/reference.js';
 import { mayBeReproducible } from '../project/mounts.js';
@@ -54,8 +55,8 @@ export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): b
     hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&
     project_mounts.some((mount) => mount.volume === source && mount.file !== '' && mayBeReproducible(mount));
-  const writesToHost = mounts.some(({ type, read_only }) => type === 'bind' && !read_only);
-  return devices.length === 0 && !writesToHost && !findExclusiveResource(spec, { cluster, isUnwritten });
+  const isStateful = mounts.some((mount) => hasState('default_order', mount) && !isUnwritten(mount.source));
+  return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { cluster, isUnwritten });
 }
 
 /** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */

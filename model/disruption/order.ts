@@ -1,6 +1,6 @@
 /** Decides whether the replacement of a task starts before the old task stops, and why. */
-import type { Cluster, Mount, ServiceSpec } from '../../proto/types.js';
-import { mayHaveData } from '../host-paths/binds.js';
+import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import { hasState } from '../directories/state.js';
 import { findQuorumGroup } from './members.js';
 
 /** The actions that replace a task. Drains, rebalances and reboots `move` it to another node. */
@@ -70,15 +70,12 @@ export function findExclusiveResource(
 ): DisruptionReason | undefined {
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };
-  const mount = container.mounts.find((candidate) => holdsState(candidate, isUnwritten));
+  const mount = container.mounts.find(
+    (candidate) => hasState('move_order', candidate) && !isUnwritten(candidate.source),
+  );
   if (mount) return { code: mount.type === 'bind' ? 'folder' : 'volume', subject: mount.source || mount.target };
   const port = spec.endpoint_spec?.ports.find(({ publish_mode }) => publish_mode === 'host');
   if (port) return { code: 'host_port', subject: String(port.published_port || port.target_port) };
   const group = findQuorumGroup(spec, cluster);
   return group && { code: 'member', subject: group.name };
-}
-
-function holdsState({ type, source, read_only }: Mount, isUnwritten: TaskOrderContext['isUnwritten']): boolean {
-  if (read_only || type === 'tmpfs') return false;
-  return type === 'bind' ? mayHaveData(source) : !isUnwritten(source);
 }

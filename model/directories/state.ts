@@ -1,0 +1,58 @@
+/** Defines when a mount has state. The rules differ in how much evidence they need, and `LEVEL_NEEDED` shows how. */
+import type { Mount } from '../../proto/types.js';
+import { mayHaveData } from '../host-paths/binds.js';
+import type { MountingTask } from '../volume/names.js';
+import { isTaskCachePath } from '../volume/shadows.js';
+import { isStatePath } from './directory.js';
+import { isDatabasePath } from './servers.js';
+import { classifyStorage } from './storage.js';
+
+const LEVELS = [
+  'none', // read-only, or memory that no other task can mount
+  'system', // a socket or system folder of the host
+  'files', // a cache, or a host folder that probably has code, pages or media
+  'data', // any other volume
+  'state', // a volume or folder at a target where programs keep their state, such as /data
+] as const;
+type StateLevel = (typeof LEVELS)[number];
+
+/** The more a wrong answer would cost a working setup, the higher the level. */
+const LEVEL_NEEDED = {
+  /** Updates do not default to start-first. */
+  default_order: 'system',
+  /** A move stops the old task first. */
+  move_order: 'files',
+  /** A return to older data needs consent. */
+  older_data: 'data',
+  /** A deploy refuses a copy of the service on the same directory. */
+  copy: 'state',
+} satisfies Record<string, StateLevel>;
+type StateRule = keyof typeof LEVEL_NEEDED;
+
+const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
+
+export const hasState = (rule: StateRule, mount: Mount): boolean => isEnough(classifyMount(mount), rule);
+
+/**
+ * Whether the directories that a task has had at `target` hold data, rather than a cache or deployed code.
+ * `areHostFolders`: none of them is a volume.
+ */
+export const holdsData = (task: MountingTask, target: string, areHostFolders: boolean): boolean =>
+  !isTaskCachePath(task, target) && isEnough(classifyTarget(target, areHostFolders), 'older_data');
+
+const isEnough = (level: StateLevel, rule: StateRule): boolean =>
+  LEVELS.indexOf(level) >= LEVELS.indexOf(LEVEL_NEEDED[rule]);
+
+function classifyMount(mount: Mount): StateLevel {
+  const storage = classifyStorage(mount);
+  if (mount.read_only || (storage.kind === 'memory' && storage.name === '')) return 'none';
+  if (storage.kind === 'memory') return 'files';
+  if (storage.kind === 'folder' && !mayHaveData(storage.path)) return 'system';
+  return classifyTarget(mount.target.replace(/\/+$/, ''), storage.kind === 'folder');
+}
+
+function classifyTarget(target: string, isHostFolder: boolean): StateLevel {
+  if (CACHE_PATH.test(target)) return 'files';
+  if (isStatePath(target) || isDatabasePath(target)) return 'state';
+  return isHostFolder ? 'files' : 'data';
+}
