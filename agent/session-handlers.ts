@@ -10,7 +10,7 @@ import type { SampleOutbox } from './usage/outbox.js';
 import type { TaskWithdrawer } from './withdrawal.js';
 import type { TaskWorker } from './worker.js';
 
-interface SessionConsumers {
+export interface SessionConsumers {
   worker: TaskWorker;
   networkSession: NetworkSessionHandler;
   /** Takes this node's tasks out of all nodes' load balancing before the host stops. */

@@ -1,0 +1,33 @@
+/**
+ * Gives the parts that the task worker depends on, such as networks and images, access to the worker. It is created
+ * after them, once the agent's state is loaded. Until then, every answer is the cautious one.
+ */
+import { keepText, type TextRedactor } from '../../model/variables/redact.js';
+import type { TaskWorker } from '../worker.js';
+
+export class TaskLookup {
+  #worker: TaskWorker | undefined;
+
+  attach(worker: TaskWorker): void {
+    this.#worker = worker;
+  }
+
+  hasContainer(containerId: string): boolean {
+    return this.#worker?.hasContainer(containerId) ?? false;
+  }
+  needsImage(digest: string): boolean {
+    return this.#worker?.needsImage(digest) ?? true;
+  }
+  findRedactor(id: string): TextRedactor {
+    return this.#worker?.findRedactor(id) ?? keepText;
+  }
+  getNameservers(taskId: string): readonly string[] {
+    return this.#worker?.getNameservers(taskId) ?? [];
+  }
+  async waitForContainerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#worker?.waitForContainerId(taskId, signal);
+  }
+  handleNetworkDisconnect(containerId: string | undefined): void {
+    this.#worker?.handleNetworkDisconnect(containerId);
+  }
+}

@@ -1,0 +1,120 @@
+/** Runs this node's tasks: their record on disk, their files, and the worker that reconciles them with containers. */
+import { isDefaultDockerSocket } from '../../engine/docker-socket.js';
+import { isTerminal } from '../../model/task/state.js';
+import type { Task } from '../../proto/types.js';
+import type { TaskFileStore } from '../dependencies/folder.js';
+import { DependencyStore } from '../dependencies/store.js';
+import type { ImageGarbageCollector } from '../disk/image-gc.js';
+import type { LogKeeper } from '../kept-logs/kept-logs.js';
+import { LogPublisher } from '../logs.js';
+import type { NodeNetworkController } from '../network/network-controller.js';
+import type { AgentOptions } from '../options.js';
+import { AgentState } from '../state.js';
+import { TaskPreparer } from '../task/prepare.js';
+import type { AgentTunnels } from '../tunnels.js';
+import { TaskWithdrawer } from '../withdrawal.js';
+import { TaskWorker } from '../worker.js';
+import { runBestEffort } from './best-effort.js';
+import type { DataSubsystem } from './data.js';
+import type { EngineSubsystem } from './engine.js';
+import type { SessionSubsystem } from './session.js';
+
+interface TaskDependencies {
+  engine: EngineSubsystem;
+  session: SessionSubsystem;
+  networks: NodeNetworkController;
+  data: DataSubsystem;
+  images: ImageGarbageCollector;
+  files: TaskFileStore;
+  logKeeper: LogKeeper | undefined;
+  tunnels: AgentTunnels | undefined;
+}
+
+interface SavedTasks {
+  state: AgentState;
+  tasks: Task[];
+}
+
+/** Reads the tasks that the previous agent has left, and removes the files of all that have ended. */
+export async function loadSavedTasks(
+  { stateDir, nodeId, clock, log, databases }: AgentOptions,
+  { files, tunnels }: Pick<TaskDependencies, 'files' | 'tunnels'>,
+): Promise<SavedTasks> {
+  const saved = await AgentState.open({ stateDir, nodeId, clock, log, databases });
+  const liveIds = new Set(saved.tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
+  await runBestEffort(log, 'cannot remove the files of tasks that have ended', async () => {
+    await files.sweep(liveIds);
+    await tunnels?.projectMounts?.sweep(liveIds);
+  });
+  return saved;
+}
+
+export class TaskSubsystem {
+  readonly worker: TaskWorker;
+  readonly withdrawal: TaskWithdrawer;
+  readonly logPublisher: LogPublisher;
+  #state: AgentState | undefined;
+
+  constructor(options: AgentOptions, deps: TaskDependencies, saved: SavedTasks) {
+    const { engine, nodeId, clock, log } = options;
+    const { reporter, send } = deps.session;
+    const worker = createWorker(options, deps, saved);
+    this.#state = saved.state;
+    this.worker = worker;
+    this.withdrawal = new TaskWithdrawer({ worker, reporter, send, clock, log });
+    this.logPublisher = new LogPublisher({
+      engine,
+      nodeId,
+      log,
+      containerId: (taskId, signal) => worker.waitForContainerId(taskId, signal),
+    });
+  }
+
+  /** Call this after the worker's `halt`. Idempotent. */
+  async close(): Promise<void> {
+    await this.#state?.close();
+    this.#state = undefined;
+  }
+}
+
+function createWorker(options: AgentOptions, deps: TaskDependencies, { state, tasks }: SavedTasks): TaskWorker {
+  const { engine, probes, clock, random, log } = options;
+  const { reporter } = deps.session;
+  const store = new DependencyStore();
+  return new TaskWorker(
+    {
+      ...{ engine, probes, clock, random, log, store, state },
+      runtime: deps.engine.runtime,
+      puller: deps.images,
+      preparer: createPreparer(options, deps, store),
+      logs: deps.logKeeper,
+      journal: deps.data.journal,
+      keptVolumes: deps.tunnels?.keptVolumes,
+      countCores: () => deps.engine.info.cpus,
+      onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),
+      onWaiting: (taskId) => reporter.expedite(taskId),
+      onForgotten: (taskId) => reporter.forget(taskId),
+    },
+    tasks,
+  );
+}
+
+function createPreparer(options: AgentOptions, deps: TaskDependencies, store: DependencyStore): TaskPreparer {
+  const { engine, networks, data, files, tunnels } = deps;
+  // If the administrator has moved the engine's socket, something else may be at the usual path.
+  const hasDefaultSocket = isDefaultDockerSocket(options.engine.addr.replace('unix://', ''));
+  return new TaskPreparer({
+    nodeId: options.nodeId,
+    allowed: options.allowed,
+    info: () => engine.info,
+    store,
+    networks,
+    dockerApi: hasDefaultSocket ? options.dockerApi : undefined,
+    checkDirectories: (task) => data.checkDirectories(task),
+    volumes: tunnels?.volumeWork,
+    driverOptions: () => tunnels?.driverOptions,
+    folder: files,
+    projectMounts: tunnels?.projectMounts,
+    chownClone: tunnels?.chownClone,
+  });
+}
