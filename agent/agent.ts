@@ -68,7 +68,12 @@ export class Agent {
       signal: this.#stopController.signal,
     });
     this.#tunnels = this.#createTunnels();
-    this.#data = new DataSubsystem(options, { tasks, volumes: this.#tunnels?.volumeWork, onChange });
+    this.#data = new DataSubsystem(options, {
+      tasks,
+      volumes: this.#tunnels?.volumeWork,
+      probe: this.#tunnels?.directoryProbe,
+      onChange,
+    });
   }
 
   /** Resolves when the state is loaded from disk. The agent connects to the engine and the managers afterwards. */

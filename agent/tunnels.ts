@@ -6,6 +6,7 @@
  */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskRuntime } from './backups/deps.js';
+import type { DirectoryProbe } from './directories/directory-probe.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
@@ -30,6 +31,7 @@ export interface AgentTunnels {
   readonly driverOptions?: TaskMountResolver;
   /** Provides the files and folders that a deploy has uploaded from the stack's folder for a task to mount. */
   readonly projectMounts?: TaskProjectMounts;
+  readonly directoryProbe?: DirectoryProbe;
   /** Gives a PostgreSQL standby's volume, cloned from the primary, to the container's user. */
   readonly chownClone?: ChownClone;
   /** Retains volumes whose data would otherwise be removed with a task's container. */

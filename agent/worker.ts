@@ -57,7 +57,7 @@ export interface TaskWorkerOptions extends RemovalHooks {
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
   /** Records which services have run on this node with which writable directories. */
-  journal?: Pick<WriteJournal, 'recordTask'>;
+  journal?: WriteJournal;
   /**
    * Called with each status for the manager. Only the latest status of each task matters. Its report may be delayed by
    * `delay`.

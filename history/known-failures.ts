@@ -19,7 +19,6 @@ export interface KnownFailure {
 
 const getDirectory = (run: ContainerRun | undefined): string => (run && findData(run)?.directory) ?? '';
 const getSource = (run: ContainerRun | undefined): string => (run && findData(run)?.source) ?? '';
-const getTarget = (run: ContainerRun | undefined): string => (run && findData(run)?.target) ?? '';
 const isShared = (run: ContainerRun): boolean => getDirectory(run).startsWith('shared:');
 const isBindVolume = (run: ContainerRun | undefined): boolean =>
   !getSource(run).startsWith('/') && /^h\d+:\//.test(getDirectory(run));
@@ -53,12 +52,6 @@ const matchLoss =
   (violation, history) =>
     violation.rule === 'lost numbers' && isMeant(violation, history);
 
-/** Matches a site that stays down while the operator reads this. */
-const matchOutput =
-  (pattern: RegExp): Matcher =>
-  (violation) =>
-    'output' in violation && pattern.test(violation.output.replaceAll(/\s+/g, ' '));
-
 /** Matches failures while a service that the site needs is announced as down, by a command of this kind. */
 const matchDependency =
   (isMeant: (command: CommandRecord, isSiteHeld: boolean) => boolean): Matcher =>
@@ -74,10 +67,6 @@ const matchDependency =
     );
     return violation.calls.every((call) => call.status >= 500 && lines.some((line) => overlaps(line, call)));
   };
-
-/** Returns the servers that have had the same path before, on any host. */
-const listEarlierRuns = ({ runs }: History, server: ContainerRun | undefined): ContainerRun[] =>
-  runs.filter((run) => run.start < (server?.start ?? 0) && getPath(run) === getPath(server));
 
 export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   'failover-on-shared-storage': {
@@ -105,16 +94,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
         first.host === second.host &&
         !getPath(first).startsWith('volume/') &&
         hasRecentFault(history, second.start),
-    ),
-  },
-  'rollback-held-by-new-service': {
-    description: 'The volume of a service that a release adds is taken for newer data, and holds the rollback',
-    matches: matchOutput(/would get older data .*? though \w+_(my)?cache has since used/),
-  },
-  'rollback-held-by-unwritten-volume': {
-    description: 'A volume to which nothing has written is taken for newer data, and holds the rollback',
-    matches: matchOutput(
-      /would get older data from the volume \w+_static-|Rolling back stack .* though it has since used the \w+ \S*notes\d/,
     ),
   },
   'new-swarm-on-stale-copy': {
@@ -151,38 +130,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
     description: 'Services that share a volume with "type: tmpfs" run on different nodes, and share nothing',
     matches: (violation) =>
       violation.rule === 'separated volume' && violation.directories.every((each) => each.includes(':tmpfs/')),
-  },
-  'unnamed-empty-start': {
-    description:
-      'A deploy does not say that a server starts empty, if it gets a new folder, device or PGDATA, or a new volume at another target',
-    matches: matchLoss(
-      ({ reader, writer }, history) =>
-        !history.runs.some((run) => run.start <= (writer?.start ?? 0) && getPath(run) === getPath(reader)) &&
-        history.edits.some(
-          ({ newStorage }) =>
-            newStorage && getPath(reader).includes(newStorage.name) && !getPath(writer).includes(newStorage.name),
-        ) &&
-        (!/^volume\/[^/.]+$/.test(getPath(reader)) || getTarget(reader) !== getTarget(writer)),
-    ),
-  },
-  'return-to-other-device-or-pgdata': {
-    description: 'A return to an earlier device or PGDATA of the same mount needs no consent',
-    matches: matchLoss(
-      ({ reader, writer }, history) =>
-        getSource(reader) === getSource(writer) &&
-        getPath(reader) !== getPath(writer) &&
-        listEarlierRuns(history, reader).length > 0,
-    ),
-  },
-  'return-with-other-target': {
-    description: 'A return to older data needs no consent if the target of the mount has changed since',
-    matches: matchLoss(
-      ({ reader, writer }, history) =>
-        getPath(reader) !== getPath(writer) &&
-        listEarlierRuns(history, reader).some((run) =>
-          [run, writer].some((each) => getTarget(each) !== getTarget(reader)),
-        ),
-    ),
   },
   'conversion-without-hold': {
     description: 'A conversion of folders pauses services without holding their requests, whatever its forecast says',

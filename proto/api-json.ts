@@ -139,6 +139,7 @@ const NEVER_SHOWN = new Set([
   'prepared_ahead',
   'expects_image',
   'data_epoch',
+  'data_switch',
   'accept_older_data',
   'write_records',
   'oom_killed_at',

@@ -139,6 +139,7 @@ export type { ServiceDependency } from './gen/swarm/v1/ServiceDependency.js';
 export type { EndpointSpec } from './gen/swarm/v1/EndpointSpec.js';
 export type { HealthConfig } from './gen/swarm/v1/HealthConfig.js';
 export type { HostPath } from './gen/swarm/v1/HostPath.js';
+export type { DataSwitch } from './gen/swarm/v1/DataSwitch.js';
 export type { WriteRecord } from './gen/swarm/v1/WriteRecord.js';
 export type { ManagerStatus } from './gen/swarm/v1/ManagerStatus.js';
 export type { Mount } from './gen/swarm/v1/Mount.js';

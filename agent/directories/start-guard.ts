@@ -5,7 +5,8 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatDirectory } from '../../model/directories/directory.js';
-import { describeOlderData, findOlderData } from '../../model/directories/older-data.js';
+import { describeOlderData } from '../../model/directories/older-data-text.js';
+import { findOlderData, listUnaccepted } from '../../model/directories/older-data.js';
 import { toWorkload, findMountOverlaps, hasServerData, type Workload } from '../../model/directories/sharing.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Task, WriteRecord } from '../../proto/types.js';
@@ -48,18 +49,12 @@ function describeContainer({ name, image, command, env, mounts }: RunningContain
 }
 
 /**
- * Throws OLDER_DATA if the service has written newer data to a directory other than the one that the task would mount.
- * `records` are this node's notes of which service has had which writable directories. The managers may have assigned
- * the task without knowing these notes, e.g. after the managers were restored from a backup. A service's data epoch
- * rises each time the service gets different directories, so a higher epoch means newer data. A task that runs a
- * one-off command (`task.run` is set) is not checked.
+ * Throws OLDER_DATA if this node has a record of newer data that the task's service has not given up. The managers may
+ * have assigned the task without knowing the record.
  */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;
-  const serviceRecords = records.filter(({ service }) => service === task.service_name);
-  const olderData = findOlderData(
-    task,
-    serviceRecords.map((record) => ({ ...record, node: '' })),
-  ).find(({ isData, newer }) => isData && newer.epoch > task.data_epoch);
+  const own = records.flatMap((record) => (record.service === task.service_name ? { ...record, node: '' } : []));
+  const [olderData] = listUnaccepted(findOlderData(task, { own }), task);
   if (olderData) throw swarmError('OLDER_DATA', { changes: describeOlderData(olderData) });
 }

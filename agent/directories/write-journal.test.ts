@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -8,9 +8,14 @@ import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeTask } from '../../proto/objects.js';
+import type { Task } from '../../proto/types.js';
+import type { DirectoryProbe } from './directory-probe.js';
 import { createJournalFile } from './journal-file.js';
 import { checkNoNewerWrites } from './start-guard.js';
-import { WriteJournal } from './write-journal.js';
+import { WriteJournal, type JournalStorage } from './write-journal.js';
+import { WriteRecorder } from './write-recorder.js';
+
+const OLD_JOURNAL = join(import.meta.dirname, '../../../agent/directories/testdata/journal-2c51e60d4.txt');
 
 const taskOn = (source: string, data_epoch: number, more: TaskInput = {}) =>
   makeTask({
@@ -21,79 +26,206 @@ const taskOn = (source: string, data_epoch: number, more: TaskInput = {}) =>
     ...more,
   });
 
-function setUp(t: TestContext) {
+class Host {
+  readonly clock = new SimClock();
+  readonly removed = new Set<string>();
+  /** When a file has last changed, by the name of its volume or folder. */
+  readonly modified = new Map<string, number>();
+  readonly databases = new Map<string, string>();
+  readonly storage: JournalStorage;
+  text: string | undefined;
+  isDiskFull = false;
+  changes = 0;
+  looks = 0;
+
+  constructor() {
+    this.storage = {
+      read: () => Promise.resolve(this.text),
+      write: (text) =>
+        this.isDiskFull ? Promise.reject(new Error('no space')) : Promise.resolve(void (this.text = text)),
+    };
+  }
+  async open(storage = this.storage): Promise<WriteJournal> {
+    await this.clock.advance(1000);
+    const probe: DirectoryProbe = {
+      inspect: ({ volume, path }, since = Infinity) => {
+        this.looks++;
+        const mayHaveChanged = (this.modified.get(volume || path) ?? 0) >= since;
+        return Promise.resolve({ mayHaveChanged, database: this.databases.get(volume || path) ?? '' });
+      },
+    };
+    const hasVolume = (name: string) => Promise.resolve(!this.removed.has(name));
+    const journal = new WriteJournal({
+      hasVolume,
+      probe,
+      onChange: () => this.changes++,
+      clock: this.clock,
+      log: silentLog,
+    });
+    await journal.open(storage);
+    return journal;
+  }
+  async start(journal: WriteJournal, task: Task, state: 'starting' | 'running' = 'running') {
+    const recorder = new WriteRecorder(journal, this.clock, task);
+    await recorder.beforeStart();
+    recorder.observe({ ...task.status, state });
+    return { recorder, end: () => recorder.end(task.status) };
+  }
+  write(name: string): void {
+    this.modified.set(name, this.clock.now());
+  }
+}
+
+/** Returns each directory with the epochs of its last start, change and confirmed write. */
+const list = ({ records }: WriteJournal): string[] =>
+  records.map(
+    (one) =>
+      `${one.volume || one.path} ${one.start_epoch} ${one.change_epoch} ${one.epoch}${one.in_use ? ' in use' : ''}`,
+  );
+
+function makeFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'journal-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const host = { folder, clock: new SimClock(), removed: new Set<string>(), changes: 0 };
-  const open = async (engineFolder = folder) => {
-    const hasVolume = (name: string) => Promise.resolve(!host.removed.has(name));
-    const journal = new WriteJournal({ hasVolume, onChange: () => host.changes++, clock: host.clock, log: silentLog });
-    await journal.open(createJournalFile(engineFolder, folder));
-    return journal;
-  };
-  return { host, open };
+  return folder;
 }
-const note = (journal: WriteJournal, task: ReturnType<typeof taskOn>, ...states: boolean[]): void =>
-  states.forEach((isRunning) => journal.recordTask(task, task.status, isRunning));
-const list = ({ records }: WriteJournal): string[] => records.map((one) => `${one.volume || one.path} ${one.in_use}`);
 
-test('write journal: the next daemon refuses a task that was assigned before a switch, until its volume is gone', async (t) => {
-  const { host, open } = setUp(t);
-  const first = await open();
-  note(first, taskOn('/srv/db', 1), true, false);
-  await host.clock.advance(1000);
-  note(first, taskOn('data', 2), true);
-  assert.deepEqual(list(first), ['data true', '/srv/db false']);
-  await host.clock.advance(1000);
-  await first.close();
-  const closedAt = formatRfc3339(host.clock.now());
-  await host.clock.advance(1000);
+test('write journal: a record says whether a file has changed, and whether a task was ready', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  const task = taskOn('data', 5);
+  const { recorder, end } = await host.start(journal, task, 'starting');
+  await host.clock.advance(10_000);
+  assert.deepEqual(list(journal), ['data 5 0 0 in use']);
+  host.write('data');
+  await host.clock.advance(10_000);
+  assert.deepEqual(list(journal), ['data 5 5 0 in use']);
+  recorder.observe({ ...task.status, state: 'running' });
+  await end();
+  assert.deepEqual(list(journal), ['data 5 5 5']);
 
-  const next = await open();
-  assert.deepEqual([list(next), next.records[0]?.last_write], [['data false', '/srv/db false'], closedAt]);
-  assert.throws(() => checkNoNewerWrites(taskOn('/srv/db', 1), next.records), { code: 'OLDER_DATA' });
-  checkNoNewerWrites(taskOn('/srv/db', 3), next.records);
-  host.removed.add('data');
-  await host.clock.advance(limits.write_records_prune_ms);
-  assert.deepEqual(list(next), ['/srv/db false']);
-  await next.close();
+  const { last_write } = journal.records[0]!;
+  await host.clock.advance(10_000);
+  await (await host.start(journal, taskOn('data', 6))).end();
+  assert.deepEqual([list(journal), journal.records[0]?.last_write], [['data 6 5 5'], last_write]);
 });
 
-test('write journal: a directory is in use until its last task ends, and a job is reported once', async (t) => {
-  const { host, open } = setUp(t);
-  const journal = await open();
-  const [one, other] = [taskOn('data', 1, { id: 'a' }), taskOn('data', 1, { id: 'b' })];
-  note(journal, one, true, true);
-  note(journal, other, true, false);
-  assert.deepEqual([list(journal), host.changes], [['data true'], 3]);
-  note(journal, one, false);
-  for (const id of ['c', 'd']) note(journal, taskOn('out', 1, { id, job_iteration: { index: 1 } }), true, false);
-  assert.deepEqual([list(journal).sort(), host.changes], [['data false', 'out false'], 5]);
-  await journal.close();
-});
-
-test('write journal: it stays within the limits of a description, and keeps what is in use', async (t) => {
-  const journal = await setUp(t).open();
-  note(journal, taskOn('kept', 1), true);
-  for (let at = 0; at < 200; at++) note(journal, taskOn(`/srv/${'x'.repeat(600)}${at}`, 1), true, false);
-  assert.equal(list(journal)[0], 'kept true');
-  assert.ok(journal.records.length < 200 && JSON.stringify(journal.records).length < limits.node_description_bytes_max);
-  await journal.close();
-});
-
-test("write journal: a damaged file is replaced, and the state's folder stands in for the engine's", async (t) => {
-  const { host, open } = setUp(t);
-  for (const text of ['', '{"records', 'null', '{"records":[{"service":"db","epoch":-1}]}']) {
-    writeFileSync(join(host.folder, 'swarm-writes.json'), text);
-    const journal = await open(join(host.folder, 'missing'));
-    assert.deepEqual(journal.records, []);
-    note(journal, taskOn('/srv/db', 1), true);
-    await journal.close();
-    assert.deepEqual([list(await open()), readdirSync(host.folder)], [['/srv/db false'], ['swarm-writes.json']]);
+test('write journal: a last write is found when the task ends, or by the daemon after a power loss', async () => {
+  for (const isKilled of [false, true]) {
+    const host = new Host();
+    const journal = await host.open();
+    const { recorder, end } = await host.start(journal, taskOn('data', 5));
+    await host.clock.advance(3_600_000);
+    host.write('data');
+    if (isKilled) recorder.halt();
+    else await end();
+    assert.deepEqual(list(isKilled ? await host.open() : journal), ['data 5 5 5']);
+    assert.ok(host.looks < 30, `${host.looks} looks in an hour`);
   }
 });
 
-test('write journal: a new node has no file yet, which is no error', async (t) => {
-  const { folder } = setUp(t).host;
-  assert.equal(await createJournalFile(folder, folder).read(), undefined);
+test('write journal: a database is recognized by its files, and the node then stops looking', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  await host.start(journal, taskOn('data', 5));
+  await host.clock.advance(5000);
+  host.write('data');
+  host.databases.set('data', 'PostgreSQL');
+  await host.clock.advance(5000);
+  const { looks } = host;
+  await host.clock.advance(3_600_000);
+  assert.deepEqual([journal.records[0]?.database, host.looks], ['PostgreSQL', looks]);
+});
+
+test('write journal: no task starts on a new directory before its record is on disk, and other records are retried', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  const first = await host.start(journal, taskOn('data', 5));
+  host.isDiskFull = true;
+  host.write('data');
+  await first.end();
+  await host.start(journal, taskOn('data', 5, { id: 'restart' }));
+  await assert.rejects(host.start(journal, taskOn('new', 6)), { code: 'WRITE_RECORD_UNSTORED', message: /no space/ });
+  await assert.rejects(host.start(journal, taskOn('new', 6, { id: 'next' })), { code: 'WRITE_RECORD_UNSTORED' });
+  host.isDiskFull = false;
+  await host.clock.advance(limits.write_records_retry_ms);
+  assert.deepEqual(list(await host.open()).sort(), ['data 5 5 5', 'new 6 0 0']);
+});
+
+test('write journal: the next daemon refuses a task that was assigned before a switch, until its volume is gone', async () => {
+  const host = new Host();
+  const first = await host.open();
+  await (await host.start(first, taskOn('/srv/db', 1))).end();
+  await host.start(first, taskOn('data', 2), 'starting');
+  host.write('data');
+  await host.clock.advance(1000);
+  await first.close();
+  const closedAt = formatRfc3339(host.clock.now());
+
+  const next = await host.open();
+  assert.deepEqual([list(next), next.records[0]?.last_write], [['data 2 2 0', '/srv/db 1 0 0'], closedAt]);
+  const check = (epoch: number, more: TaskInput) => () =>
+    checkNoNewerWrites(taskOn('/srv/db', epoch, more), next.records);
+  assert.throws(check(1, {}), { code: 'OLDER_DATA' });
+  assert.throws(check(3, { data_switch: {} }), { code: 'OLDER_DATA' });
+  check(3, { data_switch: { given_up: [{ directory: 'volume data' }] } })();
+  check(3, {})();
+  host.removed.add('data');
+  await host.clock.advance(limits.write_records_prune_ms);
+  assert.deepEqual(list(next), ['/srv/db 1 0 0']);
+});
+
+test('write journal: a directory is in use until its last task ends, and a job is reported once', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  const [one, other] = [
+    await host.start(journal, taskOn('data', 1, { id: 'a' })),
+    await host.start(journal, taskOn('data', 1)),
+  ];
+  await other.end();
+  assert.deepEqual(list(journal), ['data 1 0 0 in use']);
+  await one.end();
+  const { changes } = host;
+  for (const id of ['c', 'd'])
+    await (await host.start(journal, taskOn('out', 1, { id, job_iteration: { index: 1 } }))).end();
+  assert.deepEqual([list(journal).sort(), host.changes], [['data 1 0 0', 'out 1 0 0'], changes + 1]);
+});
+
+test('write journal: it stays within the limits of a description, and keeps what is in use', async () => {
+  const host = new Host();
+  const journal = await host.open();
+  await host.start(journal, taskOn('kept', 1));
+  for (let at = 0; at < 200; at++) await (await host.start(journal, taskOn(`/srv/${'x'.repeat(600)}${at}`, 1))).end();
+  assert.equal(list(journal)[0], 'kept 1 0 0 in use');
+  assert.ok(journal.records.length < 200 && JSON.stringify(journal.records).length < limits.node_description_bytes_max);
+});
+
+test('write journal: that of 2c51e60d4 opens whole, and a running task adds the device to its record', async (t) => {
+  const [host, folder] = [new Host(), makeFolder(t)];
+  copyFileSync(OLD_JOURNAL, join(folder, 'swarm-writes.json'));
+  const journal = await host.open(createJournalFile(folder, folder));
+  assert.deepEqual(list(journal), ['data 0 0 2', 'pg 0 0 3', '/srv/db 0 0 1']);
+  assert.throws(() => checkNoNewerWrites(taskOn('/srv/db', 1), journal.records), { code: 'OLDER_DATA' });
+  const volume_options = { driver_config: { options: { type: 'none', o: 'bind', device: '/srv/pg' } } };
+  const mounts = [{ type: 'volume' as const, source: 'pg', target: '/db', volume_options }];
+  const task = taskOn('pg', 3, { service_name: 'pg', spec: { container_spec: { mounts } } });
+  new WriteRecorder(journal, host.clock, task).observe({ ...task.status, state: 'running' });
+  assert.deepEqual(
+    [list(journal)[0], journal.records[0]?.device, journal.records.length],
+    ['pg 3 3 3 in use', '/srv/pg', 3],
+  );
+  await journal.close();
+});
+
+test("write journal: a missing or damaged file is replaced, and the state's folder stands in for the engine's", async (t) => {
+  const [host, folder] = [new Host(), makeFolder(t)];
+  const file = createJournalFile(join(folder, 'missing'), folder);
+  assert.equal(await file.read(), undefined);
+  for (const text of ['', '{"records', 'null', '{"records":[{"service":"db","epoch":-1}]}']) {
+    writeFileSync(join(folder, 'swarm-writes.json'), text);
+    const journal = await host.open(file);
+    assert.deepEqual(journal.records, []);
+    await host.start(journal, taskOn('/srv/db', 1));
+    await journal.close();
+    assert.deepEqual([list(await host.open(file)), readdirSync(folder)], [['/srv/db 1 0 0'], ['swarm-writes.json']]);
+  }
 });

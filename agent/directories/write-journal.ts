@@ -1,19 +1,17 @@
 /**
- * Records which services have run on this node with which writable directories (volumes and host folders), so that the
- * cluster can keep a service from silently going back to older data. The node sends the records to the managers as part
- * of its description. So even managers that were restored from a backup, or those of a new swarm, learn them. A
- * record's `epoch` is the service's "data epoch": a counter that rises when the service gets different directories.
- *
- * A failure of the journal's disk never keeps a task from running, and the journal never touches the directories
- * themselves.
+ * Keeps this node's write records on its disk. The node sends them to the managers as part of its description, so even
+ * restored managers, or those of a new swarm, learn them.
  */
-import { parseTime, formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
-import { getErrorMessage } from '../../lib/errors.js';
+import { formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
-import { compareByTime, buildWriteRecords } from '../../model/directories/older-data.js';
-import type { Task, TaskStatus, WriteRecord } from '../../proto/types.js';
+import { compareByTime, getChangeEpoch, getStartEpoch, isWritten } from '../../model/directories/write-records.js';
+import { isSameMessage } from '../../proto/objects.js';
+import type { WriteRecord } from '../../proto/types.js';
+import type { DirectoryProbe } from './directory-probe.js';
+import { formatJournal, parseJournal, toWriteRecord, type JournalEntry } from './journal-format.js';
 
 export interface JournalStorage {
   /** Returns undefined if nothing has been written yet. */
@@ -25,89 +23,119 @@ export interface JournalStorage {
 export interface WriteJournalOptions {
   /** Whether the engine has the volume. */
   hasVolume: (name: string) => Promise<boolean>;
+  probe: DirectoryProbe;
   /** Called when the managers need the records again. */
   onChange: () => void;
   clock: Clock;
   log: Log;
 }
 
-const formatKey = ({
-  service,
-  target,
-  volume,
-  path,
-}: Pick<WriteRecord, 'service' | 'target' | 'volume' | 'path'>): string =>
-  JSON.stringify([service, target, volume, path]);
+const formatKey = ({ service, target, volume, path, device, data_folder }: WriteRecord): string =>
+  JSON.stringify([service, target, volume, path, device, data_folder]);
 
 export class WriteJournal {
   readonly #options: WriteJournalOptions;
-  readonly #records = new Map<string, WriteRecord>();
-  /** The keys of the records that each running task uses. */
-  readonly #keysByRunningTask = new Map<string, readonly string[]>();
+  readonly #entries = new Map<string, JournalEntry>();
+  /** The ids of the tasks that use each entry's directory. */
+  readonly #users = new Map<string, Set<string>>();
   readonly #saveMutex = new Mutex();
   #storage: JournalStorage | undefined;
   #isDirty = false;
+  /** The disk lacks something without which a task's writes could go unnoticed. */
+  #hasUnsavedStart = false;
   #isClosed = false;
   #cancelPrune: Cancel | undefined;
+  #cancelRetry: Cancel | undefined;
 
   constructor(options: WriteJournalOptions) {
     this.#options = options;
   }
 
-  /** The most recent records, as many as fit into a node's description. */
   get records(): WriteRecord[] {
-    let bytes = 0;
-    return [...this.#records.values()]
-      .sort((a, b) => compareByTime(b, a))
-      .slice(0, limits.write_records_max)
-      .filter((record) => (bytes += Buffer.byteLength(JSON.stringify(record))) <= limits.write_records_bytes_max);
+    return this.#listKeptEntries().map(toWriteRecord);
   }
 
   /** Call this whenever the engine has come up, and before any task starts. Never rejects. */
   async open(storage: JournalStorage | undefined): Promise<void> {
-    if (storage && !this.#storage) await this.#load(storage);
+    const isFirst = storage !== undefined && !this.#storage;
+    if (isFirst) await this.#load(storage);
     this.#storage = storage;
+    // Containers have run on without a daemon, and may be gone by now.
+    const unverified = isFirst ? [...this.#entries.values()].filter((entry) => entry.unverified_since > 0) : [];
+    await Promise.all(unverified.map((entry) => this.inspect(entry)));
     await this.prune();
   }
 
-  /**
-   * Updates the records for a task. `isRunning` means that its container is running and ready. A task that runs a
-   * one-off command (`task.run` is set) is not recorded. Idempotent.
-   */
-  recordTask(task: Task, status: TaskStatus, isRunning: boolean): void {
-    if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;
-    const previousKeys = this.#keysByRunningTask.get(task.id) ?? [];
-    const writes = isRunning ? buildWriteRecords(task, status.written_volumes) : [];
-    if (writes.length === previousKeys.length) return;
-    const keys = writes.map(formatKey);
-    if (keys.length > 0) this.#keysByRunningTask.set(task.id, keys);
-    else this.#keysByRunningTask.delete(task.id);
+  /** `record` has the task's epoch as its `start_epoch`. Only a watched directory is inspected for changes. */
+  recordStart(taskId: string, record: WriteRecord, { isWatched }: { isWatched: boolean }): void {
+    const now = this.#options.clock.now();
+    const key = formatKey(record);
+    const old = this.#entries.get(key) ?? this.#takeEntryWithoutDevice(record);
+    const start_epoch = Math.max(record.start_epoch, old ? getStartEpoch(old) : 0);
+    const change_epoch = old && isWritten(old) ? Math.max(getChangeEpoch(old), Math.min(1, start_epoch)) : 0;
+    const unverified_since = isWatched && change_epoch < start_epoch ? old?.unverified_since || Math.floor(now) : 0;
+    const entry: JournalEntry = {
+      ...record,
+      start_epoch,
+      change_epoch,
+      unverified_since,
+      former_name: record.former_name || (old?.former_name ?? ''),
+      epoch: old?.epoch ?? 0,
+      ready_epoch: old?.ready_epoch ?? 0,
+      database: old?.database ?? '',
+      last_write: old?.last_write ?? formatRfc3339(now),
+      in_use: record.in_use || (old?.in_use ?? false),
+    };
+    this.#hasUnsavedStart ||= old?.start_epoch !== start_epoch || old.unverified_since !== unverified_since;
+    this.#users.set(key, (this.#users.get(key) ?? new Set<string>()).add(taskId));
+    this.#put(entry);
+  }
 
-    const isJob = task.job_iteration !== null;
-    const last_write = formatRfc3339(this.#options.clock.now());
-    const hasNewEpoch = writes.some((write) => (this.#records.get(formatKey(write))?.epoch ?? -1) < task.data_epoch);
-    for (const write of writes) {
-      const epoch = Math.max(task.data_epoch, this.#records.get(formatKey(write))?.epoch ?? 0);
-      this.#records.set(formatKey(write), { ...write, epoch, last_write, in_use: !isJob });
-    }
-    const keysInUse = new Set([...this.#keysByRunningTask.values()].flat());
-    for (const key of previousKeys.filter((previous) => !keysInUse.has(previous))) {
-      const record = this.#records.get(key);
-      if (record) this.#records.set(key, { ...record, last_write, in_use: false });
-    }
-    // Publish a job's records only when they are new or their epoch has risen: a job may have thousands of short tasks,
-    // and each change of the description is a raft commit.
-    if (hasNewEpoch || !isJob) this.#publish();
+  /** Resolves when the starts so far are on disk. Throws WRITE_RECORD_UNSTORED. */
+  async syncStarts(): Promise<void> {
+    if (!this.#hasUnsavedStart) return;
+    const failure = await this.#save();
+    if (failure !== undefined) throw swarmError('WRITE_RECORD_UNSTORED', { why: failure });
+  }
+
+  recordReady(record: WriteRecord): void {
+    this.#update(record, (entry) => withEpoch({ ...entry, ready_epoch: entry.start_epoch }));
+  }
+  recordChange(record: WriteRecord): void {
+    this.#update(record, (entry) => withEpoch({ ...entry, change_epoch: entry.start_epoch, unverified_since: 0 }));
+  }
+
+  /** Call this after a last `inspect`. */
+  recordEnd(taskId: string, record: WriteRecord): void {
+    const users = this.#users.get(formatKey(record));
+    users?.delete(taskId);
+    if (users?.size) return;
+    this.#users.delete(formatKey(record));
+    this.#update(record, (entry) => ({ ...this.#endUse(entry), unverified_since: 0 }));
+  }
+
+  /** Whether the record has a task that has started since its directory was last found changed. */
+  isUnverified(record: WriteRecord): boolean {
+    return (this.#entries.get(formatKey(record))?.unverified_since ?? 0) > 0;
+  }
+
+  /** Looks at the directory's files, and returns whether they are a database's. Never rejects. */
+  async inspect(record: WriteRecord): Promise<boolean> {
+    const since = this.#entries.get(formatKey(record))?.unverified_since ?? 0;
+    const { mayHaveChanged, database } = await this.#options.probe.inspect(record, since || undefined);
+    if (mayHaveChanged && since > 0) this.recordChange(record);
+    if (database !== undefined) this.#update(record, (entry) => ({ ...entry, database }));
+    return Boolean(database);
   }
 
   /** Drops the records of volumes that no longer exist, since there is no data left to protect. Never rejects. */
   async prune(): Promise<void> {
     const { hasVolume, log } = this.#options;
-    const unused = [...this.#records].filter(([, record]) => isPrunable(record));
+    const unused = [...this.#entries].filter(([key]) => this.#isPrunable(key));
     try {
-      for (const [key, record] of unused) {
-        if ((await hasVolume(record.volume)) || this.#records.get(key) !== record) continue;
-        this.#records.delete(key);
+      for (const [key, entry] of unused) {
+        if ((await hasVolume(entry.volume)) || this.#entries.get(key) !== entry) continue;
+        this.#entries.delete(key);
         this.#publish();
       }
     } catch (error) {
@@ -118,27 +146,70 @@ export class WriteJournal {
 
   /** Resolves when all records are on disk. */
   async close(): Promise<void> {
+    for (const [key, entry] of this.#entries) if (entry.in_use) this.#entries.set(key, this.#endUse(entry));
+    this.#isDirty ||= this.#users.size > 0;
     this.#isClosed = true;
     this.#cancelPrune?.();
-    this.#isDirty ||= this.#keysByRunningTask.size > 0;
+    this.#cancelRetry?.();
     await this.#save();
   }
 
-  /**
-   * Drops the records that do not fit into the node's description, saves the others, and has them sent to the managers.
-   */
+  /** A task that is known to have changed nothing leaves the time of the last write as it is. */
+  #endUse(entry: JournalEntry): JournalEntry {
+    const isOlderWrite = isWritten(entry) && getChangeEpoch(entry) < entry.start_epoch;
+    const last_write = isOlderWrite ? entry.last_write : formatRfc3339(this.#options.clock.now());
+    return { ...entry, last_write, in_use: false };
+  }
+
+  /** Returns the entry that a version before 0.23.0 has made for the same mount, and removes it. */
+  #takeEntryWithoutDevice(record: WriteRecord): JournalEntry | undefined {
+    const key = formatKey({ ...record, device: '', data_folder: '' });
+    const entry = this.#entries.get(key);
+    return entry?.start_epoch === 0 && this.#entries.delete(key) ? entry : undefined;
+  }
+
+  #update(record: WriteRecord, change: (entry: JournalEntry) => JournalEntry): void {
+    const entry = this.#entries.get(formatKey(record));
+    if (entry) this.#put(change(entry));
+  }
+
+  /** A new time alone is not published: a job may have thousands of tasks, and each description is a raft commit. */
+  #put(entry: JournalEntry): void {
+    if (this.#isClosed) return;
+    const old = this.#entries.get(formatKey(entry));
+    this.#entries.set(formatKey(entry), entry);
+    const withOldTime = { ...entry, last_write: old?.last_write ?? '' };
+    if (!old || !isSameMessage(toWriteRecord(old), toWriteRecord(withOldTime))) this.#publish();
+    else if (!isSameMessage(old, withOldTime)) this.#saveInBackground();
+  }
+
   #publish(): void {
     if (this.#isClosed) return;
-    const kept = new Set(this.records);
-    for (const [key, record] of this.#records) if (!kept.has(record)) this.#records.delete(key);
-    this.#isDirty = true;
-    void this.#save();
+    const kept = new Set(this.#listKeptEntries());
+    for (const [key, entry] of this.#entries) if (!kept.has(entry)) this.#entries.delete(key);
+    this.#saveInBackground();
     this.#schedulePrune();
     this.#options.onChange();
   }
 
+  /** Returns the most recent entries, as many as fit into a node's description. */
+  #listKeptEntries(): JournalEntry[] {
+    const measure = (entry: JournalEntry): number => Buffer.byteLength(JSON.stringify(Object.values(entry)));
+    let bytes = 0;
+    return [...this.#entries.values()]
+      .sort((a, b) => compareByTime(b, a))
+      .slice(0, limits.write_records_max)
+      .filter((entry) => (bytes += measure(entry)) <= limits.write_records_bytes_max);
+  }
+
+  /** The data of a host folder or a device outlasts any volume. */
+  #isPrunable(key: string): boolean {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && entry.volume !== '' && entry.device === '' && !this.#users.has(key);
+  }
+
   #schedulePrune(): void {
-    if (this.#cancelPrune || this.#isClosed || ![...this.#records.values()].some(isPrunable)) return;
+    if (this.#cancelPrune || this.#isClosed || ![...this.#entries.keys()].some((key) => this.#isPrunable(key))) return;
     this.#cancelPrune = this.#options.clock.after(limits.write_records_prune_ms, () => {
       this.#cancelPrune = undefined;
       void this.prune();
@@ -146,46 +217,43 @@ export class WriteJournal {
   }
 
   async #load(storage: JournalStorage): Promise<void> {
-    const { clock, log } = this.#options;
     try {
       const text = await storage.read();
-      for (const record of text === undefined ? [] : parseJournal(text)) {
-        // A record that is still in use means that the previous daemon was killed, so the task may have written until
-        // now.
-        const last_write = record.in_use ? formatRfc3339(clock.now()) : record.last_write;
-        this.#records.set(formatKey(record), { ...record, last_write, in_use: false });
-      }
+      // An entry is still in use if the previous daemon was killed, so its task may have written until now.
+      for (const entry of text === undefined ? [] : parseJournal(text))
+        this.#entries.set(formatKey(entry), entry.in_use ? this.#endUse(entry) : entry);
     } catch (error) {
-      log.warn({ err: getErrorMessage(error) }, 'cannot read which services have written to which directories');
+      this.#options.log.warn({ err: getErrorMessage(error) }, 'cannot read the write journal');
     }
   }
 
-  #save(): Promise<void> {
+  #saveInBackground(): void {
+    this.#isDirty = true;
+    void this.#save();
+  }
+
+  /** Returns why it has failed, or undefined. It then tries again later. */
+  #save(): Promise<string | undefined> {
     const { clock, log } = this.#options;
     return this.#saveMutex.run(async () => {
-      if (!this.#isDirty) return;
+      if (!this.#isDirty) return undefined;
       this.#isDirty = false;
-      const closedFields = this.#isClosed && { in_use: false, last_write: formatRfc3339(clock.now()) };
-      const records = this.records.map((record) => (record.in_use ? { ...record, ...closedFields } : record));
-      await this.#storage?.write(`${JSON.stringify({ version: 1, records })}\n`).catch((error: unknown) => {
+      try {
+        await this.#storage?.write(formatJournal(this.#listKeptEntries()));
+        this.#hasUnsavedStart &&= this.#isDirty;
+        return undefined;
+      } catch (error) {
         this.#isDirty = true;
-        log.warn({ err: getErrorMessage(error) }, 'cannot store which services have written to which directories');
-      });
+        log.warn({ err: getErrorMessage(error) }, 'cannot store the write journal');
+        this.#cancelRetry?.();
+        if (!this.#isClosed) this.#cancelRetry = clock.after(limits.write_records_retry_ms, () => void this.#save());
+        return getErrorMessage(error);
+      }
     });
   }
 }
 
-/** Only records of volumes are pruned. The record of a host folder has an empty `volume`. */
-const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !in_use;
-
-/** Validates each record, because managers reject a whole node description that contains an invalid record. */
-function parseJournal(text: string): WriteRecord[] {
-  const { records } = JSON.parse(text) as { records: Partial<Record<keyof WriteRecord, unknown>>[] };
-  return records.map(({ service, stack, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {
-    const hasStrings = [service, stack, target, volume, path, last_write].every((value) => typeof value === 'string');
-    const hasEpoch = Number.isInteger(epoch) && Number(epoch) >= 0 && Number(epoch) <= limits.data_epoch_max;
-    if (!hasStrings || !hasEpoch || Number.isNaN(parseTime(String(last_write)))) throw new Error('a record is damaged');
-    const flags = { is_project_folder: is_project_folder === true, in_use: in_use === true };
-    return { service, stack, target, volume, path, epoch, last_write, ...flags } as WriteRecord;
-  });
-}
+const withEpoch = (entry: JournalEntry): JournalEntry => ({
+  ...entry,
+  epoch: Math.max(entry.epoch, Math.min(entry.ready_epoch, entry.change_epoch)),
+});

@@ -19,12 +19,10 @@ type EngineReader = Pick<EngineClient, 'find'>;
 export function createHostPathHandlers(engine: EngineReader, clock: Clock): NodeCallHandlers<keyof HostPathCalls> {
   const contentInspector = new PathInspector(clock);
   const socketInspector = new PathInspector(clock, SOCKET_PROBE);
-  /** Whether this process sees the same files as the engine. If not, it can say nothing about any path. */
-  let sharesFilesystem = false;
+  const seesEngineFiles = createFilesystemCheck(engine);
   return {
     'host-paths': async ({ paths }) => {
-      sharesFilesystem ||= await sharesFilesystemWithEngine(engine);
-      if (!sharesFilesystem) return { found: paths.map(() => UNKNOWN_PATH_STATE) };
+      if (!(await seesEngineFiles())) return { found: paths.map(() => UNKNOWN_PATH_STATE) };
       const results = await contentInspector.inspect(paths);
       const mounts = await readOwnMounts(); // afterwards: an automounter mounts on first access
       return {
@@ -41,13 +39,18 @@ export function createHostPathHandlers(engine: EngineReader, clock: Clock): Node
       };
     },
     'host-sockets': async ({ folders }) => {
-      sharesFilesystem ||= await sharesFilesystemWithEngine(engine);
-      const results = await socketInspector.inspect(sharesFilesystem ? folders : []);
+      const results = await socketInspector.inspect((await seesEngineFiles()) ? folders : []);
       const listWithContent = (content: PathInspection['content']): string[] =>
         folders.filter((path) => results.get(path)?.content === content);
       return { withSockets: listWithContent('special'), without: listWithContent('files') };
     },
   };
+}
+
+/** Returns a function that says whether this process sees the same files as the engine. It remembers a yes. */
+export function createFilesystemCheck(engine: EngineReader): () => Promise<boolean> {
+  let isSame = false;
+  return async () => (isSame ||= await sharesFilesystemWithEngine(engine));
 }
 
 const readOwnMounts = async (): Promise<MountEntry[]> => parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));

@@ -8,11 +8,12 @@
 import { createDirectConnector, EngineProxy } from '../../engine/proxy/proxy.js';
 import { BackupService } from '../backups/backups.js';
 import type { TaskRuntime } from '../backups/deps.js';
+import { FileProbe } from '../directories/directory-probe.js';
 import { BuiltImageCleaner } from '../disk/built-images.js';
 import { AnonymousVolumeScanner } from '../volumes/anonymous-survey.js';
 import { HostFolderCopier } from '../volumes/host-folders.js';
 import { VolumeRetainer } from '../volumes/retained-volumes.js';
-import { createHostPathHandlers } from '../host-paths/calls.js';
+import { createFilesystemCheck, createHostPathHandlers } from '../host-paths/calls.js';
 import type { FaultTracker } from '../faults.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
@@ -78,6 +79,7 @@ export class NodeTunnels {
   readonly projectMounts: ProjectMountManager;
   /** Makes the user of a PostgreSQL standby's container the owner of its volume, which was cloned from the primary. */
   readonly chownClone: ChownClone;
+  readonly directoryProbe: FileProbe;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: VolumeArchiveService;
@@ -102,6 +104,11 @@ export class NodeTunnels {
       log,
     });
     this.chownClone = createCloneChowner(volumeGuard.engine);
+    this.directoryProbe = new FileProbe({
+      findVolume: (name) => volumeGuard.engine.findVolume(name),
+      seesEngineFiles: createFilesystemCheck(this.#engine.client),
+      clock,
+    });
     /** Manages the volumes that are filled with a stack's uploaded files. */
     const uploadedFileVolumes = new SeededVolumeManager(volumeGuard, options);
     this.projectMounts = new ProjectMountManager({

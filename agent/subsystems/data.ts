@@ -2,6 +2,7 @@
 import { getErrorMessage, hasCode } from '../../lib/errors.js';
 import type { Task } from '../../proto/types.js';
 import type { LocalNodeInfo } from '../description.js';
+import { BLIND_PROBE, type DirectoryProbe } from '../directories/directory-probe.js';
 import { checkNoForeignServer, checkNoNewerWrites } from '../directories/start-guard.js';
 import { WriteJournal } from '../directories/write-journal.js';
 import type { EngineInfo } from '../engine/engine.js';
@@ -12,6 +13,7 @@ import type { TaskLookup } from './task-lookup.js';
 interface DataDependencies {
   tasks: Pick<TaskLookup, 'hasContainer'>;
   volumes: AgentTunnels['volumeWork'] | undefined;
+  probe: DirectoryProbe | undefined;
   /** Called when the result of `describe` has changed. */
   onChange: () => void;
 }
@@ -27,6 +29,7 @@ export class DataSubsystem {
     this.#deps = deps;
     this.journal = new WriteJournal({
       hasVolume: (name) => this.#hasVolume(name),
+      probe: deps.probe ?? BLIND_PROBE,
       onChange: deps.onChange,
       clock,
       log,

@@ -74,10 +74,9 @@ export interface TaskRunnerHandle {
    * stays valid.
    */
   onDriverVolumes(names: string[]): void;
-  /**
-   * Checks whether the task has written to a volume that so far held only files uploaded by a deploy. Such a volume
-   * then has data that exists only on this node.
-   */
+  /** Stores the task's write records. Throws WRITE_RECORD_UNSTORED. */
+  recordStart(): Promise<void>;
+  /** Looks for the last writes of a container that has exited. */
   checkForWrites(): Promise<void>;
   onReleased(): void;
 }
@@ -206,6 +205,7 @@ export class TaskEffectExecutor {
     for (const { network, endpoint } of await preparer.listPendingEndpoints(runner.task())) {
       await engine.connectNetwork(network, id, endpoint);
     }
+    await runner.recordStart();
     const start = async (): Promise<void> => {
       if (!runner.shouldRun()) return; // it may have been cancelled while queued
       const started = engine.startContainer(id);

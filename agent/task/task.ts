@@ -17,6 +17,7 @@ import { isSameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsTaskFiles } from '../dependencies/task-files.js';
 import type { WriteJournal } from '../directories/write-journal.js';
+import { WriteRecorder } from '../directories/write-recorder.js';
 import type { ContainerDetails, EngineEvent } from '../engine/engine.js';
 import { getTaskReason, type TaskReason } from '../../model/reasons.js';
 import { VolumeWriteWatcher } from '../project/write-watch.js';
@@ -58,7 +59,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
   onFreed: () => void;
   pods: PodCoordinator;
   /** Records which services have run on this node with a writable volume or host folder. */
-  journal?: Pick<WriteJournal, 'recordTask'> | undefined;
+  journal?: WriteJournal | undefined;
 }
 
 /** What is known about a task when its runner starts. */
@@ -97,6 +98,7 @@ export class TaskRunner implements PodTask {
   /** Runs extra ("quick") health checks ahead of the engine's interval, so that a new task serves sooner. */
   readonly #quickChecks: QuickChecker;
   readonly #writeWatcher: VolumeWriteWatcher;
+  readonly #writes: WriteRecorder | undefined;
   readonly #oomKills: OomKillTracker;
   readonly #done: Promise<void>;
   #task: Task;
@@ -125,6 +127,7 @@ export class TaskRunner implements PodTask {
     this.#startupHealth = new StartupHealthTracker(deps, status, () => this.#wakeup.wake());
     this.#quickChecks = new QuickChecker(deps, status, () => this.#wakeup.wake());
     this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
+    this.#writes = deps.journal && new WriteRecorder(deps.journal, deps.clock, task);
     this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
     if (containerId !== undefined) this.#oomKills.markEventsMissed();
     this.#task = task;
@@ -133,7 +136,10 @@ export class TaskRunner implements PodTask {
     this.#watch = createContainerWatch(containerId);
     this.#stepState = { cause: '', note: '', hasFiles: mayHaveFiles(task), blockingContainer: '' };
     this.#needsResend = isAwaited;
-    this.#done = this.#run().then(() => this.#stopChecks());
+    this.#done = this.#run().then(() => {
+      this.#writes?.halt();
+      return this.#stopChecks();
+    });
   }
 
   get task(): Task {
@@ -275,7 +281,11 @@ export class TaskRunner implements PodTask {
         this.#status = { ...this.#status, warning };
       },
       onDriverVolumes: (driver_volumes) => this.#amendStatus({ driver_volumes }),
-      checkForWrites: () => this.#writeWatcher.check(this.#task),
+      recordStart: async () => this.#writes?.beforeStart(),
+      checkForWrites: async () => {
+        await this.#writeWatcher.check(this.#task);
+        await this.#writes?.end(this.#status);
+      },
       onReleased: () => {
         this.#stepState.hasFiles = false;
       },
@@ -333,8 +343,8 @@ export class TaskRunner implements PodTask {
     }
   }
   #updateJournal(): void {
-    const isRunning = this.#status.state === 'running' && this.container?.state === 'running';
-    this.#deps.journal?.recordTask(this.#task, this.#status, isRunning);
+    if (this.container?.state === 'running' && this.mayBeRunning) this.#writes?.observe(this.#status);
+    else if (this.#isEndedOrStopping && !this.mayBeRunning) void this.#writes?.end(this.#status);
   }
   async #stopChecks(): Promise<void> {
     this.#writeWatcher.stop();

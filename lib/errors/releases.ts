@@ -19,6 +19,11 @@ export const releaseErrors = {
     'FAILED_PRECONDITION',
     { retryable: true },
   ),
+  WRITE_RECORD_UNSTORED: defineError(
+    'the task starts once the node has recorded which directories it writes to: {why}',
+    'UNAVAILABLE',
+    { retryable: true },
+  ),
   OLDER_DATA: defineError(
     '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
     'FAILED_PRECONDITION',

@@ -47,7 +47,7 @@ export const hostPathLimits = {
    */
   write_records_max: 500,
   /**
-   * The size of the write records as JSON. They are part of the node's description, which is stored whenever it
+   * The size of the write records' values as JSON. They are part of the node's description, which is stored whenever it
    * changes.
    */
   write_records_bytes_max: 96 * 1024,
@@ -59,6 +59,16 @@ export const hostPathLimits = {
   data_epoch_max: 2 ** 52,
   /** No event reports that a user has removed a volume, so a node checks its unused write records this often. */
   write_records_prune_ms: 60_000,
+  /** A node that cannot store its write records, as on a full disk, tries again this often. */
+  write_records_retry_ms: 10_000,
+  /** A node looks for changed files this long after a task has started or become ready. The delay then doubles. */
+  write_check_first_ms: 500,
+  /** The delay grows to this while nothing changes. A last look follows when the task ends. */
+  write_check_max_ms: 300_000,
+  /** A node looks for the files of a database until the delay has grown to this, which is after about a minute. */
+  database_check_max_ms: 32_000,
+  /** A task that returns to an earlier directory waits this long for the last write record of the task before it. */
+  write_record_wait_ms: 10_000,
   /** The conversion of a folder to a volume leaves this much disk space free for the tasks and the raft log. */
   conversion_free_bytes_min: 256 * 2 ** 20,
   /** A plan waits this long for the size of a folder, which may have millions of files. */

@@ -272,6 +272,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     awaited_member: task.awaited_member,
     expects_image: task.expects_image,
     data_epoch: task.data_epoch,
+    data_switch: task.data_switch,
     oom_killed_at: task.oom_killed_at,
     not_ready_since: task.not_ready_since,
     confinement: task.confinement,

@@ -1,5 +1,5 @@
 /** Normalizes the volumes and host folders that a task mounts, so that mounts of the same files can be recognized. */
-import type { Mount, Node } from '../../proto/types.js';
+import type { Mount, Node, WriteRecord } from '../../proto/types.js';
 import { isUserPath, isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../volume/names.js';
@@ -73,8 +73,28 @@ export const isOnSharedStorage = ({ expanded }: DirectoryMount, nodes: readonly 
   [undefined, ...nodes].some((node) => classifyStorage(expanded, node).kind === 'shared');
 
 /** Returns the name of the database whose files the node has found in the mount's directory, or undefined. */
-export const findDatabaseByFiles = ({ named }: DirectoryMount, node: Node | undefined): string | undefined =>
-  node?.description?.write_records.find((record) => record.database !== '' && isSameDirectory(record, named))?.database;
+export function findDatabaseByFiles(
+  { expanded, directory }: DirectoryMount,
+  node: Node | undefined,
+): string | undefined {
+  const names = [directory, locateMount(expanded, node)];
+  return node?.description?.write_records.find(
+    (record) => record.database !== '' && names.some((name) => isSameDirectory(resolveDevice(record), name)),
+  )?.database;
+}
+
+export const formatDevice = ({ volume, path }: DataDirectory): string => (volume === '' ? path : `${volume}:${path}`);
+
+/** Returns where the files of a write record really are. */
+export function resolveDevice({
+  volume,
+  path,
+  device,
+}: Pick<WriteRecord, 'volume' | 'path' | 'device'>): DataDirectory {
+  if (device === '') return { volume, path };
+  const pathIndex = device.startsWith('/') ? 0 : device.indexOf(':/') + 1;
+  return { volume: device.slice(0, Math.max(pathIndex - 1, 0)), path: device.slice(pathIndex) };
+}
 
 /** A bind mount may point into the engine's folder of a volume. The result is then that volume. */
 export function parseHostPath(path: string): DataDirectory {

@@ -1,89 +1,123 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../lib/clock.js';
+import { makeWriteRecord } from '../../proto/blank.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { STACK_LABEL } from '../labels.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
-import { describeOlderData, findOlderData, type NodeWriteRecord } from './older-data.js';
+import { explainOlderData } from './older-data-text.js';
+import { findOlderData, listUnaccepted, type NodeWriteRecord } from './older-data.js';
 
 const HOUR = 3_600_000;
+const PGDATA = '/var/lib/postgresql/data';
 
-/** `until`: in hours. Without it, the volume is in use. */
-const wrote = (service: string, volume: string, epoch: number, until?: number, target = '/db'): NodeWriteRecord => ({
-  ...{ service, volume, epoch, target, stack: 'shop', path: '/', node: 'h1', is_project_folder: false, database: '' },
-  last_write: formatRfc3339((until ?? 0) * HOUR),
-  in_use: until === undefined,
-});
-
-/** `mounts`: as "VOLUME:TARGET[:ro]". */
-function find(service: string, mounts: string[], writes: NodeWriteRecord[]) {
-  const parsed = mounts.map((text) => {
-    const [source = '', target = '', option] = text.split(':');
-    return { type: 'volume' as const, source, target, read_only: option === 'ro' };
-  });
-  const spec = makeServiceSpec({
-    name: service,
-    labels: { [STACK_LABEL]: 'shop' },
-    task_template: { container_spec: { mounts: parsed } },
-  });
-  return findOlderData(buildFirstSlotTask(spec), writes, { isRemoved: (name) => name === 'removed' });
+/** As a node before 0.23.0 records it. `until`: in hours. Without it, the volume is in use. */
+function wrote(service: string, volume: string, epoch: number, until?: number, more: Partial<NodeWriteRecord> = {}) {
+  const use = { last_write: formatRfc3339((until ?? 0) * HOUR), in_use: until === undefined };
+  return { ...makeWriteRecord({ service, volume, epoch, target: '/db', path: '/', ...use }), node: 'h1', ...more };
 }
-const findNewer = (...input: Parameters<typeof find>): string =>
+
+/** `mounts`: as "VOLUME:TARGET[:ro]" or "VOLUME:TARGET:DEVICE". The records of "db" are the service's own. */
+function find(mounts: string[], writes: NodeWriteRecord[], env: string[] = []) {
+  const parsed = mounts.map((text) => {
+    const [source = '', target = '', option = ''] = text.split(':');
+    const volume_options = option.startsWith('/') ? { driver_config: { options: { o: 'bind', device: option } } } : {};
+    return { type: 'volume' as const, source, target, read_only: option === 'ro', volume_options };
+  });
+  const spec = makeServiceSpec({ name: 'db', task_template: { container_spec: { mounts: parsed, env } } });
+  const [own, others] = [true, false].map((isOwn) => writes.filter(({ service }) => (service === 'db') === isOwn));
+  return findOlderData(buildFirstSlotTask(spec), { own: own!, others: others! });
+}
+const judge = (...input: Parameters<typeof find>): string =>
   find(...input)
-    .map(({ newer }) => newer.volume)
+    .map(({ newer, evidence }) => `${newer.volume} ${evidence}`)
     .join();
 
-const SWITCHED = [wrote('db', 'old', 1, 1), wrote('db', 'new', 2)];
+const OLD = wrote('db', 'old', 1, 1);
+const SWITCHED = [OLD, wrote('db', 'new', 2)];
 
-test('older data: a return names both volumes and their ages', () => {
-  const [found] = find('db', ['old:/db'], SWITCHED);
+test('older data: a return names both volumes, their ages, and the label for a cache', () => {
   assert.equal(
-    describeOlderData(found!, 73 * HOUR),
+    explainOlderData(find(['old:/db'], SWITCHED)[0]!, 73 * HOUR),
     'db would get older data from the volume old on h1 (last written 3 days ago), though it has since used the volume new on h1 (in use now)',
   );
+  const pages = SWITCHED.map((record) => ({ ...record, target: '/app/public' }));
+  assert.match(explainOlderData(find(['old:/app/public'], pages)[0]!, 0), /label swarm.cache-volumes=\/app\/public$/);
 });
 
-test('older data: it is found under another name or target, with a wrong clock, and beside other writers', () => {
-  assert.equal(findNewer('db', ['old:/db', 'new:/import'], SWITCHED), 'new');
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 1), wrote('removed', 'new', HOUR)]), 'new');
-  const [bitnami, official] = ['/bitnami/postgresql', '/var/lib/postgresql/data'];
-  assert.equal(
-    findNewer('db', [`old:${bitnami}`], [wrote('db', 'old', 1, 1, bitnami), wrote('db', 'new', 2, 3, official)]),
-    'new',
-  );
-  assert.equal(findNewer('postgres', ['old:/db'], SWITCHED), 'new');
-  assert.equal(findNewer('db', ['old:/db/data'], [wrote('db', 'old', 1, 1, '/db/data'), wrote('db', 'new', 2)]), 'new');
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 9), wrote('db', 'new', 2, 3)]), 'new');
-  assert.equal(findNewer('db', ['old:/db'], [...SWITCHED, wrote('sidecar', 'old', 3)]), 'new');
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1), wrote('db', 'new', 2)]), 'new');
-  assert.equal(findNewer('db', ['copy:/db'], [wrote('loader', 'copy', 5, 1), wrote('db', 'new', 2)]), 'new');
+test('older data: it is found under another target, with a wrong clock, and beside other writers', () => {
+  assert.equal(judge(['old:/db', 'new:/import'], SWITCHED), 'new served');
+  assert.equal(judge(['old:/db'], [OLD, wrote('db', 'new', 2, 3, { target: '/elsewhere' })]), 'new served');
+  assert.equal(judge(['old:/db/data'], SWITCHED), 'new served');
+  assert.equal(judge(['old:/db'], [wrote('db', 'old', 1, 9), wrote('db', 'new', 2, 3)]), 'new served');
+  assert.equal(judge(['old:/db'], [...SWITCHED, wrote('sidecar', 'old', 3)]), 'new served');
+  assert.equal(judge(['old:/db'], [wrote('db', 'old', 1), wrote('db', 'new', 2)]), 'new served');
 });
 
-test('older data: the latest directory, a new one and a reader are none', () => {
-  assert.equal(findNewer('db', ['new:/db'], SWITCHED), '');
-  assert.equal(findNewer('db', ['third:/db'], SWITCHED), '');
-  assert.equal(findNewer('db', ['old:/db:ro'], SWITCHED), '');
-  assert.equal(
-    findNewer(
-      'other',
-      ['old:/db'],
-      SWITCHED.map((one) => ({ ...one, stack: 'media' })),
-    ),
-    '',
-  );
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 5), wrote('removed', 'new', 2, 6)]), '');
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 3, 5), wrote('db', 'new', 2, 4)]), '');
-  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1), wrote('db', 'new', 2, 4)]), '');
-  assert.equal(findNewer('cron', ['old:/db'], [...SWITCHED, wrote('cron', 'old', 1, 2)]), '');
-  assert.equal(findNewer('db', ['copy:/db'], [wrote('loader', 'copy', 5, 7), wrote('db', 'new', 2, 6)]), '');
+test('older data: the evidence is what the node has seen of the later volume', () => {
+  const started = (more: Partial<NodeWriteRecord>) => [OLD, wrote('db', 'new', 0, 2, { start_epoch: 2, ...more })];
+  assert.equal(judge(['old:/db'], started({})), 'new unwritten');
+  assert.equal(judge(['old:/db'], started({ isStarting: true })), 'new guessed');
+  assert.equal(judge(['old:/db'], started({ change_epoch: 2 })), 'new changed');
+  assert.equal(judge(['old:/db'], started({ change_epoch: 2, epoch: 2 })), 'new served');
+  const neverWritten = wrote('db', 'old', 0, 1, { start_epoch: 1 });
+  assert.equal(judge(['old:/db'], [neverWritten, started({ isStarting: true })[1]!]), 'new unwritten');
 });
 
-test('older data: a cache is no data', () => {
-  const isData = (target: string) =>
+test('older data: the records of another service give only a guess', () => {
+  assert.equal(judge(['old:/db'], [wrote('pg', 'old', 1, 1), wrote('pg', 'new', 2)]), 'new guessed');
+  assert.equal(judge(['copy:/db'], [wrote('loader', 'copy', 5, 1), wrote('db', 'new', 2)]), 'new guessed');
+  assert.equal(judge(['other:/db'], [wrote('pg', 'other', 1), wrote('db', 'new', 2)]), 'new guessed');
+});
+
+test('older data: a directory is its device, its data folder and its node, and not its name', () => {
+  const onDisk = (device: string, epoch: number, volume = 'pg') => wrote('db', volume, epoch, epoch, { device });
+  assert.equal(judge(['pg:/db:/small'], [onDisk('/small', 1), onDisk('/large', 2)]), 'pg served');
+  assert.equal(judge(['pg:/db:/small'], [onDisk('/small', 1), onDisk('/small', 2, 'renamed')]), '');
+  assert.equal(judge(['pg:/db:/small'], [onDisk('/small', 1), onDisk('', 2)]), '');
+  const inFolder = (data_folder: string, epoch: number) =>
+    wrote('db', 'pg', epoch, epoch, { target: PGDATA, data_folder });
+  const folders = [inFolder('/', 1), inFolder('/v2', 2)];
+  assert.equal(judge([`pg:${PGDATA}`], folders), 'pg served');
+  assert.equal(judge([`pg:${PGDATA}`], folders, [`PGDATA=${PGDATA}/v2/`]), '');
+  assert.equal(judge(['pg:/db:/srv'], [onDisk('/srv', 1), { ...onDisk('/srv', 2), isOutOfReach: true }]), 'pg served');
+});
+
+test('older data: the latest directory, a new one, a reader, a copy and an added mount are none', () => {
+  assert.equal(judge(['new:/db'], SWITCHED), '');
+  assert.equal(judge(['third:/db'], SWITCHED), '');
+  assert.equal(judge(['old:/db:ro'], SWITCHED), '');
+  assert.equal(judge(['old:/db'], [OLD, wrote('cache', 'new', 2)]), '');
+  assert.equal(judge(['old:/db'], [wrote('db', 'old', 1), wrote('db', 'new', 2, 4)]), '');
+  assert.equal(judge(['old:/db'], [wrote('pg', 'old', 1, 1), wrote('pg', 'new', 2), wrote('db', 'old', 1, 2)]), '');
+  assert.equal(judge(['copy:/db'], [wrote('loader', 'copy', 5, 7), wrote('db', 'new', 2, 6)]), '');
+  assert.equal(judge(['old:/db'], [wrote('db', 'old', 2, 3), wrote('db', 'added', 2, 3, { target: '/added' })]), '');
+});
+
+test('older data: a cache is no data, unless it has the files of a database', () => {
+  const isData = (target: string, database = '') =>
     find(
-      'db',
       [`old:${target}`],
-      SWITCHED.map((one) => ({ ...one, target })),
+      SWITCHED.map((record) => ({ ...record, target, database })),
     )[0]?.isData;
-  assert.deepEqual(['/app/uploads', '/app/cache', '/app/node_modules'].map(isData), [true, false, false]);
+  assert.deepEqual(
+    [isData('/app/uploads'), isData('/app/cache'), isData('/app/node_modules'), isData('/tmp', 'PostgreSQL')],
+    [true, false, false, true],
+  );
+});
+
+test('older data: consent covers the directories that it names, up to its time', () => {
+  const isHeld = (newer: Partial<NodeWriteRecord>, data_epoch: number, given_up?: [string, boolean][]) => {
+    const entries = given_up?.map(([directory, unless_ready]) => ({ directory, unless_ready }));
+    const data_switch = entries ? { former_name: '', given_up: entries } : null;
+    const findings = find(['old:/db'], [OLD, wrote('db', 'new', 2, 2, newer)]);
+    return listUnaccepted(findings, { data_epoch, data_switch }).length > 0;
+  };
+  assert.deepEqual([isHeld({}, 1), isHeld({}, 3)], [true, false]);
+  assert.deepEqual([isHeld({}, 3, []), isHeld({}, 3, [['volume other', false]])], [true, true]);
+  assert.deepEqual([isHeld({}, 3, [['volume new', false]]), isHeld({}, 1, [['volume new', false]])], [false, true]);
+  const neverReady = { epoch: 0, start_epoch: 2, change_epoch: 2 };
+  assert.deepEqual(
+    [isHeld(neverReady, 3, [['volume new', true]]), isHeld({}, 3, [['volume new', true]])],
+    [false, true],
+  );
 });

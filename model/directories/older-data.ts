@@ -1,229 +1,201 @@
-/**
- * Finds mounts that would give a service older data than it last wrote, e.g. a volume that it stopped using earlier. A
- * "directory" is a volume or a host folder, and a `target` is its mount path in the container. The evidence is the
- * write records: each node records on its own disk which service has run there with which writable directory. So the
- * evidence survives the loss of the managers' state.
- *
- * A project folder is a folder beside the user's stack file. A deploy can replace its bind mount with a volume that
- * starts as a copy of the folder: a project volume, whose records have `is_project_folder`.
- */
-import { parseTime, type Millis } from '../../lib/clock.js';
-import { formatHumanDuration } from '../../lib/human.js';
-import { shellQuote } from '../../lib/shell-quote.js';
-import type { WriteRecord } from '../../proto/types.js';
-import { STACK_LABEL } from '../labels.js';
-import { mayBeReproducible } from '../project/mounts.js';
-import { isWalReceiver } from '../volume/archive.js';
+/** Finds the mounts that would give a service older data than it last wrote, and says how certain that is. */
+import type { DataSwitch, Service, WriteRecord } from '../../proto/types.js';
 import type { MountingTask } from '../volume/names.js';
-import { isTaskCachePath } from '../volume/shadows.js';
-import { isStandby } from '../volume/standby.js';
+import { arePathsNested, isHostFolder } from './directory.js';
+import { holdsData } from './state.js';
 import {
-  arePathsNested,
-  containsDirectory,
-  formatDirectory,
-  isHostFolder,
-  isSameDirectory,
-  isStatePath,
-  listDirectoryMounts,
-  type DataDirectory,
-  type DirectoryMount,
-} from './directory.js';
-import { isDatabasePath } from './servers.js';
+  compareByTime,
+  containsLocation,
+  findLatestWrite,
+  formatLocation,
+  getChangeEpoch,
+  getStartEpoch,
+  isSameLocation,
+  isWritten,
+  listTrackedMounts,
+  type TrackedMount,
+} from './write-records.js';
 
-/** A write record, with the name of the node that keeps it. */
 export interface NodeWriteRecord extends WriteRecord {
+  /** The name of the node that keeps the record. */
   node: string;
   /** The directory contains nothing that its service needs. */
   isExpendable?: boolean;
+  /** It is a folder of a host that the service's constraints exclude. */
+  isOutOfReach?: boolean;
+  /** A task is starting on the directory, so it may be written before the node says so. */
+  isStarting?: boolean;
 }
+
+/**
+ * What is known about the directory that a service would leave, the weakest first:
+ * - `unwritten`: no file has changed there since the service left the directory to which it would return.
+ * - `guessed`: a task is just starting there, or only another service's records connect the two directories.
+ * - `changed`: files have changed, but no task there has become ready.
+ * - `served`: files have changed, and a task there was ready.
+ */
+const EVIDENCE = ['unwritten', 'guessed', 'changed', 'served'] as const;
+export type WriteEvidence = (typeof EVIDENCE)[number];
+
+/** The weakest evidence that stops each actor. A release that has never become ready must still roll back. */
+const EVIDENCE_NEEDED = { user: 'guessed', task: 'changed', rollback: 'served' } satisfies Record<
+  string,
+  WriteEvidence
+>;
+export type SwitchActor = keyof typeof EVIDENCE_NEEDED;
 
 export interface OlderDataMount {
   service: string;
-  /** The directory that the service would mount. */
-  directory: DataDirectory;
-  target: string;
-  /** False if the directory is probably a cache, or deployed code. Then a warning is enough. */
-  isData: boolean;
-  /** The last write to `directory`, or undefined if unknown. */
+  /** What the service would mount. */
+  mount: TrackedMount;
+  /** The last use of that directory, or undefined if no node has recorded one. */
   older: NodeWriteRecord | undefined;
-  /** The later write to another directory. */
+  /** The later use of a directory that the service would leave. */
   newer: NodeWriteRecord;
+  evidence: WriteEvidence;
+  /** False for a cache or deployed code. Then a warning is enough. */
+  isData: boolean;
 }
 
-/**
- * Returns the mounts that get write records. A mount source with the slot number in its name counts as one directory
- * for all slots, and is taken as written (`named`), without resolving driver options. The cluster's own services
- * (PostgreSQL standbys and WAL receivers) get no records.
- */
-export function listTrackedMounts(task: MountingTask): DirectoryMount[] {
-  if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
-  return listDirectoryMounts({ ...task, slot: 1 }).map((mount) => ({ ...mount, directory: mount.named }));
+export interface ServiceWrites {
+  /** The records of the service, also under its other names. */
+  own: readonly NodeWriteRecord[];
+  /** The records of other services that have used one of the task's directories. */
+  others?: readonly NodeWriteRecord[];
+  /** Whether the service has used a directory of which there is no record. Nodes keep records only since 0.19.0. */
+  hasUsed?: (mount: TrackedMount, newer: NodeWriteRecord) => boolean;
 }
 
-/**
- * Returns the write records for a running task. `writtenVolumes`: the project volumes that the task has written to,
- * from its status.
- */
-export function buildWriteRecords(
-  task: MountingTask,
-  writtenVolumes: readonly string[],
-): Omit<WriteRecord, 'epoch' | 'last_write' | 'in_use'>[] {
-  return listTrackedMounts(task).flatMap(({ target, directory, isWritable }) => {
-    const project = task.spec.container_spec.project_mounts.find(
-      ({ volume }) => volume !== '' && volume === directory.volume,
-    );
-    const hasOnlyProjectFiles = project && mayBeReproducible(project) && !writtenVolumes.includes(project.volume);
-    if (!isWritable || hasOnlyProjectFiles) return [];
-    return {
-      service: task.service_name,
-      stack: task.service_labels[STACK_LABEL] ?? '',
-      target,
-      ...directory,
-      is_project_folder: project !== undefined,
-      database: '',
-    };
-  });
-}
+type Finding = Pick<OlderDataMount, 'older' | 'newer' | 'evidence'>;
 
-/** Lookups that only the managers can answer. */
-export interface OlderDataLookups {
-  /** Whether a directory without a record has data from before `newer`. Nodes keep records only since 0.19.0. */
-  hasEarlierData?: (directory: DataDirectory, newer: NodeWriteRecord) => boolean;
-  /** Whether a service is gone, or is about to be removed. */
-  isRemoved?: (service: string) => boolean;
-}
+const compareByStart = (a: WriteRecord, b: WriteRecord): number =>
+  getStartEpoch(a) - getStartEpoch(b) || compareByTime(a, b);
+const rankEvidence = ({ evidence }: Pick<Finding, 'evidence'>): number => EVIDENCE.indexOf(evidence);
 
-/** A service that replaces another service is created up to this long before the old service has stopped. */
-const REPLACEMENT_OVERLAP_MS: Millis = 60_000;
-
-export function findOlderData(
-  task: MountingTask,
-  writes: readonly NodeWriteRecord[],
-  lookups: OlderDataLookups = {},
-): OlderDataMount[] {
+/** Returns every pair of a mount and a directory that has followed it. For each mount, the strongest comes first. */
+export function findOlderData(task: MountingTask, { own, others = [], hasUsed }: ServiceWrites): OlderDataMount[] {
   const mounts = listTrackedMounts(task);
-  return mounts.flatMap(({ directory, target, isWritable }) => {
-    if (!isWritable) return [];
-    const relatedMounts = mounts.filter((mount) => areTargetsRelated(mount.target, target));
-    const relatedWrites = writes.filter((write) => areTargetsRelated(write.target, target));
-    const supersededPair = findSupersededWrite(task, { directory, target }, lookups, {
-      here: relatedWrites.filter((write) => isSameDirectory(write, directory)).sort(compareByTime),
-      elsewhere: relatedWrites.filter(
-        (write) => !write.isExpendable && !relatedMounts.some((mount) => containsDirectory(mount.directory, write)),
-      ),
-    });
-    if (!supersededPair) return [];
-    const isData =
-      holdsData(task, target, [directory, supersededPair.newer]) ||
-      (isHostFolder(directory) && supersededPair.newer.is_project_folder);
-    return { service: task.service_name, directory, target, isData, ...supersededPair };
-  });
-}
-
-/** Whether two mount targets may hold the same data. A new image or version of a database may use another path. */
-const areTargetsRelated = (a: string, b: string): boolean =>
-  arePathsNested(a, b) || (isDatabasePath(a) && isDatabasePath(b));
-
-const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
-
-function holdsData(task: MountingTask, target: string, directories: readonly DataDirectory[]): boolean {
-  if (isTaskCachePath(task, target) || CACHE_PATH.test(target)) return false;
-  return !directories.every(isHostFolder) || isStatePath(target) || isDatabasePath(target);
-}
-
-/**
- * Returns evidence that the directory is outdated. `here`: the writes to the mount's directory, oldest first.
- * `elsewhere`: the writes to directories that the task does not mount.
- */
-function findSupersededWrite(
-  { service_name: service, service_labels: labels }: MountingTask,
-  { directory, target }: Pick<DirectoryMount, 'directory' | 'target'>,
-  { hasEarlierData, isRemoved }: OlderDataLookups,
-  { here, elsewhere }: Record<'here' | 'elsewhere', readonly NodeWriteRecord[]>,
-): Pick<OlderDataMount, 'older' | 'newer'> | undefined {
-  const findLast = (writes: readonly NodeWriteRecord[], name: string): NodeWriteRecord | undefined =>
-    findLatestWrite(
-      writes.filter((write) => write.service === name),
-      compareByEpoch,
+  const findForMount = (mount: TrackedMount): Finding[] => {
+    const older = findLastUse(own, mount);
+    const left = listLeftRecords(mount, mounts, own);
+    const foreign = others.filter((record) => isSameLocation(record, mount));
+    const followed = foreign.flatMap((record) => followOtherService(record, older, mount, mounts, others));
+    if (!older)
+      return [...left.flatMap((newer) => judgeFirstUse(newer, foreign, hasUsed?.(mount, newer))), ...followed];
+    const later = left.length > 0 || !isWritten(older) ? left : listUnmatchedRecords(mounts, own);
+    return [...later.flatMap((newer) => judgeReturn(older, newer)), ...followed];
+  };
+  return mounts
+    .filter(({ isWritable }) => isWritable)
+    .flatMap((mount) =>
+      findForMount(mount)
+        .sort((a, b) => rankEvidence(b) - rankEvidence(a) || compareByStart(b.newer, a.newer))
+        .map((finding) => ({ ...finding, service: task.service_name, mount, isData: isData(task, mount, finding) })),
     );
-  const isSameStack = ({ stack }: NodeWriteRecord): boolean => stack !== '' && stack === labels[STACK_LABEL];
-  const [ownWrite, lastWrite, newer] = [findLast(here, service), here.at(-1), findLast(elsewhere, service)];
-
-  // Case 1: the service itself has since written to another directory.
-  if (newer && ownWrite && isSuperseded(ownWrite, newer)) return { older: ownWrite, newer };
-  if (newer && !ownWrite && ((lastWrite && compareByTime(lastWrite, newer) < 0) || hasEarlierData?.(directory, newer)))
-    return { older: lastWrite, newer };
-
-  // Case 2: the service was renamed. Under its other name, it wrote to this directory, and later to another one.
-  for (const older of here.toReversed()) {
-    const next = older.service === service ? undefined : findLast(elsewhere, older.service);
-    if (!next || !isSuperseded(older, next) || (ownWrite && compareByTime(ownWrite, older) >= 0)) continue;
-    if (isSameStack(older) || isDatabasePath(target) || (isHostFolder(directory) && next.is_project_folder))
-      return { older, newer: next };
-  }
-
-  // Case 3: the service was renamed together with its volume.
-  const replacement =
-    ownWrite && lastWrite && !lastWrite.in_use && (isStatePath(target) || isDatabasePath(target))
-      ? elsewhere.find(
-          (write) =>
-            isSameStack(write) &&
-            isRemoved?.(write.service) &&
-            write.epoch > Math.max(ownWrite.epoch, parseTime(ownWrite.last_write) - REPLACEMENT_OVERLAP_MS) &&
-            compareByTime(lastWrite, write) < 0,
-        )
-      : undefined;
-  return replacement && { older: ownWrite, newer: replacement };
 }
 
-/** Compares two records of one service. A directory that is still in use is not superseded by one that no longer is. */
-const isSuperseded = (write: WriteRecord, successor: WriteRecord): boolean =>
-  compareByEpoch(write, successor) < 0 && (!write.in_use || successor.in_use);
+export const findLastUse = (records: readonly NodeWriteRecord[], mount: TrackedMount): NodeWriteRecord | undefined =>
+  findLatestWrite(
+    records.filter((record) => !record.isOutOfReach && isSameLocation(record, mount)),
+    compareByStart,
+  );
 
-const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
-  in_use ? Number.MAX_SAFE_INTEGER : parseTime(last_write);
+const isMounted = (record: NodeWriteRecord, mounts: readonly TrackedMount[]): boolean =>
+  !record.isOutOfReach && mounts.some((mount) => containsLocation(mount, record));
 
-export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
+/** Returns the records of the directories whose place the mount takes. */
+export function listLeftRecords(
+  { target }: TrackedMount,
+  mounts: readonly TrackedMount[],
+  records: readonly NodeWriteRecord[],
+): NodeWriteRecord[] {
+  const atTarget = mounts.filter((mount) => arePathsNested(mount.target, target));
+  return records.filter(
+    (record) => !record.isExpendable && arePathsNested(record.target, target) && !isMounted(record, atTarget),
+  );
+}
 
-/**
- * Orders one service's records despite clock skew between nodes. The epoch is a time in milliseconds, which the
- * managers raise when a service gets other directories.
- */
-const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
+/** Returns the records of directories that are gone together with their targets, as after a change of the image. */
+export const listUnmatchedRecords = (
+  mounts: readonly TrackedMount[],
+  records: readonly NodeWriteRecord[],
+): NodeWriteRecord[] =>
+  records.filter(
+    (record) =>
+      !record.isExpendable &&
+      !isMounted(record, mounts) &&
+      !mounts.some((mount) => arePathsNested(mount.target, record.target)),
+  );
 
-export const findLatestWrite = <Write extends WriteRecord>(
-  writes: readonly Write[],
-  compare: (a: Write, b: Write) => number,
-): Write | undefined => writes.toSorted(compare).at(-1);
+/** Compares two records of a service by their epochs, which do not depend on the nodes' clocks. */
+function judgeReturn(older: NodeWriteRecord, newer: NodeWriteRecord): Finding[] {
+  const leftAt = getStartEpoch(older);
+  const hasOutlasted =
+    newer.service === older.service ? older.in_use && !newer.in_use : compareByTime(older, newer) > 0;
+  if (getStartEpoch(newer) <= leftAt || hasOutlasted) return [];
+  if (newer.epoch > leftAt) return [{ older, newer, evidence: 'served' }];
+  if (getChangeEpoch(newer) > leftAt) return [{ older, newer, evidence: 'changed' }];
+  return [{ older, newer, evidence: newer.isStarting && isWritten(older) ? 'guessed' : 'unwritten' }];
+}
+
+/** A directory that another service has filled after the last switch is a copy of the newer data, not older data. */
+function judgeFirstUse(newer: NodeWriteRecord, foreign: readonly NodeWriteRecord[], hasUsed = false): Finding[] {
+  if (!isWritten(newer)) return [];
+  const older = findLatestWrite(foreign.filter(isWritten), compareByTime);
+  if (hasUsed) return [{ older: undefined, newer, evidence: newer.epoch > 0 ? 'served' : 'changed' }];
+  const isEarlier = older && (compareByTime(older, newer) < 0 || getStartEpoch(older) < getStartEpoch(newer));
+  return isEarlier ? [{ older, newer, evidence: 'guessed' }] : [];
+}
+
+/** A service that has left the directory for another may be this one, renamed without a deploy that shows it. */
+function followOtherService(
+  record: NodeWriteRecord,
+  ownUse: NodeWriteRecord | undefined,
+  mount: TrackedMount,
+  mounts: readonly TrackedMount[],
+  others: readonly NodeWriteRecord[],
+): Finding[] {
+  if (ownUse && compareByTime(ownUse, record) >= 0) return [];
+  const records = others.filter(({ service }) => service === record.service);
+  if (record !== findLastUse(records, mount)) return [];
+  return listLeftRecords(mount, mounts, records)
+    .flatMap((newer) => judgeReturn(record, newer))
+    .flatMap((finding) => (finding.evidence === 'unwritten' ? [] : { ...finding, evidence: 'guessed' }));
+}
+
+const isData = (task: MountingTask, mount: TrackedMount, { newer }: Finding): boolean =>
+  isConvertedOriginal({ mount, newer }) ||
+  newer.database !== '' ||
+  holdsData(task, mount.target, isHostFolder(mount) && isHostFolder(newer));
 
 /** Whether a project folder was converted to a volume, and the service would return to the original folder. */
-export const isConvertedOriginal = ({ directory, newer }: OlderDataMount): boolean =>
-  isHostFolder(directory) && newer.is_project_folder;
+export const isConvertedOriginal = ({ mount, newer }: Pick<OlderDataMount, 'mount' | 'newer'>): boolean =>
+  isHostFolder(mount) && newer.is_project_folder;
+
+export const isEnoughToStop = (actor: SwitchActor, finding: Pick<OlderDataMount, 'evidence'>): boolean =>
+  rankEvidence(finding) >= rankEvidence({ evidence: EVIDENCE_NEEDED[actor] });
 
 /**
- * Names both directories and their ages, without a final period. Without `now`, the text has absolute times, so it does
- * not become outdated.
+ * Whether the writes are from before the service's last switch, and that switch has named their directory. A switch
+ * from before 0.23.0 names none, and neither does one to a directory without a record.
  */
-export function describeOlderData({ service, directory, older, newer }: OlderDataMount, now?: Millis): string {
-  const formatAge = ({ in_use, last_write }: WriteRecord): string => {
-    if (in_use) return 'in use now';
-    if (now === undefined) return `last written at ${last_write.replace(/\.\d+/, '')}`;
-    return `last written ${formatHumanDuration(now - parseTime(last_write)).toLowerCase()} ago`;
-  };
-  const formatNode = (node: string): string => (node === '' ? '' : ` on ${node}`);
-  const from = `${formatDirectory(directory)}${older ? `${formatNode(older.node)} (${formatAge(older)})` : ' (not written since the switch)'}`;
-  const writer = newer.service === service ? 'it' : newer.service;
-  return `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${formatNode(newer.node)} (${formatAge(newer)})`;
+export function isGivenUp(
+  { older, newer, evidence }: OlderDataMount,
+  { data_epoch, data_switch }: Pick<Service, 'data_epoch' | 'data_switch'>,
+): boolean {
+  if (getChangeEpoch(newer) > data_epoch) return false;
+  const isNamed = ({ directory, unless_ready }: DataSwitch['given_up'][number]): boolean =>
+    directory === formatLocation(newer) && !(unless_ready && evidence === 'served');
+  return !data_switch || !older || data_switch.given_up.some(isNamed);
 }
 
-/**
- * Returns advice for a project folder that has newer data than its project volume. The user cannot keep the folder by
- * editing the stack file, because a deploy prefers the volume.
- */
-export function adviseOnProjectVolume({ older, newer }: OlderDataMount): string[] {
-  if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return [];
-  const ref = shellQuote(`${older.node}:${older.volume}`);
-  return [
-    `Each has writes that the other lacks. To stay with the folder, save the volume with "swarm volume cp ${ref} FILE.tar", and delete its data with "swarm volume rm --force ${ref}"`,
-  ];
-}
+/** Returns the older data that keeps a task from starting. */
+export const listUnaccepted = (
+  findings: readonly OlderDataMount[],
+  consent: Pick<Service, 'data_epoch' | 'data_switch'>,
+): OlderDataMount[] =>
+  findings.filter((finding) => finding.isData && isEnoughToStop('task', finding) && !isGivenUp(finding, consent));
+
+/** Returns the strongest finding of each mount. */
+export const listFirstPerMount = (findings: readonly OlderDataMount[]): OlderDataMount[] =>
+  findings.filter(({ mount }, index) => findings.findIndex((other) => other.mount.target === mount.target) === index);

@@ -211,7 +211,7 @@ function resolveLinks(directory: DataDirectory, node: Node | undefined): DataDir
  * Ignores tags. An image that a deploy has built is named after its stack and service, and tagged by its content, so
  * two built images match by tag or by service name.
  */
-function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
+export function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
   const [x, y] = [splitImage(a), splitImage(b)];
   if (parseBuiltImageStack(a) === undefined || parseBuiltImageStack(b) === undefined)
     return x.repository === y.repository;

@@ -220,6 +220,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the records of removed variables', level: 21, indicators: ['VariableSet.removed_names'] },
   { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
   { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
+  { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */
@@ -349,6 +350,8 @@ export const REMOVALS_LEVEL = 17;
  * orders these reports.
  */
 export const WRITE_RECORDS_LEVEL = 18;
+/** From this level on, write records say whether a file has changed, and consent names its directories. */
+export const WRITE_EVIDENCE_LEVEL = 22;
 /** From this level on, the record of a volume says when a user has last replaced its data. */
 export const REPLACEMENTS_LEVEL = 20;
 /** From this level on, the status of a node that is down says whether its host answers. */

@@ -6,6 +6,7 @@
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { listDirectoryMounts } from '../directories/directory.js';
+import { hasSameDirectories } from '../directories/write-records.js';
 import { fetchForecastOrEmpty } from '../service/forecast.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
@@ -21,7 +22,7 @@ export async function listDataDirectoryWarnings(
   const changed = services.filter(
     ({ spec, before }) =>
       listDirectoryMounts(buildFirstSlotTask(spec)).length > 0 &&
-      !(before && isSameMessage(listMounts(spec), listMounts(before))),
+      !(before && isSameMessage(listMounts(spec), listMounts(before)) && hasSameDirectories(spec, before)),
   );
   const { dataProblems } =
     forecast ??

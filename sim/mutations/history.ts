@@ -11,7 +11,6 @@ export interface HistoryMutation extends Omit<ClusterMutation, 'rules' | 'world'
 }
 
 const SHARING = 'model/directories/sharing.ts';
-const OLDER_DATA = 'model/directories/older-data.ts';
 
 const draws = ({ weights }: Plan, ...commands: string[]): boolean => commands.every((name) => weights[name]);
 const hasStorage = ({ project }: Plan, type: StorageType): boolean =>
@@ -72,9 +71,9 @@ export const historyMutations: readonly HistoryMutation[] = [
   },
   {
     title: 'returns to the original of a converted folder after a restore of the managers',
-    file: OLDER_DATA,
-    find: '!isWritable || hasOnlyProjectFiles',
-    replace: '!isWritable || project !== undefined',
+    file: 'agent/directories/write-recorder.ts',
+    find: "if (mount.changeSource !== 'status')",
+    replace: 'if (!mount.record.is_project_folder)',
     rule: 'lost numbers',
     isPromising: (plan) => hasStorage(plan, 'existing project folder') && draws(plan, 'stack deploy', 'leave'),
     seed: 2432,
@@ -83,7 +82,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     title: 'rolls back across a renamed volume without asking',
     file: 'manager/rules/directories/older-data.ts',
     find: 'stored && hasSameDirectories(stored.spec, spec)',
-    replace: 'stored && (hasSameDirectories(stored.spec, spec) || !listWritableDirectories(spec).some(isHostFolder))',
+    replace: 'stored && (hasSameDirectories(stored.spec, spec) || !listSpecMounts(spec).some(isHostFolder))',
     rule: 'lost numbers',
     isPromising: (plan) =>
       hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && draws(plan, 'stack rollback'),

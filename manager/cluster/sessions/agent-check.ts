@@ -132,6 +132,11 @@ const writeRecordRule = fields<WriteRecord>({
   last_write: time,
   in_use: anything,
   database: anything,
+  device: anything,
+  data_folder: anything,
+  start_epoch: integerBetween(0, limits.data_epoch_max),
+  change_epoch: integerBetween(0, limits.data_epoch_max),
+  former_name: anything,
 });
 
 /**

@@ -26,7 +26,6 @@ import type { PreviewFilesetRequest } from '../../../proto/gen/swarm/v1/PreviewF
 import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { listNodeWrites } from '../../rules/directories/node-writes.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
 import { hasStarted, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -179,7 +178,9 @@ export class FilesetApi {
       return { name, has_data: withData.length > 0, is_seeded: decidingReports.every(({ is_seeded }) => is_seeded) };
     });
     /** The nodes' records of having run a task of the stack with a writable project folder. */
-    const written = listNodeWrites(view, 'byStack', [stack]).filter(({ is_project_folder }) => is_project_folder);
+    const written = [...view.nodes.values()]
+      .flatMap(({ description }) => description?.write_records ?? [])
+      .filter((record) => record.stack === stack && record.is_project_folder);
     return {
       volumes,
       wanted: listDesiredFolderVersions(view, stack),

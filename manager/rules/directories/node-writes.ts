@@ -1,65 +1,149 @@
-/**
- * Looks up the write records that nodes have reported. A write record says that a service has run on a node with a
- * writable volume or host folder.
- */
+/** Collects what the nodes' write records and the tasks say about the directories of a service. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
-import { formatDirectory, isHostFolder } from '../../../model/directories/directory.js';
+import { formatDirectory, isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
+import {
+  buildWriteRecord,
+  getStartEpoch,
+  isSameLocation,
+  listWritableMounts,
+  type TrackedMount,
+} from '../../../model/directories/write-records.js';
+import { WRITE_EVIDENCE_LEVEL, WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
+import { isDeclaredShared } from '../../../model/host-paths/binds.js';
 import { getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
-import type { Node } from '../../../proto/types.js';
+import { isReproducibleVolume } from '../../../model/project/mounts.js';
+import { isAtLeast } from '../../../model/task/state.js';
+import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
+import type { Node, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { getNodeLevel } from '../objects/levels.js';
+import { mayHaveContainer } from '../tasks/task.js';
 
 /** Cached per node object, because every placement and every write of a specification reads the records. */
 const indexCache = new WeakMap<Node, WriteIndex>();
 
 interface WriteIndex {
+  /** Under the directory's name, and under its device. */
   byDirectory: ReadonlyMap<string, NodeWriteRecord[]>;
   byService: ReadonlyMap<string, NodeWriteRecord[]>;
-  byStack: ReadonlyMap<string, NodeWriteRecord[]>;
+  byFormerName: ReadonlyMap<string, NodeWriteRecord[]>;
   epochMax: number;
 }
 
 /**
- * Indexes the node's write records. A bind-mounted single file counts as expendable (not worth protecting as data),
- * since it is nearly always a configuration file that lacks `:ro`. So does an unused host folder that is missing or
- * empty.
+ * A single file is expendable, since it is nearly always a configuration file that lacks `:ro`. So is an unused host
+ * folder that is missing or empty.
  */
 function getIndex(node: Node): WriteIndex {
   const cached = indexCache.get(node);
   if (cached) return cached;
   const writes = (node.description?.write_records ?? []).map((record): NodeWriteRecord => {
-    const pathFinding = isHostFolder(record) ? getHostPathState(node, record.path) : undefined;
+    const real = resolveDevice(record);
+    const state = isHostFolder(real) ? getHostPathState(node, real.path) : undefined;
     const isExpendable =
-      pathFinding !== undefined &&
-      (pathFinding.content === 'file' || (isMissingOrEmpty(pathFinding) && !record.in_use));
+      state !== undefined && (state.content === 'file' || (isMissingOrEmpty(state) && !record.in_use));
     const in_use = record.in_use && node.status.state === 'ready';
     return { ...record, in_use, isExpendable, node: getNodeName(node) };
   });
   const index = {
-    byDirectory: groupBy(writes, formatDirectory),
+    byDirectory: groupBy(writes, (record) => formatDirectory(resolveDevice(record))),
     byService: groupBy(writes, ({ service }) => service),
-    byStack: groupBy(writes, ({ stack }) => stack),
-    epochMax: Math.max(0, ...writes.map(({ epoch }) => epoch)),
+    byFormerName: groupBy(writes, ({ former_name }) => former_name),
+    epochMax: Math.max(0, ...writes.map(getStartEpoch)),
   };
   indexCache.set(node, index);
   return index;
 }
 
-export function listNodeWrites(
-  view: StoreView,
-  indexName: Exclude<keyof WriteIndex, 'epochMax'>,
-  keys: readonly string[],
-): NodeWriteRecord[] {
-  const writes: NodeWriteRecord[] = [];
-  for (const node of view.nodes.values())
-    for (const key of keys) writes.push(...(getIndex(node)[indexName].get(key) ?? []));
-  return writes;
+function lookUp(node: Node, index: Exclude<keyof WriteIndex, 'epochMax'>, keys: Iterable<string>): NodeWriteRecord[] {
+  return [...keys].flatMap((key) => getIndex(node)[index].get(key) ?? []);
 }
 
-/**
- * Returns the highest epoch in any write record. The epoch is a number that rises whenever a service gets other data
- * directories, so it tells newer records from older ones.
- */
 export const findHighestEpoch = (view: StoreView): number =>
   [...view.nodes.values()].reduce((highest, node) => Math.max(highest, getIndex(node).epochMax), 0);
+
+/** Returns the names that the service has had, and those that it has got after the store's time. */
+function listNames(view: StoreView, name: string, formerName: string): Set<string> {
+  const nodes = [...view.nodes.values()];
+  const names = new Set([name]);
+  const add = (other: string): unknown => other !== '' && !view.services.byName(other) && names.add(other);
+  add(formerName);
+  for (const known of names) {
+    for (const node of nodes) {
+      for (const { former_name } of lookUp(node, 'byService', [known])) add(former_name);
+      for (const { service } of lookUp(node, 'byFormerName', [known])) add(service);
+    }
+  }
+  return names;
+}
+
+/** Returns the records of the service, as they count for `spec`. */
+export function listOwnWrites(view: StoreView, spec: ServiceSpec, formerName: string): NodeWriteRecord[] {
+  const nodes = [...view.nodes.values()];
+  const names = listNames(view, spec.name, formerName);
+  const isSingle = (spec.mode.replicated?.replicas ?? Infinity) <= 1;
+  const allowed = isSingle && spec.task_template.placement ? listAllowedNodes(spec, { nodes }) : nodes;
+  return nodes.flatMap((node) =>
+    lookUp(node, 'byService', names).map((record) => {
+      const real = resolveDevice(record);
+      const isLocalFolder =
+        isHostFolder(real) && !getHostPathState(node, real.path).shared && !isDeclaredShared(spec, real.path);
+      return isLocalFolder && !allowed.includes(node) ? { ...record, isOutOfReach: true } : record;
+    }),
+  );
+}
+
+/** Returns all records of the services that have used one of the directories. */
+export function listWritesOfUsers(view: StoreView, mounts: readonly TrackedMount[]): NodeWriteRecord[] {
+  const nodes = [...view.nodes.values()];
+  const keys = new Set(mounts.flatMap((mount) => [mount, resolveDevice(mount)]).map(formatDirectory));
+  const users = new Set(nodes.flatMap((node) => lookUp(node, 'byDirectory', keys)).map(({ service }) => service));
+  return nodes.flatMap((node) => lookUp(node, 'byService', users));
+}
+
+/** Returns records for the tasks that may write before their nodes report it, and for those on older nodes. */
+export function inferWrites(view: StoreView, service: Service): NodeWriteRecord[] {
+  return [...view.tasks.byService(service.id)].flatMap((task) => {
+    const node = view.nodes.get(task.node_id);
+    return node ? listWritableMounts(task).flatMap((mount) => inferWrite(view, service, task, node, mount) ?? []) : [];
+  });
+}
+
+function inferWrite(
+  view: StoreView,
+  { spec }: Service,
+  task: Task,
+  node: Node,
+  mount: TrackedMount,
+): NodeWriteRecord | undefined {
+  if (isReproducibleVolume(task, spec, mount.volume) && !task.status.written_volumes.includes(mount.volume))
+    return undefined;
+  const in_use = mayHaveContainer(task, view);
+  const hasRun = task.running_since !== '';
+  const record = {
+    ...buildWriteRecord(task, mount),
+    start_epoch: task.data_epoch,
+    last_write: task.updated_at,
+    in_use,
+    node: getNodeName(node),
+  };
+  if (!hasRun) return in_use && isAtLeast(task.desired_state, 'running') ? { ...record, isStarting: true } : undefined;
+
+  const reported = lookUp(node, 'byService', [task.service_name]).find((each) => isSameLocation(each, mount));
+  if (getNodeLevel(node) < WRITE_EVIDENCE_LEVEL)
+    return in_use || getNodeLevel(node) < WRITE_RECORDS_LEVEL ? { ...record, epoch: task.data_epoch } : undefined;
+  // A task's status may arrive before the record that says that it is ready.
+  if (reported && reported.change_epoch >= task.data_epoch) return { ...reported, epoch: task.data_epoch };
+  return in_use && !reported ? { ...record, isStarting: true } : undefined;
+}
+
+/** Whether the node has yet to report what the task, which has ended, has written. */
+export function isRecordOpen(view: StoreView, task: Task): boolean {
+  const node = view.nodes.get(task.node_id);
+  const mounts = listWritableMounts(task);
+  const isOpen = (record: NodeWriteRecord): boolean =>
+    record.in_use && record.epoch < task.data_epoch && mounts.some((mount) => isSameLocation(record, mount));
+  return node !== undefined && lookUp(node, 'byService', [task.service_name]).some(isOpen);
+}

@@ -1,226 +1,133 @@
-/**
- * Detects when a change would silently switch a service back to older data. For example, a service used volume A, then
- * volume B, and a rollback mounts A again: the writes to B would be left behind. Such a switch needs a user's consent
- * (--accept-older-data). A "directory" is a volume or a host folder.
- *
- * The evidence is the nodes' write records: notes that a service has run there with a writable directory. They are
- * ordered by the service's data epoch, a number that rises whenever its directories change. Each finding has the
- * `newer` write that would be left behind, and the `older` write, if any, to the directory that is mounted. Its
- * `isData` is false for a probable cache or deployed code. The rule itself is in model/directories/older-data.ts. Pure.
- */
-import { parseTime, type Millis } from '../../../lib/clock.js';
+/** Decides whether a change of a service, or its next task, may switch to older data, and stores the consent. Pure. */
+import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { hasDefault } from '../../../model/defaults.js';
+import { isHostFolder } from '../../../model/directories/directory.js';
+import { describeOlderData, explainOlderData } from '../../../model/directories/older-data-text.js';
 import {
-  containsDirectory,
-  formatDirectory,
-  isHostFolder,
-  isSameDirectory,
-  type DataDirectory,
-} from '../../../model/directories/directory.js';
-import {
-  adviseOnProjectVolume,
-  describeOlderData,
   findOlderData,
   isConvertedOriginal,
-  listTrackedMounts,
-  buildWriteRecords,
+  isEnoughToStop,
+  isGivenUp,
+  listFirstPerMount,
+  listUnaccepted,
   type NodeWriteRecord,
   type OlderDataMount,
+  type SwitchActor,
 } from '../../../model/directories/older-data.js';
-import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
-import { listConvertedFolders, listConvertedMounts } from '../../../model/host-paths/conversion.js';
+import {
+  formatLocation,
+  hasSameDirectories,
+  isSameLocation,
+  listWritableMounts,
+  type TrackedMount,
+} from '../../../model/directories/write-records.js';
+import { WRITE_EVIDENCE_LEVEL, WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { getNodeName } from '../../../model/node/name.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import { isSameMessage } from '../../../proto/objects.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { createStoreDraft } from '../../store/draft.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel, getNodeLevel } from '../objects/levels.js';
-import { findHighestEpoch, listNodeWrites } from './node-writes.js';
+import { getClusterLevel } from '../objects/levels.js';
+import { findConvertedOriginals } from './conversions.js';
+import { findFormerName, withoutServices, type ProposedServices } from './former-name.js';
+import { findHighestEpoch, inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
 
 export interface ViewAtTime {
   view: StoreView;
   now: Millis;
 }
 
-/** Returns a view of the store without the named services. */
-export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
-  const draft = createStoreDraft(view);
-  for (const name of names) draft.services.remove(view.services.byName(name)?.id ?? '');
-  return draft;
+/** One service of a change. */
+export interface ServiceChange {
+  /** Undefined for a new service. */
+  stored: Service | undefined;
+  spec: ServiceSpec;
+  /** The service that a new one continues. */
+  formerName?: string | undefined;
 }
 
-/**
- * Returns the older data that the specification mounts, whether or not a user has accepted it before. `unrecorded` are
- * further writes, of which no node has sent a record. A record with `is_project_folder` is for a volume that replaces a
- * folder beside the user's stack file.
- */
-function findOlderDataInSpec(
-  view: StoreView,
-  spec: ServiceSpec,
-  unrecorded: readonly NodeWriteRecord[] = [],
-): OlderDataMount[] {
-  if (!spec.task_template.container_spec.mounts.some(({ read_only }) => !read_only)) return [];
-  const hasEarlierData = (directory: DataDirectory, newer: NodeWriteRecord): boolean =>
-    isHostFolder(directory)
-      ? newer.is_project_folder && wasFolderUsed(view, spec.name, directory)
-      : [...view.volumes.byName(directory.volume)].some(
-          (volume) => volume.has_data && isServiceBoundTo(volume, spec.name),
-        );
-  const task = buildFirstSlotTask(spec, view.services.byName(spec.name)?.id);
-  const writesToDirectories = listNodeWrites(view, 'byDirectory', listWritableDirectories(spec).map(formatDirectory));
-  const isRemoved = (name: string): boolean => name !== spec.name && !view.services.byName(name);
-  const stack = spec.labels[STACK_LABEL];
-  const stackWrites =
-    stack !== undefined && writesToDirectories.length > 0 ? listNodeWrites(view, 'byStack', [stack]) : [];
-  const writers = [...writesToDirectories, ...stackWrites.filter(({ service }) => isRemoved(service))].map(
-    ({ service }) => service,
-  );
-  const writes = listNodeWrites(view, 'byService', [...new Set([spec.name, ...writers])]);
-  const fromWriteRecords = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
-  const convertedOriginals = findConvertedOriginals(view, spec);
-  return [
-    ...fromWriteRecords,
-    ...convertedOriginals.filter(
-      ({ directory }) => !fromWriteRecords.some((one) => isSameMessage(one.directory, directory)),
-    ),
-  ];
+export const listSpecMounts = (spec: ServiceSpec): TrackedMount[] => listWritableMounts(buildFirstSlotTask(spec));
+
+const getFormerName = ({ stored, formerName }: ServiceChange): string =>
+  formerName ?? stored?.data_switch?.former_name ?? '';
+
+export const listChangeWrites = (view: StoreView, change: ServiceChange): NodeWriteRecord[] => [
+  ...listOwnWrites(view, change.spec, getFormerName(change)),
+  ...(change.stored && change.stored.spec !== change.spec
+    ? listUnreportedWrites(view, change.stored, change.spec)
+    : []),
+];
+
+function listUnreportedWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWriteRecord[] {
+  const mounts = listSpecMounts(next);
+  return inferWrites(view, stored).filter((record) => !mounts.some((mount) => isSameLocation(mount, record)));
 }
 
-function wasFolderUsed(view: StoreView, name: string, folder: DataDirectory): boolean {
+/** Returns all findings for the specification, whatever their evidence, and whether or not they were accepted. */
+function findInSpec(view: StoreView, change: ServiceChange): OlderDataMount[] {
+  const { spec, stored } = change;
+  const mounts = listSpecMounts(spec);
+  if (mounts.length === 0) return [];
+  const own = listChangeWrites(view, change);
+  const others = listWritesOfUsers(view, mounts).filter(({ service }) => !own.some((each) => each.service === service));
+  const hasUsed = (mount: TrackedMount, newer: NodeWriteRecord): boolean =>
+    !isSameLocation({ ...mount, data_folder: '' }, newer) && wasUsed(view, spec.name, mount, newer);
+  const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), { own, others, hasUsed });
+  const isRecorded = ({ mount }: OlderDataMount): boolean =>
+    recorded.some((other) => other.mount.target === mount.target && other.evidence === 'served');
+  return [...findConvertedOriginals(view, spec).filter((finding) => !isRecorded(finding)), ...recorded];
+}
+
+function wasUsed(view: StoreView, name: string, mount: TrackedMount, newer: NodeWriteRecord): boolean {
+  if (!isHostFolder(mount))
+    return [...view.volumes.byName(mount.volume)].some((volume) => volume.has_data && isServiceBoundTo(volume, name));
+  if (!newer.is_project_folder) return false;
   const stored = view.services.byName(name);
   const versions = stored ? [stored, ...view.serviceRevisions.byService(stored.id)] : [];
   return (
-    versions.some(({ spec }) =>
-      listWritableDirectories(spec).some((directory) => isSameDirectory(directory, folder)),
-    ) || [...view.nodes.values()].some((node) => findHostPathEntry(node, folder.path)?.written)
+    versions.some(({ spec }) => listSpecMounts(spec).some((other) => isSameLocation(other, mount))) ||
+    [...view.nodes.values()].some((node) => findHostPathEntry(node, mount.path)?.written)
   );
 }
 
 /**
- * Finds mounts of host folders that an earlier deploy has converted (copied) into volumes, which leaves the original
- * folder outdated. The stack's history records a conversion before any task has run, and also for nodes without write
- * records.
+ * Returns the older data that keeps the tasks of a stored service from starting: the managers were restored from a
+ * backup, or a directory was written after the check of the service's last switch.
  */
-function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderDataMount[] {
-  const { name: service, labels } = spec;
-  const history = view.stackRevisions.byStack(labels[STACK_LABEL] ?? '');
-  return history.flatMap((revision) =>
-    listConvertedFolders(revision).flatMap((folder) => {
-      const { node_id, path, volume } = folder;
-      // A later deploy may have stopped using the volume on purpose.
-      const versions = history.flatMap(({ number, state, services }) =>
-        number === revision.number || (number > revision.number && state === 'succeeded') ? services : [],
-      );
-      const last = versions.findLast(({ name }) => name === service);
-      const hasData = [...view.volumes.byName(volume)].some(({ has_data }) => has_data);
-      const [mount] = last && hasData ? listConvertedMounts(last, folder) : [];
-      if (!mount) return [];
-      const times = { epoch: parseTime(revision.created_at), last_write: revision.created_at, in_use: false };
-      const node = view.nodes.get(node_id);
-      const write = {
-        service,
-        stack: revision.stack,
-        target: mount.target,
-        node: node ? getNodeName(node) : '',
-        is_project_folder: true,
-        database: '',
-        ...times,
-      };
-      return listTrackedMounts(buildFirstSlotTask(spec))
-        .filter(({ directory }) => containsDirectory({ volume: '', path }, directory))
-        .map(({ directory, target }) => ({
-          service,
-          directory,
-          target,
-          isData: true,
-          older: undefined,
-          newer: { ...write, volume, path: '/' },
-        }));
-    }),
-  );
-}
+export const findUnacceptedData = (view: StoreView, stored: Service): OlderDataMount[] =>
+  listFirstPerMount(listUnaccepted(findInSpec(view, { stored, spec: stored.spec }), stored));
 
-/**
- * Returns the older data that blocks the tasks of a stored service. This happens after the managers were restored from
- * a backup: the nodes have recorded a switch of directories that the store does not know about.
- */
-export const findUnacceptedData = (view: StoreView, service: Service): OlderDataMount[] =>
-  findOlderDataInSpec(view, service.spec).filter(
-    (olderData) => olderData.isData && isUnknownSwitch(view, service, olderData),
-  );
-
-/** Describes why a task is blocked by older data, and the two ways to unblock it. */
 export function describeUnacceptedData(olderData: OlderDataMount, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
   const keepNewerAdvice =
     stack === undefined
-      ? `mount the ${formatDirectory(olderData.newer)} in its place`
+      ? `mount the ${formatLocation(olderData.newer)} in its place`
       : `deploy the current file of stack ${stack} again`;
   const acceptOlderAdvice = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
   return `${describeOlderData(olderData)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
 }
 
-/** Whether the newer write has a higher epoch than the store knows, so that the store must have lost the switch. */
-const isUnknownSwitch = (view: StoreView, { data_epoch }: Service, { newer }: OlderDataMount): boolean =>
-  newer.epoch > Math.max(data_epoch, view.services.byName(newer.service)?.data_epoch ?? 0);
-
-const listWritableDirectories = (spec: ServiceSpec): DataDirectory[] =>
-  listTrackedMounts(buildFirstSlotTask(spec)).flatMap(({ directory, isWritable }) => (isWritable ? directory : []));
-
-export const hasDirectories = (spec: ServiceSpec): boolean => listWritableDirectories(spec).length > 0;
-
-export const hasSameDirectories = (a: ServiceSpec, b: ServiceSpec): boolean =>
-  isSameMessage(listWritableDirectories(a), listWritableDirectories(b));
-
-/** Returns the older data to which `spec` would switch a service. `stored` is undefined for a new service. */
+/** Returns the older data to which the change would switch, if the evidence is enough to stop `actor`. */
 export function findSwitchToOlderData(
   view: StoreView,
-  stored: Service | undefined,
-  spec: ServiceSpec,
+  change: ServiceChange,
+  actor: SwitchActor = 'user',
 ): OlderDataMount[] {
+  const { stored, spec } = change;
   if (stored && hasSameDirectories(stored.spec, spec)) return [];
-  const currentDirectories = stored ? listWritableDirectories(stored.spec) : [];
-  const isStillMounted = ({ directory }: OlderDataMount): boolean =>
-    currentDirectories.some((one) => isSameMessage(one, directory));
-  const unrecorded = stored ? inferWrites(view, stored, spec) : [];
-  return findOlderDataInSpec(view, spec, unrecorded).filter(
-    (olderData) => !stored || !isStillMounted(olderData) || isUnknownSwitch(view, stored, olderData),
-  );
+  const isNew = (finding: OlderDataMount): boolean =>
+    !stored || !isStillMounted(stored, finding) || listUnaccepted([finding], stored).length > 0;
+  return listFirstPerMount(findInSpec(view, change).filter((each) => isEnoughToStop(actor, each) && isNew(each)));
 }
 
-/**
- * Infers the writes to the directories that `next` no longer mounts, from tasks whose nodes are too old to keep write
- * records or have not sent them yet.
- */
-function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWriteRecord[] {
-  const nextDirectories = listWritableDirectories(next);
-  return [...view.tasks.byService(stored.id)].flatMap((task) => {
-    const node = view.nodes.get(task.node_id);
-    const in_use = task.status.state === 'running' && node?.status.state === 'ready';
-    if (!node || task.running_since === '' || (!in_use && getNodeLevel(node) >= WRITE_RECORDS_LEVEL)) return [];
-    return buildWriteRecords(task, task.status.written_volumes)
-      .filter((write) => !nextDirectories.some((directory) => isSameDirectory(directory, write)))
-      .map((write) => ({
-        ...write,
-        in_use,
-        epoch: task.data_epoch,
-        last_write: task.updated_at,
-        node: getNodeName(node),
-      }));
-  });
-}
+const isStillMounted = ({ spec }: Service, { mount, newer }: OlderDataMount): boolean =>
+  !newer.isOutOfReach && listSpecMounts(spec).some((other) => isSameLocation(other, mount));
 
-/**
- * Whether the switch needs --accept-older-data. A return to a host folder that was converted into a volume always does.
- * Other switches do only if the cluster has turned on the default behaviour `older_data_refused`.
- */
+/** A return to the original of a converted folder needs --accept-older-data under all defaults. */
 export function needsConsent(view: StoreView, olderData: OlderDataMount): boolean {
   const cluster = view.cluster();
   return (
@@ -229,52 +136,98 @@ export function needsConsent(view: StoreView, olderData: OlderDataMount): boolea
   );
 }
 
-/** Whether the leader may roll the service back to `earlier` automatically, without a user's consent. */
-export const mayRollBackTo = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
-  !findSwitchToOlderData(view, stored, earlier).some((olderData) => needsConsent(view, olderData));
+const listRefusals = (view: StoreView, change: ServiceChange, actor: SwitchActor): OlderDataMount[] =>
+  findSwitchToOlderData(view, change, actor).filter((finding) => needsConsent(view, finding));
 
-/**
- * Whether a slot may continue with an earlier version. This is allowed as long as other tasks still use that version's
- * data.
- */
-export const mayContinueWith = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
-  !findSwitchToOlderData(view, stored, earlier).some(
-    (olderData) => needsConsent(view, olderData) && !olderData.older?.in_use,
-  );
+export const mayRollBackTo = (view: StoreView, stored: Service, spec: ServiceSpec): boolean =>
+  listRefusals(view, { stored, spec }, 'rollback').length === 0;
 
-/**
- * Returns the directories that the service has never written to, and that replace a directory that it has written to.
- */
-export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderDataMount[] {
-  const writes = listNodeWrites(view, 'byService', [spec.name]);
-  const currentDirectories = stored ? listWritableDirectories(stored.spec) : [];
-  return findOlderData(buildFirstSlotTask(spec), writes, { hasEarlierData: () => true }).filter(
-    ({ directory, older }) => !older && !currentDirectories.some((one) => isSameDirectory(one, directory)),
-  );
+/** A slot may also continue with an earlier version as long as other tasks still use that version's data. */
+export const mayContinueWith = (view: StoreView, stored: Service, spec: ServiceSpec): boolean =>
+  listRefusals(view, { stored, spec }, 'rollback').every(({ older }) => older?.in_use);
+
+/** Returns the directory of `old` that the service leaves for one that it has used before. */
+export function findLeftDirectory(view: StoreView, stored: Service, old: Task): OlderDataMount['newer'] | undefined {
+  if (hasSameDirectories(stored.spec, { ...stored.spec, task_template: old.spec })) return undefined;
+  const mounts = listWritableMounts(old);
+  return findInSpec(view, { stored, spec: stored.spec }).find(
+    ({ older, newer, isData }) => isData && older && mounts.some((mount) => isSameLocation(mount, newer)),
+  )?.newer;
+}
+
+/** Returns the services of a change, and the store without those that it removes. */
+export function resolveChanges(
+  before: StoreView,
+  proposed: ProposedServices,
+): { view: StoreView; changes: ServiceChange[] } {
+  const view = withoutServices(before, proposed.remove_services);
+  const changes = proposed.specs.map((spec) => {
+    const stored = view.services.byName(spec.name);
+    return { stored, spec, formerName: stored ? undefined : findFormerName(view, spec, proposed) };
+  });
+  return { view, changes };
 }
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
 export function checkNoOlderData(
-  viewAtTime: ViewAtTime,
-  specs: readonly ServiceSpec[],
-  removed: readonly string[] = [],
+  { view: before, now }: ViewAtTime,
+  proposed: ProposedServices,
+  actor: SwitchActor,
 ): void {
-  const { now } = viewAtTime;
-  const view = removed.length > 0 ? withoutServices(viewAtTime.view, removed) : viewAtTime.view;
-  const switches = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
-  const changes = switches
-    .filter((one) => needsConsent(view, one))
-    .flatMap((one) => [describeOlderData(one, now), ...adviseOnProjectVolume(one)]);
-  if (changes.length > 0) throw swarmError('OLDER_DATA', { changes: changes.join('. ') });
+  const { view, changes } = resolveChanges(before, proposed);
+  throwIfRefused(
+    changes.flatMap((change) => listRefusals(view, change, actor)),
+    now,
+  );
 }
 
+function throwIfRefused(refusals: readonly OlderDataMount[], now: Millis): void {
+  if (refusals.length > 0)
+    throw swarmError('OLDER_DATA', { changes: refusals.map((each) => explainOlderData(each, now)).join('. ') });
+}
+
+export interface SwitchOrigin {
+  /** The user accepts that the service starts on older data than it last wrote. */
+  acceptsOlderData?: boolean | undefined;
+  /** The leader rolls back without a user's request. */
+  isAutomatic?: boolean | undefined;
+  formerName?: string | undefined;
+}
+
+/** Returns `next` with a new data epoch and switch, if its directories change or it gets consent. Throws OLDER_DATA. */
+export function withDataSwitch(
+  viewAtTime: ViewAtTime,
+  stored: Service | undefined,
+  next: Service,
+  { acceptsOlderData = false, isAutomatic = false, formerName }: SwitchOrigin,
+): Service {
+  const { now } = viewAtTime;
+  // A deploy may create a service before it has removed the former one.
+  const view = withoutServices(viewAtTime.view, formerName ? [formerName] : []);
+  const change = { stored, spec: next.spec, formerName };
+  if (!acceptsOlderData) throwIfRefused(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), now);
+  const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : listSpecMounts(next.spec).length > 0;
+  if (!isChanged && !(acceptsOlderData && findUnacceptedData(view, next).length > 0)) return next;
+
+  const data_epoch = computeNextEpoch(viewAtTime, stored, acceptsOlderData);
+  if (getClusterLevel(view) < WRITE_EVIDENCE_LEVEL) return { ...next, data_epoch };
+  const entries = findInSpec(view, change).flatMap((finding) => {
+    const isAccepted = acceptsOlderData || !needsConsent(view, finding) || (stored && isStillGivenUp(stored, finding));
+    return isAccepted || isAutomatic ? { directory: formatLocation(finding.newer), unless_ready: !isAccepted } : [];
+  });
+  const given_up = [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
+  return { ...next, data_epoch, data_switch: { former_name: getFormerName(change), given_up } };
+}
+
+const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>
+  isStillMounted(stored, finding) && isGivenUp(finding, stored);
+
 /**
- * Returns a data epoch above those of all known write records, even if the leader's clock has gone back. After a
- * restore of the managers, nodes that have not been asked yet (`unsurveyed_nodes`) may still report later records. The
- * epoch normally jumps to the current time, which would override those records. So in that situation it only does with
- * a user's consent. Returns 0 if the cluster's feature level (its version) is too low for write records.
+ * Returns an epoch above those of all known records, even if the leader's clock has gone back. After a restore of the
+ * managers, nodes that have not been asked yet may still report later records. A jump to the current time would
+ * override those, so it then needs consent.
  */
-export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
+function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
   if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
   const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
   const next = Math.max(

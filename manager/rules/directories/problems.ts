@@ -16,11 +16,6 @@ import {
   type DirectoryMount,
 } from '../../../model/directories/directory.js';
 import {
-  adviseOnProjectVolume,
-  describeOlderData,
-  type OlderDataMount,
-} from '../../../model/directories/older-data.js';
-import {
   adviseOnConflict,
   adviseOnSharing,
   describeConflict,
@@ -31,29 +26,16 @@ import {
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { hasSameDirectories } from '../../../model/directories/write-records.js';
 import { occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
-import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
+import type { Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import {
-  type ViewAtTime,
-  describeUnacceptedData,
-  findReplacements,
-  findSwitchToOlderData,
-  findUnacceptedData,
-  hasSameDirectories,
-  needsConsent,
-  withoutServices,
-} from './older-data.js';
-
-export interface ProposedServices {
-  /** The specifications to create, or to update if a service has the same name. */
-  specs: readonly ServiceSpec[];
-  remove_services: readonly string[];
-}
+import type { ProposedServices } from './former-name.js';
+import type { ViewAtTime } from './older-data.js';
+import { findSwitchProblems } from './switch-problems.js';
 
 /** A service as it would be after the change. */
 interface ServiceAfterChange {
@@ -81,50 +63,7 @@ interface OverlapFinding {
  */
 export function* findDataProblems(viewAndTime: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
   const sharingProblems = yield* findSharingProblems(viewAndTime.view, change);
-  const after = { ...viewAndTime, view: withoutServices(viewAndTime.view, change.remove_services) };
-  const olderDataProblems = yield* mapInSteps(change.specs, (spec) => findOlderDataProblems(after, spec));
-  return [...sharingProblems, ...olderDataProblems.flat()];
-}
-
-/**
- * Reports mounts at which the service would get a directory with older data than it last wrote. The kind 'older_data'
- * means that the user must confirm the switch (`needsConsent`). If the directories do not change, it warns about older
- * data that already blocks the service's tasks, since no user has accepted it.
- */
-function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
-  const stored = view.services.byName(spec.name);
-  if (stored && hasSameDirectories(stored.spec, spec))
-    return findUnacceptedData(view, stored).map((olderData) => ({
-      kind: 'warning',
-      text: describeUnacceptedData(olderData, spec),
-    }));
-  const switches = findSwitchToOlderData(view, stored, spec);
-  const replaced = findReplacements(view, stored, spec)
-    .filter(({ target }) => !switches.some((olderData) => olderData.target === target))
-    .flatMap((olderData) => warnAboutReplacement(view, stored, olderData));
-  const older = switches.map((olderData): DataProblem => {
-    const text = [describeOlderData(olderData, now), ...adviseOnProjectVolume(olderData)].join('. ');
-    return needsConsent(view, olderData) ? { kind: 'older_data', text } : { kind: 'warning', text };
-  });
-  return [...replaced, ...older];
-}
-
-/**
- * Warns that a service gets a volume in place of the one with its data. An empty volume that replaces a currently
- * mounted one is reported by model/warnings/renamed-volumes.ts instead.
- */
-function warnAboutReplacement(
-  view: StoreView,
-  stored: Service | undefined,
-  replacement: OlderDataMount,
-): DataProblem[] {
-  const { service, directory, target, newer } = replacement;
-  if (isHostFolder(directory) || isHostFolder(newer)) return [];
-  const hasData = [...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data);
-  if (!hasData && stored && listLocalVolumes(stored.spec.task_template).includes(newer.volume)) return [];
-  const state = hasData ? 'has data that it has not written' : 'starts empty, unless you have filled it';
-  const text = `${service}: its new ${formatDirectory(directory)} at ${target} ${state}. Its last data stays in the ${formatDirectory(newer)} on ${newer.node}`;
-  return [{ kind: 'warning', text }];
+  return [...sharingProblems, ...(yield* findSwitchProblems(viewAndTime, change))];
 }
 
 /**

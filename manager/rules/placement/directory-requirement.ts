@@ -1,7 +1,7 @@
 /**
  * The placement requirement that protects data directories (volumes and host folders). It keeps a task from running a
- * second server (such as a second PostgreSQL) on the same directory, and from starting on older data than its service
- * last wrote. A "workload" describes a task's program and mounts, and a mount's `dataPath` is set if a known server
+ * second server (such as a second PostgreSQL) on the same directory.
+ * A "workload" describes a task's program and mounts, and a mount's `dataPath` is set if a known server
  * keeps its data there. A node's "write records" say which services have run there with which writable directories.
  * Pure.
  */
@@ -11,7 +11,7 @@ import {
   isSameDirectory,
   type DataDirectory,
 } from '../../../model/directories/directory.js';
-import { compareByTime, findLatestWrite } from '../../../model/directories/older-data.js';
+import { compareByTime, findLatestWrite } from '../../../model/directories/write-records.js';
 import {
   adviseOnConflict,
   describeConflict,
@@ -32,7 +32,6 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, WriteRecord } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { describeUnacceptedData, findUnacceptedData, hasSameDirectories } from '../directories/older-data.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
@@ -82,7 +81,6 @@ export class DirectoryRequirement implements PlacementRequirement {
   readonly #workload: Workload;
   readonly #view: StoreView;
   readonly #mayConflict: boolean;
-  #olderData: string | undefined;
   #volumeHolders: DirectoryHolder[] | undefined;
   #remoteTasks: Task[] | undefined;
 
@@ -97,15 +95,15 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   fits(info: NodeInfo): boolean {
-    return this.#describeOlderData() === '' && !this.#findHolder(info) && !this.#describeUnresolved(info);
+    return !this.#findHolder(info) && !this.#describeUnresolved(info);
   }
   listRejections(info: NodeInfo): string[] {
     const holder = this.#findHolder(info);
     const conflict = holder && describeConflict(this.#workload, holder.workload, holder.overlap);
-    return [this.#describeOlderData(), conflict ?? this.#describeUnresolved(info)].filter((text) => text !== '');
+    return [conflict ?? this.#describeUnresolved(info)].filter((text) => text !== '');
   }
   explain(count: number): string {
-    return `${this.#describeOlderData() === '' ? 'data directory in use' : 'older data'} on ${formatNodeCount(count)}`;
+    return `data directory in use on ${formatNodeCount(count)}`;
   }
 
   /**
@@ -113,7 +111,6 @@ export class DirectoryRequirement implements PlacementRequirement {
    * are the nodes that would otherwise accept the task.
    */
   getError(candidates: readonly NodeInfo[]): TaskError | undefined {
-    if (this.#describeOlderData() !== '') return { err: this.#describeOlderData(), reason_code: 'older_data' };
     const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
     const [holder] = holders;
     const err = candidates.map((info) => this.#describeUnresolved(info)).find((text) => text !== '');
@@ -124,31 +121,6 @@ export class DirectoryRequirement implements PlacementRequirement {
       err: `${describeConflict(...sides)}. ${adviseOnConflict(...sides, true)}`,
       reason_code: 'directory_in_use',
     };
-  }
-
-  /**
-   * Returns the task's `data_epoch`, the number by which write records are ordered. A node rejects a task if it has a
-   * record with a higher epoch. The result is at least the epoch of each record that was checked here, so only records
-   * that the managers have not seen can cause a rejection.
-   */
-  computeEpoch(node: Node): number {
-    const { service_id, service_name } = this.#task;
-    const serviceRecords = (node.description?.write_records ?? []).filter(({ service }) => service === service_name);
-    return Math.max(this.#view.services.get(service_id)?.data_epoch ?? 0, ...serviceRecords.map(({ epoch }) => epoch));
-  }
-
-  /**
-   * Returns why the task is blocked because its directories hold older data than its service last wrote, or "". A task
-   * that has the directories of an earlier version of the service is not blocked: the orchestrator chose that version
-   * on purpose.
-   */
-  #describeOlderData(): string {
-    if (this.#olderData !== undefined) return this.#olderData;
-    const service = this.#view.services.get(this.#task.service_id);
-    const hasCurrentDirectories =
-      service && hasSameDirectories(service.spec, { ...service.spec, task_template: this.#task.spec });
-    const [olderData] = hasCurrentDirectories ? findUnacceptedData(this.#view, service) : [];
-    return (this.#olderData = service && olderData ? describeUnacceptedData(olderData, service.spec) : '');
   }
 
   /**

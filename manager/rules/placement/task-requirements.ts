@@ -25,6 +25,7 @@ import { requirePlugins } from './filters/plugins.js';
 import { requireResources } from './filters/resources.js';
 import { requireWorkingRuntime } from './filters/runtime.js';
 import type { NodeInfo } from './node-info.js';
+import { requireCurrentData } from './older-data-requirement.js';
 
 /**
  * The scheduler's filters, in order of evaluation. Each turns a task into a requirement on its node, or into undefined
@@ -70,13 +71,14 @@ export class TaskRequirements {
   /**
    * Returns all requirements of the task, including those of its mounts and of the cluster's settings. `podRequirement`
    * adds those of the services that share its network namespace. The "directory requirement" keeps a second server off
-   * the same data directory, and the task off outdated data. The "bridge filter" is the kernel module br_netfilter,
+   * the same data directory. The "bridge filter" is the kernel module br_netfilter,
    * which virtual IPs need.
    */
   static forTask(task: Task, view: StoreView, podRequirement?: PlacementRequirement): TaskRequirements {
     const hostPathPlacement = findHostPathPlacement(task, view);
     return new TaskRequirements(task, view.networks, [
       hostPathPlacement && requireHostPaths(hostPathPlacement),
+      requireCurrentData(task, view),
       findDirectoryRequirement(task, view),
       podRequirement,
       requireClusterEncryption(task, view.cluster()),

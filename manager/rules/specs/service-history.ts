@@ -14,13 +14,7 @@ import { makeServiceRevision, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { findReservedRoute } from '../../store/routes.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import {
-  checkNoOlderData,
-  computeNextEpoch,
-  findUnacceptedData,
-  hasDirectories,
-  hasSameDirectories,
-} from '../directories/older-data.js';
+import { withDataSwitch, type SwitchOrigin } from '../directories/older-data.js';
 import { getClusterLevel } from '../objects/levels.js';
 import type { StoreMoment } from '../tasks/plan.js';
 import { computeFinalOutcome } from './outcome.js';
@@ -28,17 +22,11 @@ import { computeFinalOutcome } from './outcome.js';
 /**
  * Who changes a service's specification, and why. If `confinement` is unset, it is derived from the service's history.
  */
-export interface ChangeOrigin extends Partial<
-  Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>
-> {
+export interface ChangeOrigin
+  extends SwitchOrigin, Partial<Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>> {
   cause: ServiceRevision['cause'];
   /** The caller knows that the version being replaced has failed. */
   hasFailed?: boolean;
-  /**
-   * The user accepts that the service starts on older data than it last wrote, as when it goes back to a volume that it
-   * used earlier.
-   */
-  acceptsOlderData?: boolean | undefined;
 }
 
 export const supportsRevisions = (view: StoreView): boolean => getClusterLevel(view) >= REVISIONS_LEVEL;
@@ -55,7 +43,7 @@ export function buildRevisionedWrites(
   origin: ChangeOrigin,
 ): StoreChange[] {
   const history = snapshot.view.serviceRevisions.byService(desired.id);
-  const next = withDataEpoch(snapshot, stored, withConfinement(snapshot.view, stored, desired, origin), origin);
+  const next = withDataSwitch(snapshot, stored, withConfinement(snapshot.view, stored, desired, origin), origin);
   const reservedRouteError = findReservedRoute(next, stored, snapshot.view.stackRevisions);
   if (reservedRouteError) throw reservedRouteError;
   const buildWrite = (object: Service): StoreChange => ({
@@ -85,24 +73,6 @@ export function buildRevisionedWrites(
     ...(outcomeWrite ? [outcomeWrite] : []),
     { action: 'create', kind: 'service_revision', object: revision },
   ];
-}
-
-/**
- * Raises the service's data epoch if the volumes and host folders that it mounts (its directories) change, or if the
- * user accepts older data. Each node records which directories a service has written to, and the epoch is the rising
- * number that orders these records. A new epoch tells the scheduler that the directories were checked against all
- * writes so far.
- */
-function withDataEpoch(
-  snapshot: StoreMoment,
-  stored: Service | undefined,
-  next: Service,
-  { acceptsOlderData }: ChangeOrigin,
-): Service {
-  if (!acceptsOlderData) checkNoOlderData(snapshot, [next.spec]);
-  const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : hasDirectories(next.spec);
-  const needsNewEpoch = isChanged || (acceptsOlderData && findUnacceptedData(snapshot.view, next).length > 0);
-  return needsNewEpoch ? { ...next, data_epoch: computeNextEpoch(snapshot, stored, acceptsOlderData ?? false) } : next;
 }
 
 /**

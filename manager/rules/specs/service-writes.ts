@@ -38,9 +38,9 @@ type WriteOptions = Pick<ChangeOrigin, 'author' | 'stack_revision' | 'confinemen
 
 /**
  * `skipsRun`: the service is a job or migration (a service that must complete before others start) that has already
- * completed in this version, and must not run again. `isAutomatic`: the leader rolls back without a user's request.
+ * completed in this version, and must not run again.
  */
-type RestoreOptions = WriteOptions & Pick<ChangeOrigin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };
+type RestoreOptions = WriteOptions & Pick<ChangeOrigin, 'restores' | 'isAutomatic'> & { skipsRun?: boolean };
 
 /** Fills in the defaults of a specification from a request, and runs all checks that do not depend on the store. */
 export function toValidatedSpec(input: ServiceSpecInput | null | undefined): ServiceSpec {
@@ -54,7 +54,7 @@ export function buildServiceCreation(
   storeAtTime: StoreMoment,
   id: string,
   spec: ServiceSpec,
-  options: RestoreOptions & { isStopped?: boolean },
+  options: RestoreOptions & Pick<ChangeOrigin, 'formerName'> & { isStopped?: boolean },
 ): StoreChange[] {
   const { view } = storeAtTime;
   checkCapabilityNames(spec.task_template.container_spec);

@@ -17,6 +17,7 @@ import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
 import { isNamedBySlot, listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { findLeftDirectory } from '../directories/older-data.js';
 import { listPodPeerTasks } from '../tasks/pods.js';
 import { violatesPlacement, hasTerminated, mayHaveContainer } from '../tasks/task.js';
 import { explainStrandedByFolder } from './host-path-waits.js';
@@ -70,7 +71,7 @@ export function isDecidedByRecords(task: Task, nodeId: string, service: Service,
 
 /**
  * Returns the volume or folder that keeps the slot's next task from running beside `old`: both would write to the same
- * copy, or are servers on the same data directory. A volume `isShared` if its stack file declares that concurrent
+ * copy, are servers on the same data directory, or `old` would write to a directory that the service gives up. A volume `isShared` if its stack file declares that concurrent
  * writers are safe.
  */
 export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
@@ -80,6 +81,8 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
     ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
   );
   if (need) return { code: 'volume', subject: need.name };
+  const left = findLeftDirectory(view, service, old);
+  if (left) return { code: left.volume ? 'volume' : 'folder', subject: left.volume || left.path };
   const directory = findMountOverlaps(
     toWorkload(next, service.spec),
     toWorkload(old, service.spec),

@@ -6,11 +6,11 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
-import { describeOlderData } from '../../../model/directories/older-data.js';
+import { describeOlderData } from '../../../model/directories/older-data-text.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { HostPathQueryOptions } from '../../data/host-paths/query-nodes.js';
 import { withFreshHostPaths } from '../../data/host-paths/preview.js';
-import { findSwitchToOlderData, needsConsent, withoutServices } from '../../rules/directories/older-data.js';
+import { findSwitchToOlderData, needsConsent, resolveChanges } from '../../rules/directories/older-data.js';
 import { findSharingProblems } from '../../rules/directories/problems.js';
 import type { Store } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -36,18 +36,14 @@ export async function checkRestoreDirectories(
   if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
 
   const now = options.clock.now();
-  const viewAfterRestore = withoutServices(
-    view,
-    remove_services.filter((name) => !specs.some((spec) => spec.name === name)),
-  );
-  const switchesToOlderData = specs.flatMap((spec) =>
-    findSwitchToOlderData(viewAfterRestore, view.services.byName(spec.name), spec),
-  );
+  const removed = remove_services.filter((name) => !specs.some((spec) => spec.name === name));
+  const after = resolveChanges(view, { specs, remove_services: removed });
+  const switchesToOlderData = after.changes.flatMap((change) => findSwitchToOlderData(after.view, change));
   // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
   // not contain needs a separate confirmation (consent).
   const needingConfirmation = switchesToOlderData.filter(
     (dataSwitch) =>
-      needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.directory.volume),
+      needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.mount.volume),
   );
   if (needingConfirmation.length > 0 && !dry_run && !accept_older_data)
     throw swarmError('OLDER_DATA', {

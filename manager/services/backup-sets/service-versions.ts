@@ -192,7 +192,7 @@ function findRestoreObstacle(
   const hasOtherData =
     earlierVolumes.some((name) => !currentVolumes.includes(name) && isMissingFromSet(name)) ||
     findVolumesLoadedBy(context, current).some((name) => !earlierVolumes.includes(name)) ||
-    findSwitchToOlderData(view, view.services.byName(current.name), earlier).length > 0;
+    findSwitchToOlderData(view, { stored: view.services.byName(current.name), spec: earlier }).length > 0;
   return hasOtherData ? 'its last working version has its data in another place' : undefined;
 }
 

@@ -153,8 +153,8 @@ export function acceptDeploy(
   if (!baseRevision.accept_older_data)
     checkNoOlderData(
       snapshot,
-      work.changed.map(({ spec }) => spec),
-      request.remove_services,
+      { specs: work.changed.map(({ spec }) => spec), remove_services: request.remove_services },
+      'user',
     );
   const automaticRollbackTarget = rollback_on_failure
     ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])

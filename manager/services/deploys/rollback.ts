@@ -59,8 +59,8 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
   try {
     checkNoOlderData(
       viewAndTime,
-      targetSpecs,
-      removed.map(({ spec }) => spec.name),
+      { specs: targetSpecs, remove_services: removed.map(({ spec }) => spec.name) },
+      'rollback',
     );
     const content = buildRevisionContent({ removed, changed: sortForDeploy(changed) }, liveServices, 'rolled_back');
     // The rollback is attributed to the user of the failed deploy. So its services get the same `confinements`, which

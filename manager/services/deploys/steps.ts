@@ -28,6 +28,7 @@ import { withServiceContext } from '../../rules/validate/errors.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
+import { findFormerName } from '../../rules/directories/former-name.js';
 import type { StoreChange } from '../../store/types.js';
 import { commitConversion } from './conversion.js';
 import { writeRevision, type RevisionStep } from './revision.js';
@@ -157,11 +158,14 @@ function planServiceWrites(
   /** A rollback does not repeat a job or migration whose version has already succeeded. */
   const skipsRun = hasRun && canSkipOnRollback(revision.services, spec, getClusterLevel(view));
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
-  if (!live)
+  if (!live) {
+    const remove_services = revision.steps.flatMap(({ service, removes }) => (removes ? service : []));
     return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {
       ...restoreOptions,
+      formerName: findFormerName(view, spec, { specs: revision.services, remove_services }),
       isStopped: step.stopped,
     });
+  }
   if (revision.cause === 'rolled_back') {
     return needsRestoring(live, spec)
       ? buildServiceRestoration(context, live, withLogin(spec, registryLogin), restoreOptions)

@@ -17,6 +17,8 @@ import { isCompletedInCurrentRun, isJobService, isInCurrentRun } from '../../../
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { computeRecordWait } from '../../rules/directories/handover.js';
+import { findOlderDataError } from '../../rules/placement/older-data-requirement.js';
 import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
@@ -371,9 +373,15 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
       !isStuckStarting(other, service, view),
   );
   if (stopping.some((other) => findWriteConflict(other, service, view))) return;
-  const startTime = Math.max(computeStartTime(task, now), ...stopping.map((other) => computeStopDeadline(other, now)));
-  if (startTime > now) plan.scheduleWakeup(startTime);
-  else plan.setDesiredState(task, 'running');
+  const startTime = Math.max(
+    computeStartTime(task, now),
+    computeRecordWait(task, service, view, now) ?? now,
+    ...stopping.map((other) => computeStopDeadline(other, now)),
+  );
+  if (startTime > now) return plan.scheduleWakeup(startTime);
+  // The old task may have written since this one got its node. The scheduler then holds the next task.
+  const olderData = task.follows !== '' && task.node_id !== '' ? findOlderDataError(task, view) : undefined;
+  plan.setDesiredState(task, olderData ? 'shutdown' : 'running', olderData);
 }
 
 /** Returns until when a stopping task may delay its successors. */

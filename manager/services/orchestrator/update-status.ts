@@ -90,7 +90,12 @@ export function pauseOrRollBack(
       confinement: allowAddedRoutes(service.confinement, service.spec, next.spec),
     };
     plan.changes.push(
-      ...buildRevisionedWrites(plan, service, next, { ...attribution, cause: 'rolled_back', hasFailed: !isUntried }),
+      ...buildRevisionedWrites(plan, service, next, {
+        ...attribution,
+        cause: 'rolled_back',
+        hasFailed: !isUntried,
+        isAutomatic: true,
+      }),
     );
   } else setUpdateStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }

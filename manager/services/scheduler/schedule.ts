@@ -18,6 +18,7 @@ import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { findDirectoryRequirement } from '../../rules/placement/directory-requirement.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
+import { findOlderDataError, getDataSwitchFields } from '../../rules/placement/older-data-requirement.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
 import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
@@ -270,7 +271,8 @@ class SchedulingPass {
   #findDirectoryError(task: Task): TaskError | undefined {
     const [error] = this.#withPodMembers(task).flatMap((podTask) => {
       const directories = findDirectoryRequirement(podTask, this.#draft);
-      if (!directories) return [];
+      const olderData = findOlderDataError(podTask, this.#draft);
+      if (olderData || !directories) return olderData ?? [];
       const [requirements, volumes] = [
         new TaskRequirements(podTask, this.#state.networks),
         this.#getVolumePlacement(podTask),
@@ -412,17 +414,12 @@ class SchedulingPass {
     const expected = writes && placement?.getVolumeExpectations(info.id, writes);
     /** Lets the node wait for a copy of the image from the managers, if it lacks the image and cannot pull it. */
     const expects_image = hasImage(info.node, task) || findTaskPullRecord(this.#state.view, task) !== undefined;
-    /**
-     * Rises when the service switches to other data directories. Nodes record it, so that a later switch back to older
-     * data is detected.
-     */
-    const data_epoch = findDirectoryRequirement(task, this.#draft)?.computeEpoch(info.node) ?? 0;
     const to = {
       ...task,
       node_id: info.id,
       assigned_generic_resources,
       expects_image,
-      data_epoch,
+      ...getDataSwitchFields(task, info.node, this.#draft),
       ...expected,
       status,
     };

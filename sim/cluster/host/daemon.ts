@@ -13,6 +13,7 @@ import { RoleReconciler, type RoleActions } from '../../../node/membership/role-
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
 import { agentTransport, managerTransport } from '../net/transport.js';
+import { createDirectoryProbe } from './directories.js';
 import type { Staged } from './disk.js';
 import { createEngineClient } from './engine-client.js';
 import { Inbox } from './inbox.js';
@@ -145,6 +146,7 @@ export class Daemon {
         volumeWork: process.reach(volumeWork(storage)),
         driverOptions: process.reach(driverOptions(storage)),
         projectMounts: process.reach(projectMounts(storage)),
+        directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
       }),
       probes: host.checks.probes,
       meter: steadyMeter(host.engine, process.clock),

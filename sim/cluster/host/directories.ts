@@ -1,7 +1,11 @@
 /** Where the files of a container's mount really are. */
 import { posix } from 'node:path';
+import type { DirectoryFacts, DirectoryProbe } from '../../../agent/directories/directory-probe.js';
 import { SHARED_ROOT } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
+import type { Clock } from '../../../lib/clock.js';
+import { resolveDevice } from '../../../model/directories/directory.js';
+import type { DataLocation } from '../../../model/directories/write-records.js';
 import { selectFolder, type Content } from './disk.js';
 import type { ContainerMount } from './engine.js';
 import type { Machine } from './machine.js';
@@ -30,4 +34,23 @@ export function openDirectory(host: Machine, mount: ContainerMount, path: string
   const volume = host.disk.mount(mount.source);
   selectFolder(volume, folder);
   return volume;
+}
+
+/** As `FileProbe`. A PostgreSQL changes files whenever it runs. `clock` is that of the daemon. */
+export function createDirectoryProbe({ disk, world }: Machine, clock: Clock): DirectoryProbe {
+  const inspect = (location: DataLocation, since = Infinity): DirectoryFacts => {
+    const { volume, path } = resolveDevice(location);
+    const folder = volume === '' ? path : location.device && `${SHARED_ROOT}${path}`;
+    const contents = folder ? disk.folders?.listWithin(folder) : [disk.volumes.get(volume) ?? []].flat();
+    if (!contents || disk.driverVolumes.has(volume)) return { mayHaveChanged: true, database: undefined };
+    const hasDatabase = contents.some(({ database }) => database);
+    const worldSince = since - clock.now() + world.around.clock.now();
+    const isShared = folder !== '' && disk.folders?.isShared(folder) === true;
+    return {
+      mayHaveChanged:
+        hasDatabase || isShared || contents.some(({ modified }) => modified > 0 && modified >= worldSince),
+      database: hasDatabase ? 'PostgreSQL' : '',
+    };
+  };
+  return { inspect: (location, since) => Promise.resolve(inspect(location, since)) };
 }

@@ -45,10 +45,10 @@ export class Folders {
     return folder;
   }
   exists(path: string): boolean {
-    return this.#listWithin(path).length > 0;
+    return this.listWithin(path).length > 0;
   }
   hasFiles(path: string): boolean {
-    return this.#listWithin(path).some(({ writes, database }) => writes !== 0n || database);
+    return this.listWithin(path).some(({ writes, database }) => writes !== 0n || database);
   }
   isShared(path: string): boolean {
     return this.#findOwner(path) !== this;
@@ -57,7 +57,7 @@ export class Folders {
   #findOwner(path: string): Folders {
     return this.#shared && isWithin(path, this.#shared.path) ? this.#shared.folders : this;
   }
-  #listWithin(path: string): Folder[] {
+  listWithin(path: string): Folder[] {
     const real = this.resolve(path);
     return [...this.#findOwner(real).#folders].flatMap(([name, folder]) => (isWithin(name, real) ? folder : []));
   }

@@ -12,6 +12,7 @@ import type { ScaledVersionInput as _swarm_v1_ScaledVersionInput, ScaledVersion 
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from '../../swarm/v1/FormerRoutes.js';
 import type { PulledImageInput as _swarm_v1_PulledImageInput, PulledImage as _swarm_v1_PulledImage } from '../../swarm/v1/PulledImage.js';
+import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ServiceInput {
@@ -40,6 +41,7 @@ export interface ServiceInput {
   'former_routes'?: (_swarm_v1_FormerRoutesInput | null);
   'pulled_images'?: (_swarm_v1_PulledImageInput)[];
   'data_epoch'?: (number | string | Long);
+  'data_switch'?: (_swarm_v1_DataSwitchInput | null);
 }
 
 export interface Service {
@@ -68,4 +70,5 @@ export interface Service {
   'former_routes': (_swarm_v1_FormerRoutes | null);
   'pulled_images': (_swarm_v1_PulledImage)[];
   'data_epoch': (number);
+  'data_switch': (_swarm_v1_DataSwitch | null);
 }

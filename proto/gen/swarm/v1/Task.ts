@@ -11,6 +11,7 @@ import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _sw
 import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../../swarm/v1/Run.js';
 import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from '../../swarm/v1/OwnerTask.js';
 import type { MemberWaitInput as _swarm_v1_MemberWaitInput, MemberWait as _swarm_v1_MemberWait } from '../../swarm/v1/MemberWait.js';
+import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -127,6 +128,7 @@ export interface TaskInput {
   'awaited_member'?: (_swarm_v1_MemberWaitInput | null);
   'prepared_ahead'?: (boolean);
   'data_epoch'?: (number | string | Long);
+  'data_switch'?: (_swarm_v1_DataSwitchInput | null);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -175,4 +177,5 @@ export interface Task {
   'awaited_member': (_swarm_v1_MemberWait | null);
   'prepared_ahead': (boolean);
   'data_epoch': (number);
+  'data_switch': (_swarm_v1_DataSwitch | null);
 }

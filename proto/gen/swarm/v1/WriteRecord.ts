@@ -13,6 +13,11 @@ export interface WriteRecordInput {
   'in_use'?: (boolean);
   'stack'?: (string);
   'database'?: (string);
+  'device'?: (string);
+  'data_folder'?: (string);
+  'start_epoch'?: (number | string | Long);
+  'change_epoch'?: (number | string | Long);
+  'former_name'?: (string);
 }
 
 export interface WriteRecord {
@@ -26,4 +31,9 @@ export interface WriteRecord {
   'in_use': (boolean);
   'stack': (string);
   'database': (string);
+  'device': (string);
+  'data_folder': (string);
+  'start_epoch': (number);
+  'change_epoch': (number);
+  'former_name': (string);
 }

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import type { EngineVolume } from '../../engine/archives/volume-folder.js';
+import { SimClock } from '../../lib/clock.js';
+import { FileProbe } from './directory-probe.js';
+
+const START = 2_000_000;
+
+/** The folder's name has characters that a shell would interpret. Its files are from before `START`. */
+async function setUp(t: TestContext, files: string[], volume: Partial<EngineVolume> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'probe $(x) *-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const file of files) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), 'text');
+  }
+  for (const file of files)
+    for (let path = join(folder, file); path !== tmpdir(); path = dirname(path)) utimesSync(path, 1, 1);
+  const clock = new SimClock();
+  const findVolume = (name: string) =>
+    Promise.resolve(name === 'data' ? ({ Driver: 'local', Mountpoint: folder, ...volume } as EngineVolume) : undefined);
+  const probe = new FileProbe({ findVolume, seesEngineFiles: () => Promise.resolve(true), clock });
+  const inspect = (location: object = {}, since = START) =>
+    probe.inspect({ volume: 'data', path: '/', device: '', data_folder: '', ...location }, since);
+  return { folder, inspect };
+}
+
+test('directory probe: a changed, new or deleted file is a change, and a new mode is none', async (t) => {
+  const changes: [(folder: string) => void, boolean][] = [
+    [(folder) => chmodSync(join(folder, 'css/site.css'), 0o600), false],
+    [(folder) => writeFileSync(join(folder, 'css/site.css'), 'other'), true],
+    [(folder) => writeFileSync(join(folder, 'css/empty'), ''), true],
+    [(folder) => rmSync(join(folder, 'css/site.css')), true],
+  ];
+  for (const [change, mayHaveChanged] of changes) {
+    const { folder, inspect } = await setUp(t, ['css/site.css']);
+    change(folder);
+    for (const location of [{}, { volume: '', path: folder }, { volume: 'bound', device: folder }])
+      assert.deepEqual(await inspect(location), { mayHaveChanged, database: '' });
+  }
+});
+
+test('directory probe: a database is found in its usual or its chosen folder, and not further down', async (t) => {
+  const find = async (file: string, data_folder = '') =>
+    (await (await setUp(t, [file])).inspect({ data_folder })).database;
+  assert.deepEqual(
+    await Promise.all([find('PG_VERSION'), find('18/docker/PG_VERSION'), find('ibdata1'), find('data/WiredTiger')]),
+    ['PostgreSQL', 'PostgreSQL', 'MySQL', 'MongoDB'],
+  );
+  assert.deepEqual([await find('v2/PG_VERSION', '/v2'), await find('shop/PG_VERSION')], ['PostgreSQL', '']);
+});
+
+test('directory probe: what it cannot tell counts as changed', async (t) => {
+  const { inspect } = await setUp(t, ['file']);
+  const unknown = { mayHaveChanged: true, database: undefined };
+  assert.deepEqual([await inspect({ volume: 'gone' }), await inspect({ path: '/gone' })], [unknown, unknown]);
+  assert.equal((await inspect({}, Number.MAX_SAFE_INTEGER)).mayHaveChanged, true, 'the clock has gone back');
+  assert.deepEqual(await (await setUp(t, ['file'], { Options: { type: 'nfs' } })).inspect(), unknown);
+});

@@ -1,0 +1,45 @@
+/** Reads from a deploy which service a new one continues, so that its write records follow a rename. Pure. */
+import { listWritableMounts } from '../../../model/directories/write-records.js';
+import { haveSameImage } from '../../../model/directories/sharing.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import { createStoreDraft } from '../../store/draft.js';
+import type { StoreView } from '../../store/types.js';
+
+export interface ProposedServices {
+  /** The specifications to create, or to update if a service has the same name. */
+  specs: readonly ServiceSpec[];
+  remove_services: readonly string[];
+}
+
+export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
+  if (names.length === 0) return view;
+  const draft = createStoreDraft(view);
+  for (const name of names) draft.services.remove(view.services.byName(name)?.id ?? '');
+  return draft;
+}
+
+/**
+ * Returns the name of a service of an earlier file that is gone after the deploy, and had the same image and a writable
+ * mount in common: its target or its source. Returns "" if there is none. Two services of one file are never a rename.
+ */
+export function findFormerName(
+  view: StoreView,
+  spec: ServiceSpec,
+  { specs, remove_services }: ProposedServices,
+): string {
+  const mounts = listWritableMounts(buildFirstSlotTask(spec));
+  if (mounts.length === 0) return '';
+  const files = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').map(({ services }) => services);
+  const hasService = (file: readonly ServiceSpec[], name: string): boolean => file.some((each) => each.name === name);
+  const filesWithSpec = [specs, ...files.filter((file) => hasService(file, spec.name))];
+  const isFormer = (other: ServiceSpec): boolean =>
+    (remove_services.includes(other.name) || !view.services.byName(other.name)) &&
+    !filesWithSpec.some((file) => hasService(file, other.name)) &&
+    haveSameImage(other.task_template.container_spec, spec.task_template.container_spec) &&
+    listWritableMounts(buildFirstSlotTask(other)).some(({ source, target }) =>
+      mounts.some((mount) => mount.target === target || mount.source === source),
+    );
+  return files.flat().findLast(isFormer)?.name ?? '';
+}
