@@ -112,12 +112,15 @@ export function findFailedDeploy(
   if (!isHalfDone && !(services.length > 0 && isRecent(last, context))) return undefined;
   if (last.cause === 'deployed' && services.some((service) => wasAborted(service, last, context))) return undefined;
   const title = `the ${last.cause === 'rolled_back' ? 'rollback' : 'deploy'} of stack ${name} has failed`;
+  // A person may do what the leader has refused to, such as a return to older data.
+  const wasRefused = isAutomaticRollback(last) && last.steps.length === 0;
+  const rollback = findStackRollback(wasRefused ? history.slice(0, -1) : history);
   return {
     title,
     text: appendTaskFailure(title, services, last.created_at, context),
     detail: last.message,
     since: parseTime(last.ended_at),
-    advice: appendRollbackAdvice(`${adviseCheckingHistory(name)}. Then deploy again`, findStackRollback(history)),
+    advice: appendRollbackAdvice(`${adviseCheckingHistory(name)}. Then deploy again`, rollback),
   };
 }
 

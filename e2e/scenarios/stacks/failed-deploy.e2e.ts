@@ -4,8 +4,9 @@ import test from 'node:test';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { rollBackWithVolumes } from './rollback-data.js';
 
-test('a failed deploy shows the last lines of the task that failed, although it is rolled back', async (t) => {
+test('a failed deploy shows the last lines of the task that failed, and is rolled back with its data', async (t) => {
   const cluster = await Cluster.up(t, 1);
   const chapter = chapters(t);
   const write = folder(t);
@@ -35,4 +36,6 @@ test('a failed deploy shows the last lines of the task that failed, although it 
       /Last lines of shop_web\.1:\n {2}waiting for db\n/,
     );
   });
+
+  await rollBackWithVolumes(cluster, chapter);
 });

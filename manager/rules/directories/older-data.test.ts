@@ -1,0 +1,188 @@
+/** The scheduler, the orchestrator and the plans together. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
+import { makeNode, makeStackRevision } from '../../../proto/objects.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import { Hosts } from '../../testing/host-path-cluster.js';
+import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
+import { buildServiceCreation, buildServiceUpdate } from '../specs/service-writes.js';
+import { checkNoOlderData, mayRollBackTo } from './older-data.js';
+import { findSwitchProblems } from './switch-problems.js';
+
+function app(name: string, source: string, { image = 'app:1', constraints = [], ...more }: SpecOverrides = {}) {
+  const mounts = [{ type: source.startsWith('/') ? ('bind' as const) : ('volume' as const), source, target: '/data' }];
+  const task_template = { container_spec: { image, mounts }, placement: { constraints } };
+  return specOf(name, { labels: { [STACK_LABEL]: 'shop' }, ...more, task_template });
+}
+
+type Evidence = 'unwritten' | 'changed' | 'served';
+
+class Shop {
+  readonly #records = new Map<string, WriteRecordInput & { node: string }>();
+  readonly hosts: Hosts;
+  readonly cluster: VolumeCluster;
+
+  constructor(hosts: Hosts) {
+    this.hosts = hosts;
+    this.cluster = hosts.cluster;
+  }
+  static async start(): Promise<Shop> {
+    const shop = new Shop(await Hosts.start());
+    const cluster = shop.cluster.view.cluster()!;
+    const object = { ...cluster, feature_level: FEATURE_LEVEL, spec: { ...cluster.spec, defaults: '0.23' } };
+    await shop.cluster.change({ action: 'update', kind: 'cluster', object });
+    await shop.cluster.setNodeLevels(FEATURE_LEVEL);
+    return shop;
+  }
+  get moment() {
+    return { view: this.cluster.view, now: this.cluster.clock.now() };
+  }
+
+  async write(spec: ServiceSpec, options: { acceptsOlderData?: boolean; formerName?: string } = {}): Promise<void> {
+    const stored = this.cluster.view.services.byName(spec.name);
+    await this.cluster.change(
+      ...(stored
+        ? buildServiceUpdate(this.moment, stored, spec, options)
+        : buildServiceCreation(this.moment, spec.name, spec, options)),
+    );
+  }
+  /** Runs the service, and has its node report that. */
+  async run(spec: ServiceSpec, evidence: Evidence, formerName?: string): Promise<void> {
+    await this.write(spec, formerName ? { formerName } : {});
+    await this.cluster.settle(60_000);
+    const { node_id, data_epoch, data_switch } = this.cluster.task(spec.name);
+    const { source } = spec.task_template.container_spec.mounts[0]!;
+    const location = source.startsWith('/') ? { path: source } : { volume: source, path: '/' };
+    for (const [key, record] of this.#records)
+      if (record.service === spec.name) await this.report(key, { in_use: false });
+    const record = { ...location, service: spec.name, former_name: data_switch?.former_name ?? '', target: '/data' };
+    this.#records.set(`${source}@${node_id}`, { ...record, node: node_id, start_epoch: data_epoch });
+    await this.report(`${source}@${node_id}`, { in_use: true }, evidence);
+  }
+  async report(key: string, change: WriteRecordInput, evidence?: Evidence): Promise<void> {
+    const { cluster } = this;
+    const [[found, old] = []] = [...this.#records].filter(([each]) => each === key || each.startsWith(`${key}@`));
+    const epoch = Number(old!.start_epoch);
+    const epochs = { unwritten: {}, changed: { change_epoch: epoch }, served: { change_epoch: epoch, epoch } };
+    const last_write = formatRfc3339(cluster.clock.now());
+    this.#records.set(found!, { ...old!, ...change, ...(evidence && epochs[evidence]), last_write });
+    const node = cluster.view.nodes.get(old!.node)!;
+    const write_records = [...this.#records.values()].filter((record) => record.node === node.id);
+    const object = makeNode({ ...node, description: { ...node.description, write_records } });
+    await cluster.change({ action: 'update', kind: 'node', object });
+  }
+  addFile(...services: ServiceSpec[]): Promise<void> {
+    const number = this.cluster.view.stackRevisions.byStack('shop').length + 1;
+    const object = makeStackRevision({ id: `shop.${number}`, stack: 'shop', number, state: 'succeeded', services });
+    return this.cluster.change({ action: 'create', kind: 'stack_revision', object });
+  }
+
+  /** Returns whom the change is refused to. */
+  listRefused(specs: ServiceSpec[], remove_services: string[] = []): string[] {
+    return (['user', 'rollback'] as const).filter((actor) => {
+      try {
+        checkNoOlderData(this.moment, { specs, remove_services }, actor);
+        return false;
+      } catch (error) {
+        assert.equal((error as { code?: string }).code, 'OLDER_DATA');
+        return true;
+      }
+    });
+  }
+  plan(spec: ServiceSpec): string {
+    return runToCompletion(findSwitchProblems(this.moment, { specs: [spec], remove_services: [] }))
+      .map(({ text }) => text)
+      .join('\n');
+  }
+}
+
+test('older data: a volume that nobody has written holds nothing, and one that was written only a person', async () => {
+  const shop = await Shop.start();
+  await shop.run(app('web', 'first'), 'served');
+  await shop.run(app('web', 'second'), 'unwritten');
+  assert.deepEqual(shop.listRefused([app('web', 'first')]), []);
+  await shop.report('second', {}, 'served');
+  assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user', 'rollback']);
+
+  const other = await Shop.start();
+  await other.run(app('web', 'first'), 'served');
+  other.cluster.ends = () => 'failed';
+  await other.run(app('web', 'second'), 'changed');
+  assert.deepEqual(other.listRefused([app('web', 'first')]), ['user']);
+  assert.ok(mayRollBackTo(other.cluster.view, other.cluster.view.services.byName('web')!, app('web', 'first')));
+});
+
+test('older data: the next task waits for the last record of the old one, and is held if that shows a write', async () => {
+  for (const evidence of ['unwritten', 'served'] as const) {
+    const shop = await Shop.start();
+    const { cluster } = shop;
+    await shop.run(app('web', 'first', START_FIRST), 'served');
+    await shop.run(app('web', 'second', START_FIRST), 'unwritten');
+    await shop.write(app('web', 'first', START_FIRST));
+    await cluster.settle(2000);
+    assert.match(cluster.shown('web'), /^ready on h\d$/);
+    await shop.report('second', { in_use: false }, evidence);
+    await cluster.settle(1000);
+    if (evidence === 'served') {
+      assert.equal(cluster.shown('web'), 'pending: older_data');
+      await shop.write(app('web', 'first', START_FIRST), { acceptsOlderData: true });
+    }
+    assert.match(cluster.shown('web'), /^running on h\d$/);
+  }
+});
+
+test('older data: a service that a release has added is no successor, but a renamed one is', async () => {
+  const shop = await Shop.start();
+  const [web, worker] = [app('web', 'files'), app('worker', 'cache')];
+  await shop.addFile(web);
+  await shop.run(web, 'served');
+  await shop.addFile(web, worker);
+  await shop.run(worker, 'served');
+  await shop.cluster.remove('web');
+  await shop.report('files', { in_use: false });
+  assert.deepEqual(shop.listRefused([web], ['worker']), []);
+
+  const site = app('site', 'uploads');
+  await shop.addFile(site);
+  await shop.run(site, 'served');
+  assert.deepEqual(shop.listRefused([web], ['site', 'worker']), ['user', 'rollback']);
+  assert.deepEqual(shop.listRefused([web, site]), []);
+});
+
+test('older data: the nodes remember a rename for managers that have lost it', async () => {
+  const shop = await Shop.start();
+  await shop.run(app('db', 'first'), 'served');
+  await shop.cluster.remove('db');
+  await shop.report('first', { in_use: false });
+  await shop.run(app('postgres', 'second'), 'served', 'db');
+  await shop.cluster.remove('postgres');
+  assert.deepEqual(shop.listRefused([app('db', 'first')]), ['user', 'rollback']);
+});
+
+test('older data: a host folder that was moved to another node is another directory, unless it is shared', async () => {
+  for (const shared of [false, true]) {
+    const shop = await Shop.start();
+    const on = (node: string) => app('db', '/srv/db', { constraints: [`node.hostname==${node}`] });
+    shop.hosts.put('files', ['h1:/srv/db', 'h2:/srv/db'], { shared });
+    await shop.run(on('h1'), 'served');
+    assert.deepEqual([shop.listRefused([on('h2')]), shop.plan(on('h2'))], [[], '']);
+    await shop.run(on('h2'), 'served');
+    assert.deepEqual(shop.listRefused([on('h1')]), shared ? [] : ['user', 'rollback']);
+    assert.deepEqual(shop.listRefused([app('db', '/srv/db')]), []);
+  }
+});
+
+test('older data: a plan says that a new folder starts empty', async () => {
+  const shop = await Shop.start();
+  shop.hosts.put('files', ['h1:/srv/db']);
+  await shop.run(app('db', '/srv/db'), 'served');
+  assert.match(
+    shop.plan(app('db', '/srv/new')),
+    /its new folder \/srv\/new at \/data starts empty.* folder \/srv\/db on h1$/,
+  );
+});
