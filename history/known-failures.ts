@@ -96,18 +96,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
         hasRecentFault(history, second.start),
     ),
   },
-  'new-swarm-on-stale-copy': {
-    description: 'A new swarm starts a server on the copy that a move has replaced',
-    matches: matchLoss(({ reader, writer, at, write }, history) => {
-      const isNewSwarm = (findLastCommand(history, /^(init|restore) /, at)?.start ?? 0) > write.start;
-      return (
-        isNewSwarm &&
-        getPath(reader).startsWith('volume/') &&
-        getPath(reader) === getPath(writer) &&
-        reader?.host !== writer?.host
-      );
-    }),
-  },
   'bind-volume-changes-node': {
     description: 'A task whose volume has "o: bind" starts on another node, without its data',
     matches: (violation) =>

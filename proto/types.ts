@@ -172,6 +172,7 @@ export type { ArchiveStatus } from './gen/swarm/v1/ArchiveStatus.js';
 export type { BackupRetention } from './gen/swarm/v1/BackupRetention.js';
 export type { BackupStatus } from './gen/swarm/v1/BackupStatus.js';
 export type { BackupTargetSpec } from './gen/swarm/v1/BackupTargetSpec.js';
+export type { CopySuccessor } from './gen/swarm/v1/CopySuccessor.js';
 export type { VolumeCopy } from './gen/swarm/v1/VolumeCopy.js';
 export type { VolumeOperation } from './gen/swarm/v1/VolumeOperation.js';
 export type { VolumePolicy } from './gen/swarm/v1/VolumePolicy.js';

@@ -201,12 +201,12 @@ export class TaskPreparer {
   }
   /**
    * Writes the mark (the id of the authoritative copy) to each volume that gets its first data from the task.
-   * `expected_volumes` must already exist with data, and are left alone. Call this once the task's container has been
-   * created.
+   * `expected_volumes` must already exist with data. They keep their marks, and lose the notice that a failed move has
+   * left. Call this once the task's container has been created.
    */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))
-      if (!expected_volumes.includes(name)) await this.#options.volumes?.mark(name, mark);
+      await this.#options.volumes?.mark(name, mark, expected_volumes.includes(name) ? mark : undefined);
   }
   /** Returns the task's named volumes as they exist in the engine. */
   async inspectVolumes(task: Task): Promise<InspectedVolume[]> {

@@ -64,6 +64,7 @@ export class StagingVolumeManager {
         }));
         this.#removeInBackground(names.staging);
         if (seed) await this.#importSeedRecord(names.volume, seed);
+        if (mark === undefined) await this.#volumeGuard.removeNotice(names.volume);
         return { setAside, ...(mark !== undefined && (await this.#volumeGuard.mark(names.volume, mark))) };
       },
       'staging-create': (names) => this.fill(names, () => Promise.resolve({})),

@@ -31,7 +31,7 @@ const SEPARATOR = Buffer.from('/');
  * `volume-survey` reports the volumes in `names`, or all. With `marked`, it adds all volumes that have a mark. It does
  * not scan the files of those in `unread`, and scans without a time limit if `whole` is set.
  *
- * `volume-mark` sets or removes a mark. With `replaces`, it does so only if that is the current mark.
+ * `volume-mark` sets or removes a mark and a notice. With `replaces`, it does so only if that is the current mark.
  */
 export function createSurveyHandlers(
   volumeGuard: VolumeGuard,
@@ -65,13 +65,13 @@ export function createSurveyHandlers(
       };
       return { found: await Promise.all(existing.filter(isSelected).map(surveyVolume)), now };
     },
-    'volume-mark': async ({ name, mark, replaces }) => {
+    'volume-mark': async ({ name, mark, replaces, notice }) => {
       // A volume loses its mark when another copy becomes the true copy. Before that, let `isWritten` record the writes
       // so far, which were made while this was the true copy. Otherwise a later survey would take them for new writes
       // and mark this volume again, and the managers would conclude that the copies have diverged.
       const replaced = mark === '' ? await engine.findVolume(name) : undefined;
       if (replaced && readMark(replaced).mark) await isWritten(replaced).catch(rethrowFileError);
-      const marked = await volumeGuard.mark(name, mark, replaces);
+      const marked = await volumeGuard.mark(name, mark, replaces, notice);
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
     },

@@ -22,7 +22,8 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { Mutex } from '../../lib/mutex.js';
 import { isSameCopy, type ExpectedVolume } from '../../model/volume/marks.js';
-import { readMark, writeMark, type VolumeMarkResult } from './marks.js';
+import type { CopySuccessor } from '../../proto/types.js';
+import { readMark, removeNotice, writeMark, type VolumeMarkResult } from './marks.js';
 import { UnfilledVolumeTracker, createUnfilledError, type UnfilledVolumeDetails } from './unfilled.js';
 import {
   createInUseError,
@@ -113,11 +114,22 @@ export class VolumeGuard {
   }
   /**
    * Writes the volume's mark, the id that identifies the authoritative copy. With `replaces`, writes only if that is
-   * the current mark. Returns undefined if there is no such volume.
+   * the current mark. Without a `notice`, the volume no longer says that it was replaced. Returns undefined if there is
+   * no such volume.
    */
-  async mark(name: string, mark: string, replaces?: string): Promise<VolumeMarkResult | undefined> {
+  async mark(
+    name: string,
+    mark: string,
+    replaces?: string,
+    notice?: CopySuccessor,
+  ): Promise<VolumeMarkResult | undefined> {
     const volume = await this.engine.findVolume(name);
-    return volume && this.#markMutex.run(() => writeMark(volume, mark, replaces));
+    return volume && this.#markMutex.run(() => writeMark(volume, mark, replaces, notice));
+  }
+  /** Call this when the volume has got new data, about which its notice says nothing. */
+  async removeNotice(name: string): Promise<void> {
+    const volume = await this.engine.findVolume(name);
+    if (volume) await this.#markMutex.run(() => removeNotice(volume));
   }
   /**
    * If a failed copy has left the volume unfilled, returns which temporary volume has its data. Throws VOLUME_AWAITED

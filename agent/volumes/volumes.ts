@@ -120,6 +120,7 @@ export class VolumeArchiveService {
         ? this.#fillMissing({ name, labels }, upload.archive)
         : this.#fill(name, upload));
       await this.volumeGuard.markFilled(name);
+      await this.volumeGuard.removeNotice(name);
       return received;
     };
     return this.volumeGuard.runCopy(() => this.#withReceiveLock(name, copy));

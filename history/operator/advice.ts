@@ -1,6 +1,7 @@
 /** The operator does what `swarm status` says. */
 import { getOutput } from '../history.js';
 import { MAIN_STACK } from '../project/stack-file.js';
+import { join } from './hosts.js';
 import type { Operator } from './operator.js';
 
 /** With an operand or a flag. Without one, the text only names a command. */
@@ -9,6 +10,7 @@ const READ_ONLY = /^\S+ (ps|why|inspect|history|backups|ls|logs|diff|plan) |--dr
 /** These need a choice that only a person can make, such as a file's name. */
 const HAS_PLACEHOLDER = /\b(?!NODE\b)[A-Z]{3,}\b|^volume cp /;
 const REDEPLOY = /deploy the current file of stack (\S+) again/gi;
+const JOIN = /Join (\S+) to this swarm/g;
 
 /** Returns the advised commands that change something, in the order of the text. */
 export function listRemedies(status: string): string[] {
@@ -16,7 +18,8 @@ export function listRemedies(status: string): string[] {
   const text = status.replaceAll(/^\S.*/gm, '').replaceAll(/\s+/g, ' ');
   const commands = [...text.matchAll(COMMAND)].map(({ index, 1: line = '' }) => ({ index, line }));
   const deploys = [...text.matchAll(REDEPLOY)].map(({ index, 1: stack }) => ({ index, line: `stack deploy ${stack}` }));
-  const lines = [...commands, ...deploys].sort((a, b) => a.index - b.index).map(({ line }) => line);
+  const joins = [...text.matchAll(JOIN)].map(({ index, 1: host }) => ({ index, line: `join ${host}` }));
+  const lines = [...commands, ...deploys, ...joins].sort((a, b) => a.index - b.index).map(({ line }) => line);
   return [...new Set(lines)].filter((line) => !READ_ONLY.test(line) && !HAS_PLACEHOLDER.test(line));
 }
 
@@ -25,6 +28,11 @@ export const readRemedies = async (operator: Operator): Promise<string[]> =>
 
 /** If the remedy leaves the node open, the operator tries each until one works. */
 export async function applyRemedy(operator: Operator, line: string): Promise<void> {
+  if (line.startsWith('join ')) {
+    const host = line.slice('join '.length);
+    if (operator.outsiders.includes(host)) await join(operator, host);
+    return;
+  }
   if (line.startsWith('stack deploy ')) {
     const words = line.split(' ').slice(2);
     const stack = words.find((word) => operator.stacks.has(word)) ?? MAIN_STACK;

@@ -54,12 +54,16 @@ export class VolumeDisks {
     await Promise.resolve();
     if (this.#world.view.nodes.get(node)?.status.state !== 'ready') throw swarmError('NODE_AWAY', { node, why: '' });
     if (call === 'volume-survey') return this.#survey(node, request);
-    const { name, mark, replaces } = request as NodeCallRequest<'volume-mark'>;
+    const { name, mark, replaces, notice } = request as NodeCallRequest<'volume-mark'>;
     const copy = `${node}:${name}`;
     const present = this.get(copy);
     if (call === 'volume-remove') this.remove(copy);
-    else if (present?.mark !== undefined && present.mark === (replaces ?? present.mark)) present.mark = mark;
-    return { mark: present?.mark };
+    else if (present?.mark !== undefined && present.mark === (replaces ?? present.mark)) {
+      present.mark = mark;
+      if (notice) present.notice = notice;
+      else delete present.notice;
+    }
+    return { mark: present?.mark, notice: present?.notice };
   };
 
   #survey(node: string, { names = [], marked }: NodeCallRequest<'volume-survey'>): object {

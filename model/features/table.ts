@@ -221,10 +221,13 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
   { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
   { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
+  { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */
 export const REMOVED_VARIABLES_LEVEL = 21;
+/** From this level on, the store records that a copy of a volume says that it was replaced. */
+export const SUCCESSORS_LEVEL = 22;
 /** From this level on, the store knows where the data of volumes is. */
 export const VOLUMES_LEVEL = 2;
 /** From this level on, services and stacks have revisions, and the leader carries out deploys. */

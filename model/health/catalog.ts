@@ -67,6 +67,7 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   deploy_half_aborted: 'one service of a deploy was rolled back, and others still have the new version',
   deploy_rolled_back: 'a deploy has failed, and was rolled back',
   volume_unanswered: 'after a recovery of the managers, a node that may have the data of a volume has not answered',
+  volume_replaced: 'the only known copies of a volume were replaced by one on a node that is not in the swarm',
   volume_missing: 'the true copy of a volume was removed, or another volume has taken its place',
   volume_bypassed: 'a service was scaled up, and none of its tasks runs on the data that it had before',
   volume_split: 'another copy of a volume may have data that the one in use lacks',

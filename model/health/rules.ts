@@ -201,6 +201,7 @@ const VOLUME_RULES = [
     waits: 1,
     find: createDataLocationRule('unanswered'),
   },
+  { code: 'volume_replaced', topic: 'data', severity: 'critical', waits: 1, find: createDataLocationRule('replaced') },
   { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: createDataLocationRule('missing') },
   { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: createDataLocationRule('bypassed') },
   { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: findCriticalSplit },

@@ -14,6 +14,7 @@ import type { HealthContext, HealthFinding } from './problem.js';
 
 const TITLES: Record<DoubtKind, string> = {
   unanswered: 'waits for nodes that may have its data',
+  replaced: 'waits for the node with its latest copy',
   missing: 'has lost its data',
   bypassed: 'is used by no task of its service',
   split: 'is split',

@@ -9,7 +9,7 @@ import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Cluster, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
+import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { formatNodeArgument } from '../node/name.js';
 import { resolveOnLossPolicy } from './binding.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
@@ -26,6 +26,7 @@ import { listNodeIndependentVolumeNames, type MountingTask } from './names.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
+import { awaitsSuccessor, listReplacedCopies } from './successors.js';
 
 /** The parts of the cluster's state that the texts depend on. */
 export interface DoubtView {
@@ -52,12 +53,13 @@ export function createDoubtView(
 
 /**
  * - `unanswered`: since a recovery of the managers, some nodes have not reported their copies.
+ * - `replaced`: there is no true copy, since the known copies say that one on another node has replaced them.
  * - `missing`: the true copy is gone from its node, or was replaced (otherwise the field `missing` is `present`).
  * - `bypassed`: a service now has several replicas (it is in `spread_services`), and all of them use other copies. With
  *   `x-shared` in the stack file, they would share the true copy.
  * - `split`: another copy may have data that the true copy lacks.
  */
-export type DoubtKind = 'unanswered' | 'missing' | 'bypassed' | 'split';
+export type DoubtKind = 'unanswered' | 'replaced' | 'missing' | 'bypassed' | 'split';
 
 export interface VolumeDoubt {
   kind: DoubtKind;
@@ -69,9 +71,10 @@ export interface VolumeDoubt {
 
 const DOUBT_CONDITIONS: Record<DoubtKind, (volume: Volume) => boolean> = {
   unanswered: ({ in_use, awaited_nodes }) => in_use && awaited_nodes.length > 0,
+  replaced: (volume) => volume.in_use && awaitsSuccessor(volume),
   missing: ({ in_use, missing }) => in_use && missing !== 'present',
   bypassed: ({ bypassed }) => bypassed,
-  split: hasSplitCopy,
+  split: (volume) => hasSplitCopy(volume) && !awaitsSuccessor(volume),
 };
 
 /** Returns the kinds of doubt that apply to the volume, the most urgent first. */
@@ -120,6 +123,9 @@ const SPLIT_CAUSE_TEXTS: Record<VolumeCopy['cause'], string> = {
   found: 'the managers did not know it',
 };
 
+const describeReplacement = ({ node, since }: CopySuccessor): string =>
+  `was replaced${since && ` at ${truncateToSecond(since)}`} by ${node ? `the copy on ${node}` : 'another copy'}`;
+
 /**
  * `awaited_nodes` are the nodes that have not reported, and a "clone" is a standby's own volume: `last_clone` is that
  * of the last standby that has replicated. A "returned" copy is the true copy itself, on a host that has rejoined under
@@ -141,6 +147,15 @@ const DOUBT_DESCRIBERS: Record<
           .map((id) => formatter.formatNodeArgument(id))
           .sort()
           .join(' ')}". ` + `${promotion}To wait no longer, ${formatter.listRecoveryOptions().join(', or ')}`,
+    };
+  },
+  replaced: (volume, formatter) => {
+    const copies = listReplacedCopies(volume);
+    const descriptions = copies.map((copy) => `${formatter.formatCopy(copy)} ${describeReplacement(copy.successor)}`);
+    const node = copies[0]?.successor.node || 'the node with that copy';
+    return {
+      text: `volume ${volume.name} lacks its latest copy: ${descriptions.join(', and ')}`,
+      advice: `Join ${node} to this swarm, or bring it back: its copy is then used. If that copy is gone for good, ${formatter.listRecoveryOptions().join(', or ')}`,
     };
   },
   missing: ({ name, node_id, missing }, formatter) => {
@@ -166,7 +181,7 @@ const DOUBT_DESCRIBERS: Record<
     const returnedCopy = copies.find((copy) => isReturnedTrueCopy(volume, copy));
     const descriptions = copies.map(
       (copy) =>
-        `${formatter.formatCopy(copy)} (${copy === returnedCopy ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : SPLIT_CAUSE_TEXTS[copy.cause]})`,
+        `${formatter.formatCopy(copy)} (${copy === returnedCopy ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : copy.successor ? `it ${describeReplacement(copy.successor)}` : SPLIT_CAUSE_TEXTS[copy.cause]})`,
     );
     const clones = copies
       .filter(isClone)

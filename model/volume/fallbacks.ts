@@ -5,10 +5,12 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import { getNodeName } from '../node/name.js';
 import { isForcingFailover } from './activity.js';
 import { isReturnedTrueCopy } from './copies.js';
 import { getRestorableSpan } from './restorable.js';
 import { isClone } from './standby.js';
+import { isNamedSuccessor } from './successors.js';
 
 export type VolumeFallback = {
   /**
@@ -40,7 +42,7 @@ export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: NodeView
  */
 export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallback[] {
   const copies = volume.copies
-    .filter(({ name }) => name === '')
+    .filter((copy) => copy.name === '' && !hasUsableSuccessor(volume, copy, nodes))
     .reverse()
     .map((copy): VolumeFallback => ({ kind: 'copy', nodeId: copy.node_id, asOf: getCopyDataTime(volume, copy) }));
   const clones = volume.copies
@@ -52,6 +54,14 @@ export function listFallbacks(volume: Volume, { nodes }: NodeView): VolumeFallba
     .filter((fallback) => fallback.kind === 'backup' || nodes.get(fallback.nodeId)?.status.state === 'ready')
     .sort((a, b) => Number(b.asOf > a.asOf) - Number(b.asOf < a.asOf));
 }
+
+/** Whether the copy says that it was replaced by another of the record's copies, whose node is ready. */
+const hasUsableSuccessor = ({ copies }: Volume, { successor }: VolumeCopy, nodes: NodeView['nodes']): boolean =>
+  successor !== null &&
+  copies.some(({ node_id, name, mark }) => {
+    const node = nodes.get(node_id);
+    return name === '' && node?.status.state === 'ready' && isNamedSuccessor(successor, getNodeName(node), mark);
+  });
 
 /**
  * Returns the standby as a fallback, even if its node is down. It does not count if it replicated data that has since
@@ -101,6 +111,7 @@ const DISCOVERED_CAUSES: readonly VolumeCopy['cause'][] = ['found', 'guessed', '
  */
 function getCopyDataTime(volume: Volume, copy: VolumeCopy): Millis {
   if (isReturnedTrueCopy(volume, copy)) return Infinity;
+  if (copy.successor) return parseDataTime(copy.successor.since);
   return copy.undated || DISCOVERED_CAUSES.includes(copy.cause) ? -Infinity : parseDataTime(copy.since);
 }
 

@@ -194,7 +194,27 @@ const recovered: Story = async (db, cluster, t) => {
   await until('only that one is awaited', async () => /newer data on h1, from/.test((advice = await db.status())));
   await db.follow(advice, 'node rm');
   await db.hasAllOn('h2');
-  assert.match(await db.status(), /is split \(.*?\) h3:recovered_db/);
+  assert.equal(await db.status(), '');
+  assert.match(await cluster.swarm('volume', 'ls'), /^h3 +recovered_db .* stale/m);
+};
+
+const refounded: Story = async (db, cluster) => {
+  for (const host of ['h1', 'h2']) {
+    await cluster.swarm('volume', 'move', db.name, host);
+    await db.hasAllOn(host);
+  }
+  for (const host of ['h3', 'h2', 'h1']) await cluster.on(host, 'leave', '--force');
+  await cluster.swarm('init', '--advertise-addr', cluster.address('h1'));
+  await cluster.until('the new swarm is seen', () => cluster.nodes.length === 1);
+  await cluster.swarm(...db.deployment({}), '--detach');
+  const why = /h1:refounded_db was replaced at \S+ by the copy on h2\. Join h2 .*"swarm volume use refounded_db h1"/;
+  assert.match(await db.outcome(), why);
+  assert.match(await db.status(), why);
+
+  await cluster.join('h2', await cluster.token());
+  await db.hasAllOn('h2');
+  assert.equal(await db.status(), '');
+  assert.match(await cluster.swarm('volume', 'ls'), /^h1 +refounded_db .* stale/m);
 };
 
 const STORIES: [string, string, Story, Changes?][] = [
@@ -206,6 +226,7 @@ const STORIES: [string, string, Story, Changes?][] = [
   ['renamed', 'plans say what they leave behind', renamed, { settings: {} }],
   ['rejoined', 'after its host has left and joined again, the advice leads to the data', rejoined],
   ['recovered', 'after a restore of the managers, it waits for the node with the data', recovered, { settings: {} }],
+  ['refounded', 'a new swarm does not start it on the copy that a move has replaced', refounded, { settings: {} }],
 ];
 
 test('data in doubt: the cluster waits or says so', async (t) => {

@@ -9,6 +9,7 @@ import { runWithTimeout } from '../../../lib/timeout.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
 import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import { parseNotice } from '../../../model/volume/successors.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { createNodeEngineClient } from '../../access/tunnels/node-engine.js';
 import type { VolumeSurveyAnswer } from './survey-answer.js';
@@ -41,7 +42,11 @@ export async function surveyNode(
   /** Shifts each `modified` time by the difference between the two clocks. A time of 0 means unknown, and stays 0. */
   const corrected = found.map(([name, finding]): [string, VolumeFinding] => [
     name,
-    { ...finding, modified: finding.modified && finding.modified + askedAt - now },
+    {
+      ...finding,
+      modified: finding.modified && finding.modified + askedAt - now,
+      ...(finding.notice && { notice: parseNotice(finding.notice) }),
+    },
   ]);
   return { nodeId, found: new Map(corrected) };
 }

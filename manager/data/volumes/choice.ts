@@ -151,7 +151,7 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
   // by naming another node, so such a choice does not give up the clone either.
   const staysUndecided = (copy: VolumeCopy): boolean => isClone(copy) && !confirmsTrueCopy(volume, nodeId);
   const copies = volume.copies.map((copy) =>
-    copy.state === 'stale' || staysUndecided(copy) ? copy : { ...copy, ...abandonCopy(copy.node_id) },
+    copy.state === 'stale' || staysUndecided(copy) ? copy : { ...copy, ...abandonCopy(copy.node_id), successor: null },
   );
   /** The volume without a pending survey (the leader's search for copies on all nodes), since the user has decided. */
   const settled = withSurveyEnded({ ...volume, copies });

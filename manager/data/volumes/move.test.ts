@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { limits } from '../../../lib/limits.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
@@ -133,7 +134,7 @@ test('move: the task runs until the last pass, and the old copy is stale after i
   const running: boolean[] = [];
   world.before = () => void running.push(world.isRunning);
   assert.equal(await world.move(), 'succeeded: moved to h2. The copy on h1 is stale');
-  assert.deepEqual(world.calls, [...STEPS, ...CLEAN_UP]);
+  assert.deepEqual(world.calls, [...STEPS, 'h1 volume-mark', ...CLEAN_UP]);
   assert.equal(running.indexOf(false), FIRST_IN_PAUSE);
   assert.deepEqual(world.store.records(), ['data on h2 for db; stale on h1']);
   assert.equal(Math.round(world.store.volume().history[0]!.progress!.expected_pause / 1e7), 101);
@@ -174,6 +175,20 @@ test('move: after a failure or a cancel at any step, the old copy is true and fr
       assert.match(await world.move(), /^succeeded/);
       assert.deepEqual(world.store.records(), ['data on h2 for db; stale on h1']);
     }
+});
+
+test('move: the old copy gets its notice before the commit, and a node that cannot write it stops nothing', async () => {
+  const world = await World.open();
+  await world.store.putVolume({ mark: 'a' });
+  let nodeAtNotice = '';
+  world.before = () => {
+    if (world.calls.at(-1) !== 'h1 volume-mark') return;
+    nodeAtNotice = world.store.volume().node_id;
+    throw swarmError('FILE_UNWRITABLE', { path: 'swarm-replaced', detail: 'No space left on device' });
+  };
+  assert.match(await world.move(), /^succeeded/);
+  const { mark, replaces, notice } = world.requests.get('h1 volume-mark') as NodeCallRequest<'volume-mark'>;
+  assert.deepEqual([nodeAtNotice, mark, replaces, notice?.node], ['h1', 'a', 'a', 'h2']);
 });
 
 test('move: a new leader begins it again at any step', async () => {

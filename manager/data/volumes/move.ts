@@ -81,6 +81,9 @@ class VolumeMove {
     await run.update((volume) => this.#withStaleCopy(volume));
     const adopted = new Map<string, AdoptionResult>();
     for (const transfer of this.#transfers) adopted.set(transfer.volume.id, await transfer.adopt(run.mark));
+    await Promise.all(
+      this.#transfers.map((transfer) => transfer.writeNotice(adopted.get(transfer.volume.id)?.mark ?? '')),
+    );
     return {
       message: this.#summarize([...adopted.values()].flatMap(({ setAside }) => setAside || [])),
       change: (volume, view) => {

@@ -9,12 +9,11 @@
  * 'present' unless the true copy has disappeared.
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
-import { isRelocating } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
-import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
-import { findCopyOnNode, hasBoundServices, isReturnedTrueCopy } from '../../../model/volume/copies.js';
+import { findCopyOnNode, hasBoundServices } from '../../../model/volume/copies.js';
+import { awaitsSuccessor } from '../../../model/volume/successors.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
-import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import type { Volume } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { findFreeId, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
@@ -54,41 +53,6 @@ export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string
   hasBoundServices(volume) &&
   !listTasksOnTrueCopy(view, volume).some(({ status }) => status.state === 'running');
 
-/**
- * Returns the copies whose marks must be removed. If the managers are restored from an earlier backup, their record may
- * name such a copy as the true one, and only the missing mark shows that it is not. A copy that a survey has discovered
- * (cause `found`), or has seen changed after it became stale (`written`), keeps its mark until a user has decided. So
- * does the true copy itself, if its host has left and returned under another node id.
- */
-export function listCopiesToUnmark(volume: Volume): VolumeCopy[] {
-  if (volume.survey !== 'done' || isRelocating(volume)) return [];
-  const isReplaced = ({ state, cause }: VolumeCopy): boolean =>
-    state === 'stale' || (state === 'split' && cause !== 'found' && cause !== 'written');
-  return volume.copies.filter((copy) => copy.mark !== '' && isReplaced(copy) && !isReturnedTrueCopy(volume, copy));
-}
-
-export type MarkRequest = NodeCallRequest<'volume-mark'>;
-
-/**
- * Returns the marks to set or remove on the node. Each request names the mark that it replaces, so a delayed request
- * cannot undo a user's choice.
- */
-export function listMarkRequests(
-  volumes: readonly Volume[],
-  { nodeId, found }: VolumeSurveyAnswer,
-  newMark: () => string,
-): MarkRequest[] {
-  return volumes.flatMap((volume): MarkRequest[] => {
-    const { name, node_id, mark, has_data, missing, survey } = volume;
-    const currentMark = found.get(name)?.mark;
-    if (listCopiesToUnmark(volume).some((copy) => copy.node_id === nodeId && copy.mark === currentMark) && currentMark)
-      return [{ name, mark: '', replaces: currentMark }];
-    const isTrueCopyConfirmed = has_data && missing === 'present' && survey === 'done' && hasBoundServices(volume);
-    const lacksMark = node_id === nodeId && mark === '' && currentMark === '';
-    return isTrueCopyConfirmed && lacksMark ? [{ name, mark: newMark(), replaces: '' }] : [];
-  });
-}
-
 interface AnswerContext {
   answer: VolumeSurveyAnswer;
   /** The records as they were when the node was asked, by id. */
@@ -125,11 +89,14 @@ export function buildAnswerWrites(
     const next = applySurveyAnswer(view, volume, answer, now);
     // Only a survey of all nodes may give a record its first true copy, so request one.
     const isFirstCopyFound = volume.node_id === '' && !findCopyOnNode(volume, nodeId) && findCopyOnNode(next, nodeId);
+    if (isFirstCopyFound) return [buildVolumeUpdate({ ...volume, survey: 'due' })];
     return isSameMessage(volume, next)
       ? []
-      : [buildVolumeUpdate(isFirstCopyFound ? { ...volume, survey: 'due' } : next)];
+      : [buildVolumeUpdate(awaitsSuccessor(next) ? { ...next, survey: 'due' } : next)];
   });
-  return owner || mark === '' ? changes : [...changes, ...createRecordForCopy(view, name, answer)];
+  return owner || mark === '' || found.get(name)?.notice
+    ? changes
+    : [...changes, ...createRecordForCopy(view, name, answer)];
 }
 
 /** Returns the record to which a copy on the node belongs, for a copy that no record lists yet. */

@@ -3,8 +3,8 @@
  * whenever those may have changed unnoticed. It asks each node that returns or joins, and a new leader asks all of
  * them. The "true copy" is a volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
  *
- * - Owns: `missing` of a volume ('present' while its node has the true copy); the marks of copies that are not in use;
- *   `unsurveyed_nodes` of the cluster (the nodes that have not been asked since the managers were restored).
+ * - Owns: `missing` of a volume ('present' while its node has the true copy); the marks and notices of copies that
+ *   are not in use; `unsurveyed_nodes` of the cluster (the nodes not asked since the managers were restored).
  * - Watches: nodes; volumes; tasks with volumes.
  * - Writes: these fields; copies that are gone, newly found or written to; records for marked volumes that have none.
  * - Never: makes another copy the true copy; changes the files of a volume.
@@ -15,10 +15,14 @@ import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
+import { isRelocating } from '../../../model/volume/activity.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
+import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { hasBoundServices } from '../../../model/volume/copies.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { isClone } from '../../../model/volume/standby.js';
+import { parseNotice } from '../../../model/volume/successors.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -27,14 +31,8 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import type { VolumeSurveyAnswer } from './survey-answer.js';
 import type { SurveyNodeFunction } from './ask-node.js';
-import {
-  isIdleTrueCopyOn,
-  listMarkRequests,
-  listCopiesToUnmark,
-  buildSurveyQuery,
-  buildAnswerWrites,
-  type MarkRequest,
-} from './node-survey.js';
+import { isIdleTrueCopyOn, buildSurveyQuery, buildAnswerWrites } from './node-survey.js';
+import { buildNotice, listCopiesToUnmark, listMarkRequests, type MarkRequest } from './notices.js';
 import { canBeSurveyed } from './survey.js';
 
 /**
@@ -118,18 +116,25 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
   }
 
   /**
-   * Marks true copies that have no mark, and removes the mark from replaced copies. Returns the answer with the new
-   * marks.
+   * Marks true copies that have no mark, and gives replaced copies a notice in place of their marks. Returns the answer
+   * with these changes.
    */
   async #updateMarks(answer: VolumeSurveyAnswer, volumes: readonly Volume[]): Promise<VolumeSurveyAnswer> {
     const found = new Map(answer.found);
-    for (const request of listMarkRequests(volumes, answer, () => generateId(this.options.random))) {
+    const { store, random } = this.options;
+    for (const request of listMarkRequests(store.view, volumes, answer, () => generateId(random))) {
       const finding = found.get(request.name);
-      if (finding) found.set(request.name, { ...finding, ...(await this.#setMark(answer.nodeId, request)) });
+      // A move that has begun since the question may have written this notice.
+      if (finding?.notice && !request.notice && hasMovedOn(store.view, volumes, request.name)) continue;
+      const result = await this.#setMark(answer.nodeId, request);
+      if (!finding || result?.mark === undefined) continue;
+      const { notice: _, ...withoutNotice } = finding;
+      const notice = result.notice && parseNotice(result.notice);
+      found.set(request.name, { ...withoutNotice, mark: result.mark, ...(notice && { notice }) });
     }
     return { ...answer, found };
   }
-  async #setMark(nodeId: string, request: MarkRequest): Promise<{ mark?: string }> {
+  async #setMark(nodeId: string, request: MarkRequest): Promise<NodeCallResult<'volume-mark'> | undefined> {
     const { callNode, log } = this.options;
     try {
       return await callNode(nodeId, 'volume-mark', request, { signal: this.jobs.signal });
@@ -137,7 +142,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
       // The node's answer about its other volumes still counts if its disk is full.
       if (!hasCode(error, 'FILE_UNWRITABLE')) throw error;
       log.warn({ node: nodeId, volume: request.name, reason: getErrorMessage(error) }, 'cannot mark a volume');
-      return {};
+      return undefined;
     }
   }
 
@@ -197,10 +202,23 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
     // survey its node: the standby may have stopped before it had any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
-    const before = listCopiesToUnmark(old).map((copy) => copy.mark);
-    for (const copy of listCopiesToUnmark(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
+    const before = listCopiesToUnmark(old);
+    for (const copy of listCopiesToUnmark(volume)) {
+      const former = before.find(({ node_id }) => node_id === copy.node_id);
+      const isSettled =
+        former &&
+        [former.mark, ''].includes(copy.mark) &&
+        isSameMessage(buildNotice(view, old, former), buildNotice(view, volume, copy));
+      if (!isSettled) this.enqueue(copy.node_id);
+    }
   }
 }
+
+/** Whether a record with this name has got another true copy since `queried`, or is about to. */
+const hasMovedOn = (view: StoreView, queried: readonly Volume[], name: string): boolean =>
+  [...view.volumes.byName(name)].some(
+    (volume) => isRelocating(volume) || volume.generation !== queried.find(({ id }) => id === volume.id)?.generation,
+  );
 
 /**
  * A cluster without volumes needs no surveys. Writable folders that were uploaded with a stack (`project_mounts`)

@@ -9,7 +9,7 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { OWNERS_LEVEL } from '../../../model/features/table.js';
+import { OWNERS_LEVEL, SUCCESSORS_LEVEL } from '../../../model/features/table.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
@@ -22,12 +22,14 @@ import {
   markSplit,
   withCopy,
   withoutTrueCopy,
+  withTrueCopy,
 } from '../../../model/volume/copies.js';
 import { parseMarkEpoch, isSameCopy } from '../../../model/volume/marks.js';
+import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import { listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import { formatNodeName, listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface VolumeSurveyAnswer {
@@ -76,19 +78,47 @@ export function applySurveyAnswer(
    */
   const maySetCreator = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
   const volume = { ...stored, copies, creator: (maySetCreator && finding?.stack) || stored.creator };
-  if (nodeId === volume.node_id) return applyTrueCopyFinding(view, volume, finding, now);
+  if (nodeId === volume.node_id) {
+    if (!finding || !isTrueCopyReplaced(view, volume, finding)) return applyTrueCopyFinding(view, volume, finding, now);
+    const withoutLocation = withTrueCopy(volume, { nodeId: '', oldCopy: markSplit('found'), now });
+    return withFoundCopy(view, withoutLocation, nodeId, finding, now);
+  }
   if (!finding || !isUnknownCopy(view, volume, nodeId, finding)) return volume;
-  return withCopy(volume, { node_id: nodeId, mark: finding.mark ?? '', since: now, ...markSplit('found') });
+  return withPredecessorsSettled(
+    withFoundCopy(view, volume, nodeId, finding, now),
+    formatNodeName(view, volume.node_id),
+  );
 }
 
+/** Whether the copy says that it was replaced, and the store can record that. */
+export const hasNotice = (view: StoreView, { notice }: VolumeFinding): boolean =>
+  notice !== undefined && getClusterLevel(view) >= SUCCESSORS_LEVEL;
+
 /**
- * Whether the files of the copy have changed unexpectedly: after `settled_at`, up to which its writes are accounted
- * for, or else later than its tasks needed to stop.
+ * Whether the notice on the record's true copy is newer than the record, as after the managers were restored from a
+ * backup. Otherwise a failed move has left it, or the copy has become the true one again.
  */
-export function isWrittenLate(copy: VolumeCopy, { modified }: VolumeFinding): boolean {
-  const until: Millis = copy.settled_at ? parseTime(copy.settled_at) : parseTime(copy.since) + limits.volume_stop_ms;
-  return modified > until;
+export function isTrueCopyReplaced(view: StoreView, volume: Volume, finding: VolumeFinding): boolean {
+  if (!hasNotice(view, finding) || finding.empty || !hasBoundServices(volume)) return false;
+  return volume.survey === 'after_recovery' || (!isSameCopy(finding, volume.mark) && mustWaitIfMissing(view, volume));
 }
+
+function withFoundCopy(view: StoreView, volume: Volume, nodeId: string, finding: VolumeFinding, now: string): Volume {
+  const copy = { node_id: nodeId, since: now, ...markSplit('found') };
+  const { notice, mark = '', modified } = finding;
+  if (!notice || !hasNotice(view, finding)) return withCopy(volume, { ...copy, mark });
+  // A mark beside a notice identifies no true copy: its node has failed before the mark was removed.
+  const settled_at = modified > parseTime(notice.settled_at) ? '' : notice.settled_at;
+  return withCopy(volume, { ...copy, successor: { ...notice, settled_at } });
+}
+
+/** Returns up to when the copy's writes are accounted for: `settled_at`, or else until its tasks had time to stop. */
+export const getSettledTime = ({ settled_at, since }: VolumeCopy): Millis =>
+  settled_at ? parseTime(settled_at) : parseTime(since) + limits.volume_stop_ms;
+
+/** Whether the files of the copy have changed unexpectedly. */
+export const isWrittenLate = (copy: VolumeCopy, { modified }: VolumeFinding): boolean =>
+  modified > getSettledTime(copy);
 
 /**
  * Returns the updated copy, or undefined if the node no longer has it. A copy that has changed unexpectedly becomes
@@ -102,11 +132,14 @@ function updateCopy(
 ): VolumeCopy | undefined {
   // The engine creates an empty volume when a missing one is accessed, so an empty volume counts as gone too.
   if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
+  // The copy has got new data, so it no longer says that it was replaced.
+  if (copy.successor && !finding.notice && finding.mark !== undefined)
+    return { ...copy, mark: finding.mark, since: now, successor: null };
   // The copy has another mark than the record knows. Managers that were restored from a backup may not know that this
   // copy became the true copy after the backup was made.
-  const hasNewMark = Boolean(finding.mark) && finding.mark !== copy.mark;
+  const hasNewMark = Boolean(finding.mark) && finding.mark !== copy.mark && !finding.notice;
   const isCheckedForWrites = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
-  const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
+  const updatedCopy = { ...copy, mark: finding.notice && finding.mark ? copy.mark : (finding.mark ?? copy.mark) };
   if (!isCheckedForWrites && !(survey === 'after_recovery' && hasNewMark))
     return finding.mark === '' ? updatedCopy : copy;
   if (!hasNewMark && !isWrittenLate(copy, finding)) return updatedCopy;

@@ -5,13 +5,27 @@
  * a backup. Each copy may have a "mark": an id beside its files, which for a database contains an epoch that rises with
  * each new primary. Pure.
  */
+import { parseTime } from '../../../lib/clock.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import { hasBoundServices, markSplit, withTrueCopy } from '../../../model/volume/copies.js';
 import { parseMarkEpoch } from '../../../model/volume/marks.js';
+import {
+  awaitsSuccessor,
+  isNamedSuccessor,
+  listReplacedCopies,
+  withPredecessorsSettled,
+} from '../../../model/volume/successors.js';
 import type { Node, Volume, VolumeCopy } from '../../../proto/types.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { isUnclaimed, suitsAnyService, applySurveyAnswer, type VolumeSurveyAnswer } from './survey-answer.js';
+import {
+  hasNotice,
+  isUnclaimed,
+  suitsAnyService,
+  applySurveyAnswer,
+  type VolumeSurveyAnswer,
+} from './survey-answer.js';
 
 /** A node without `tunnels` runs a version that is too old to accept calls from managers. */
 export const canBeSurveyed = ({ status, description }: Node): boolean =>
@@ -51,10 +65,19 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   if (awaited_nodes.length > 0) return { ...volume, awaited_nodes };
   const done: Volume = { ...volume, survey: 'done', awaited_nodes };
   const getNodeReport = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
-  const candidates = newCopies.flatMap(({ node_id: nodeId }) => {
-    const finding = getNodeReport(nodeId);
-    return finding ? [{ ...finding, nodeId }] : [];
-  });
+  const listCandidates = (copies: readonly VolumeCopy[]): CandidateCopy[] =>
+    copies.flatMap(({ node_id: nodeId }) => {
+      const finding = getNodeReport(nodeId);
+      return finding && !hasNotice(view, finding) ? [{ ...finding, nodeId }] : [];
+    });
+  if (awaitsSuccessor(volume))
+    return withSuccessorAsTrueCopy(
+      view,
+      done,
+      listCandidates(volume.copies.filter((copy) => isNewlyFound(copy, ''))),
+      now,
+    );
+  const candidates = listCandidates(newCopies);
   if (volume.node_id === '') {
     const isUsable = ({ nodeId }: Pick<VolumeSurveyAnswer, 'nodeId'>): boolean => suitsAnyService(view, volume, nodeId);
     /**
@@ -117,6 +140,24 @@ function listAwaitedNodes(
 }
 
 type CandidateCopy = VolumeFinding & { nodeId: string };
+
+/**
+ * Makes the successor of the replaced copies the true copy, if it is among the candidates. A notice may name a copy that
+ * was itself replaced later, so a marked copy that has changed since the last notice counts too.
+ */
+function withSuccessorAsTrueCopy(
+  view: StoreView,
+  volume: Volume,
+  candidates: readonly CandidateCopy[],
+  now: string,
+): Volume {
+  const notices = listReplacedCopies(volume).map(({ successor }) => successor);
+  const isSuccessor = ({ nodeId, mark = '', modified }: CandidateCopy): boolean =>
+    notices.some((notice) => isNamedSuccessor(notice, formatNodeName(view, nodeId), mark)) ||
+    (mark !== '' && notices.every(({ since }) => modified > parseTime(since)));
+  const next = withNewestAsTrueCopy(volume, candidates.filter(isSuccessor), now);
+  return withPredecessorsSettled(next, formatNodeName(view, next.node_id));
+}
 
 /**
  * Makes the copy that has changed last the true copy. A higher epoch wins first, since it proves a failover. Otherwise

@@ -6,8 +6,10 @@
  */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { formatStagingVolumeName } from '../../../model/volume/calls/staging.js';
 import type { TransferChanges, ContainerRootIds, TransferRef } from '../../../model/volume/calls/transfer.js';
@@ -24,6 +26,9 @@ const RESERVED_LABEL_PREFIX = 'com.docker.swarm.';
  * other node.
  */
 const sanitizeCount = (number: number): number => (Number.isSafeInteger(number) && number > 0 ? number : 0);
+
+/** The tasks are stopped meanwhile. */
+const NOTICE_TIMEOUT_MS: Millis = 3000;
 
 export type AdoptionResult = Required<Pick<TrueCopyChange, 'setAside' | 'mark'>>;
 
@@ -111,6 +116,27 @@ export class VolumeTransfer {
     const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };
     const result = await this.#call(this.#destinationId, 'staging-adopt', request);
     return { setAside: String(result.setAside), mark: result.mark === mark ? mark : '' };
+  }
+
+  /**
+   * Has the old copy say that it was replaced, before the commit, after which its node may never answer again. It keeps
+   * its mark, since the move may still fail. A node that is slow or full must not fail the move, and gets the notice
+   * with a later survey.
+   */
+  async writeNotice(successorMark: string): Promise<void> {
+    const { view, clock, log, signal } = this.#operationRun;
+    const { name, node_id, mark } = view.volumes.get(this.volume.id) ?? this.volume;
+    const since = formatRfc3339(clock.now());
+    const notice = { node: formatNodeName(view, this.#destinationId), mark: successorMark, since, settled_at: since };
+    const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+    try {
+      await runWithTimeout(clock, { ms: NOTICE_TIMEOUT_MS, createTimeoutError, signal }, (limited) =>
+        this.#call(node_id, 'volume-mark', { name, mark, replaces: mark, notice }, { signal: limited }),
+      );
+    } catch (error) {
+      if (signal.aborted || !(error instanceof SwarmError)) throw error;
+      log.warn({ volume: this.volume.id, reason: getErrorMessage(error) }, 'the old copy has not got its notice yet');
+    }
   }
 
   /** Removes what the transfer has left on both nodes. */

@@ -298,8 +298,8 @@ export class VolumePlacement {
 
   #findRejection({ volume, name, home, isStrict }: VolumeBinding, nodeId: string): string | undefined {
     if (nodeId === home) return undefined;
-    const state = findCopyOnNode(volume, nodeId)?.state;
-    if (state === 'stale') return `its copy of volume ${name} is stale`;
+    const { state, successor } = findCopyOnNode(volume, nodeId) ?? {};
+    if (state === 'stale' || successor) return `its copy of volume ${name} is stale`;
     if (isStrict && home)
       return this.#mayTakeCopy(volume, nodeId) ? undefined : describeVolumeLocation(this.#view, volume);
     const mayUseSplit = !isStrict && (home !== undefined || nodeId === this.#task.data_node_id);

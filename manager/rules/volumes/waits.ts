@@ -121,12 +121,13 @@ export function describeNodeProblem(node: Node | undefined, rejections: readonly
 
 /**
  * Returns the error that keeps the task off all nodes while the location of its data is uncertain. Either some nodes
- * have not said yet whether they have the volume (`unanswered`), or the volume's node no longer has it (`missing`).
- * `missing` only counts with `isStrict`, which means that the task must not start without the data.
+ * have not said yet whether they have the volume (`unanswered`), the volume's node no longer has it (`missing`), or its
+ * latest copy is on no known node (`replaced`). The last two only count with `isStrict`, which means that the task must
+ * not start without the data.
  */
 export function findUncertainLocationError(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
   const uncertainty = listVolumeDoubts(volume, view).find(
-    ({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict),
+    ({ kind }) => kind === 'unanswered' || ((kind === 'missing' || kind === 'replaced') && isStrict),
   );
   if (!uncertainty || isRelocating(volume)) return undefined;
   return { err: `${uncertainty.text}. ${uncertainty.advice}`, reason_code: 'awaits_volume' };
@@ -157,6 +158,8 @@ export function createVolumesApartError(
  * nodes.
  */
 export function createOtherCopyError(view: StoreView, volume: Volume, nodeId: string): TaskError {
+  const replaced = listVolumeDoubts(volume, view).find(({ kind }) => kind === 'replaced');
+  if (replaced) return { err: `${replaced.text}. ${replaced.advice}`, reason_code: 'awaits_volume' };
   const node = formatNodeName(view, nodeId);
   const use = `swarm volume use ${shellQuote(formatStoredVolumeRef(view, volume))} ${shellQuote(node)}`;
   /** Removing a copy needs --force, unless it is known to be outdated (stale). */

@@ -2,6 +2,8 @@
  * Calls from a manager to a node that find out which volumes the node has (a survey), and that mark or remove a volume.
  * A mark is a random id beside a volume's files, which identifies the authoritative copy.
  */
+import type { CopySuccessor } from '../../../proto/types.js';
+
 export interface VolumeFinding {
   /**
    * The volume has a driver or options, so its data is not in a folder of this node's engine. Managers store this as
@@ -16,6 +18,8 @@ export interface VolumeFinding {
   bytes?: number;
   /** Empty if the volume has no mark. Undefined if the node cannot tell. */
   mark?: string;
+  /** Set if the volume says that another copy has replaced it. */
+  notice?: CopySuccessor;
   /** The stack in the volume's label. Undefined if there is no such label, or the node has an older version. */
   stack?: string;
 }
@@ -34,9 +38,13 @@ export interface SurveyCalls {
   };
   /**
    * Sets a volume's mark, or removes it if `mark` is "". With `replaces`, does so only if that is the current mark.
-   * Returns the resulting mark, as in VolumeFinding. Throws NOT_FOUND.
+   * Also sets the volume's notice, or removes it if there is no `notice`. Nodes below level 22 keep no notices. Returns
+   * the resulting mark and notice. Throws NOT_FOUND.
    */
-  'volume-mark': { request: { name: string; mark: string; replaces?: string }; result: { mark?: string } };
+  'volume-mark': {
+    request: { name: string; mark: string; replaces?: string; notice?: CopySuccessor };
+    result: Pick<VolumeFinding, 'mark' | 'notice'>;
+  };
   /**
    * Removes a volume, and the containers of exited tasks that mount it. Throws IN_USE. A missing volume is not an
    * error.

@@ -1,6 +1,7 @@
 /** The volumes of a host. They outlive its engine's containers, and its node. */
 import type { Millis } from '../../../lib/clock.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import type { CopySuccessor } from '../../../proto/types.js';
 import type { DataFolder, Spool } from '../postgres/files.js';
 import type { Folders } from './folders.js';
 
@@ -38,6 +39,7 @@ export interface Copy extends Content {
   readonly of: string;
   /** "": it has none. */
   mark: string;
+  notice?: CopySuccessor | undefined;
   /** It has got a project's files, and the node has not yet noticed a write. */
   isPristine?: boolean;
   spool?: Spool;
@@ -68,17 +70,22 @@ export class Disk {
     return [...this.volumes.values()].reduce((all, { of, writes }) => (of === name ? all | writes : all), 0n);
   }
   /** As the call `volume-mark`. Returns undefined if there is no such volume. */
-  mark(name: string, mark: string, replaces?: string): { mark: string } | undefined {
+  mark(
+    name: string,
+    mark: string,
+    replaces?: string,
+    notice?: CopySuccessor,
+  ): Pick<VolumeFinding, 'mark' | 'notice'> | undefined {
     const copy = this.volumes.get(name);
-    if (copy && copy.mark === (replaces ?? copy.mark)) copy.mark = mark;
-    return copy && { mark: copy.mark };
+    if (copy && copy.mark === (replaces ?? copy.mark)) Object.assign(copy, { mark, notice });
+    return copy && readMark(copy);
   }
   /** As `SeededVolumeManager.isWritten`: the first write that it finds marks the volume. */
   isWritten(name: string): boolean {
     const copy = this.volumes.get(name);
     if (copy?.isPristine && copy.writes !== 0n) {
       copy.isPristine = false;
-      copy.mark ||= `written-${copy.writes.toString(2).length}`;
+      this.mark(name, `written-${copy.writes.toString(2).length}`, '');
     }
     return copy !== undefined && !copy.isPristine;
   }
@@ -86,15 +93,20 @@ export class Disk {
   adopt(name: string, content: Content): string {
     const copy = this.mount(name);
     const aside = isEmpty(copy) ? '' : `${name}.old-${++this.#asides}`;
-    if (aside !== '') this.volumes.set(aside, { ...copy, mark: '', isPristine: false });
-    Object.assign(copy, contentOf(content), { isPristine: false });
+    if (aside !== '') this.volumes.set(aside, { ...copy, mark: '', notice: undefined, isPristine: false });
+    Object.assign(copy, contentOf(content), { isPristine: false, notice: undefined });
     return aside;
   }
 }
+
+const readMark = ({ mark, notice }: Copy): Pick<VolumeFinding, 'mark' | 'notice'> => ({
+  mark,
+  ...(notice && { notice }),
+});
 
 export const findingOf = (copy: Copy): VolumeFinding => ({
   shared: false,
   empty: isEmpty(copy),
   modified: copy.modified,
-  mark: copy.mark,
+  ...readMark(copy),
 });

@@ -147,9 +147,9 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
         return [[name, { ...finding, ...((!isAsked || unread.includes(name)) && { modified: 0 }) }]];
       }),
     }),
-    'volume-mark': ({ name, mark, replaces }, { disk }) => {
+    'volume-mark': ({ name, mark, replaces, notice }, { disk }) => {
       if (mark === '' && disk.volumes.get(name)?.mark) disk.isWritten(name);
-      const marked = disk.mark(name, mark, replaces);
+      const marked = disk.mark(name, mark, replaces, notice);
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
     },

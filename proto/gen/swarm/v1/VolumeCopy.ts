@@ -1,5 +1,6 @@
 // Original file: proto/volume.proto
 
+import type { CopySuccessorInput as _swarm_v1_CopySuccessorInput, CopySuccessor as _swarm_v1_CopySuccessor } from '../../swarm/v1/CopySuccessor.js';
 
 // Original file: proto/volume.proto
 
@@ -62,6 +63,7 @@ export interface VolumeCopyInput {
   'settled_at'?: (string);
   'former_id'?: (string);
   'undated'?: (boolean);
+  'successor'?: (_swarm_v1_CopySuccessorInput | null);
 }
 
 export interface VolumeCopy {
@@ -74,4 +76,5 @@ export interface VolumeCopy {
   'settled_at': (string);
   'former_id': (string);
   'undated': (boolean);
+  'successor': (_swarm_v1_CopySuccessor | null);
 }
