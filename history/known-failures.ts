@@ -96,16 +96,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
         hasRecentFault(history, second.start),
     ),
   },
-  'bind-volume-changes-node': {
-    description: 'A task whose volume has "o: bind" starts on another node, without its data',
-    matches: (violation) =>
-      violation.rule === 'lost numbers'
-        ? isBindVolume(violation.reader) &&
-          violation.reader?.host !== violation.writer?.host &&
-          getPath(violation.reader) === getPath(violation.writer)
-        : violation.rule === 'separated volume' &&
-          violation.directories.every((each) => /^h\d+:\/srv\/data\//.test(each)),
-  },
   'node-rm-forgets-host-folder': {
     description: 'After "node rm --force", a server starts on the empty folder of another host, with only a warning',
     matches: matchLoss(({ reader, writer, at }, history) => {

@@ -17,6 +17,7 @@ import { isTaskContainer } from '../../engine/own-containers.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import { getVolumeCreator } from '../../model/access/volume-owners.js';
+import { classifyStorage } from '../../model/directories/storage.js';
 import { makeMount } from '../../proto/blank.js';
 import type { Mount } from '../../proto/types.js';
 import { formatContainerNames, type VolumeUserContainer, type VolumeEngine } from './engine.js';
@@ -62,7 +63,7 @@ export class VolumeDriverReconciler {
       desired && (await this.#withVolumeLock(mount.source, () => this.#recreateIfChanged(mount, desired)));
     if (!blocked) return mount;
     // A tmpfs cannot have a stand-in: its data belongs to the one volume, so a second volume would have different data.
-    if (!isDeviceVolume(desired) || desired.Options['type'] === 'tmpfs')
+    if (!isDeviceVolume(desired) || classifyStorage(mount).kind === 'memory')
       throw createBlockedError(mount, desired, blocked);
     const digest = createHmac('sha256', (this.#hmacKey ??= this.#random.bytes(32)))
       .update(JSON.stringify(sortOptions(desired)))

@@ -8,11 +8,13 @@ import type { EngineClient } from '../../engine/client.js';
 import { formatFilters } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { isTaskContainer } from '../../engine/own-containers.js';
+import { findHostFolder } from '../../model/directories/storage.js';
 import { BUILT_LABEL } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isAnonymousName } from '../../model/volume/anonymous.js';
 import { mayHaveData } from '../../model/host-paths/binds.js';
 import type { HostData } from '../../model/warnings/leave.js';
+import { makeMount } from '../../proto/blank.js';
 import { readMark } from './marks.js';
 
 interface ListedTaskContainer {
@@ -22,8 +24,14 @@ interface ListedTaskContainer {
   Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
 }
 
+/** Returns the folder of a volume with `o: bind`. */
+const findBoundFolder = ({ Name: source, Driver: name, Options: options }: EngineVolume): string | undefined =>
+  findHostFolder(
+    makeMount({ type: 'volume', source, volume_options: { driver_config: { name, options: options ?? {} } } }),
+  );
+
 /**
- * Returns the local `volumes` and the bind-mounted `folders` that have data of services, the stacks' `otherVolumes`,
+ * Returns the local `volumes` and the host's `folders` that have data of services, the stacks' `otherVolumes`,
  * and whether the host has built images. Call this while the node's containers still exist. Throws the errors of the
  * client, and FILE_UNREADABLE.
  */
@@ -55,9 +63,11 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const replicatedContainers = running.filter(
     ({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)),
   );
-  const dataBindMounts = listMounts(replicatedContainers).filter(
-    ({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source),
-  );
+  const folders = listMounts(replicatedContainers).flatMap(({ Type, RW, Source, Name }) => {
+    const volume = listed.Volumes?.find((each) => each.Name === Name);
+    const folder = Type === 'bind' ? Source : volume && findBoundFolder(volume);
+    return RW && folder !== undefined && mayHaveData(folder) ? folder : [];
+  });
   const builtImages = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));
   const stackVolumes = (listed.Volumes ?? []).filter(
     (volume) => volume.Labels?.[STACK_LABEL] && !usesCustomDriver(volume),
@@ -72,6 +82,6 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
       .filter(hasData)
       .map(({ Name }) => Name)
       .sort(),
-    folders: [...new Set(dataBindMounts.map(({ Source }) => Source))].sort(),
+    folders: [...new Set(folders)].sort(),
   };
 }

@@ -10,6 +10,7 @@ import { makePlacement } from '../../proto/blank.js';
 import { formatConstraint, parseConstraint } from '../../model/service/constraint.js';
 import type { ConfigSpecInput } from '../../proto/gen/swarm/v1/ConfigSpec.js';
 import type { SecretSpecInput } from '../../proto/gen/swarm/v1/SecretSpec.js';
+import { findHostFolder } from '../../model/directories/storage.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../proto/objects.js';
 import { isJob } from '../../model/service/mode.js';
@@ -176,5 +177,5 @@ const SYSTEM_FOLDERS = /^\/(dev|etc|proc|run|sys|var\/run)(\/|$)/;
 
 const listWritableBindMounts = ({ container_spec: { mounts } }: TaskSpec): string[] =>
   mounts
-    .filter(({ type, source, read_only }) => type === 'bind' && !read_only && !SYSTEM_FOLDERS.test(source))
-    .map(({ source }) => source);
+    .flatMap((mount) => (mount.read_only ? [] : (findHostFolder(mount) ?? [])))
+    .filter((folder) => !SYSTEM_FOLDERS.test(folder));

@@ -28,18 +28,23 @@ export interface Changes {
   /** Further mounts. */
   mounts?: string[];
   on?: string;
+  /** Makes its volume a bind volume on this folder. */
+  device?: string;
 }
 
 /** A stack with one service `db`. The service and its volume have the name NAME_db. */
 export class Ledger {
   readonly name: string;
+  /** The folder of its volume, on any host. */
+  readonly folder: string;
   readonly #cluster: Cluster;
   readonly #stack: string;
   readonly #write: ReturnType<typeof folder>;
   readonly #confirmed: string;
 
-  private constructor(t: TestContext, cluster: Cluster, stack: string) {
+  private constructor(t: TestContext, cluster: Cluster, stack: string, device: string | undefined) {
     this.name = `${stack}_db`;
+    this.folder = device ?? `/var/lib/docker/volumes/${this.name}/_data`;
     this.#cluster = cluster;
     this.#stack = stack;
     this.#write = folder(t);
@@ -48,7 +53,7 @@ export class Ledger {
 
   /** Starts it on the host. Only its data keeps it there. */
   static async start(t: TestContext, cluster: Cluster, stack: string, changes: Changes): Promise<Ledger> {
-    const ledger = new Ledger(t, cluster, stack);
+    const ledger = new Ledger(t, cluster, stack, changes.device);
     const { on: _, ...anywhere } = changes;
     for (const each of [changes, anywhere]) await cluster.swarm(...ledger.deployment(each));
     await ledger.writes();
@@ -56,7 +61,7 @@ export class Ledger {
   }
 
   /** Returns the arguments of `swarm` that deploy it. */
-  deployment({ volume = 'db', settings = {}, mounts = [], on }: Changes): string[] {
+  deployment({ volume = 'db', settings = {}, mounts = [], on, device }: Changes): string[] {
     const db = {
       image: 'busybox',
       pull_policy: 'never',
@@ -64,7 +69,8 @@ export class Ledger {
       volumes: [`${volume}:/data`, `${this.#confirmed}:/confirmed`, ...mounts],
       deploy: { placement: { constraints: on ? [`node.hostname==${on}`] : [] }, restart_policy: { delay: '1s' } },
     };
-    const file = this.#write('stack.yml', JSON.stringify({ services: { db }, volumes: { [volume]: settings } }));
+    const volumes = { [volume]: { ...settings, ...(device && { driver_opts: { type: 'none', o: 'bind', device } }) } };
+    const file = this.#write('stack.yml', JSON.stringify({ services: { db }, volumes }));
     return ['stack', 'deploy', '-c', file, this.#stack];
   }
 
@@ -83,10 +89,6 @@ export class Ledger {
     const logs = await Promise.all(hosts.map((host) => this.#cluster.lab.exec(host, ['cat', `${this.folder}/log`])));
     const stored = new Set(logs.flatMap(({ stdout }) => idsIn(stdout)));
     return confirmed.filter((id) => !stored.has(id));
-  }
-  /** The folder of its volume, on any host. */
-  get folder(): string {
-    return `/var/lib/docker/volumes/${this.name}/_data`;
   }
 
   /** Waits until it runs or says what it waits for. Returns its host, or that reason. */

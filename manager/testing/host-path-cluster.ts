@@ -8,7 +8,10 @@ import type { CallNode } from '../access/tunnels/node-calls.js';
 import { HostPathSurveyor } from '../data/host-paths/surveyor.js';
 import { VolumeCluster, type SpecOverrides } from './volume-cluster.js';
 
-/** "/a" mounts a path, "/a:ro" read-only, and "/a:create" with `create_host_path`. "a" is a volume. */
+/**
+ * "/a" mounts a path, "/a:ro" read-only, "/a:create" with `create_host_path`, and "/a:volume" through a volume with
+ * `o: bind`. "a" is a volume.
+ */
 export function mounting(
   texts: string[],
   { constraints = [], image = 'app:1', ...overrides }: SpecOverrides = {},
@@ -17,6 +20,9 @@ export function mounting(
     const [source = '', option] = text.split(':');
     const mount = { source, target: `/${at}`, read_only: option === 'ro' };
     if (!source.startsWith('/')) return { ...mount, type: 'volume' };
+    const driver_config = { options: { type: 'none', o: 'bind', device: source } };
+    if (option === 'volume')
+      return { ...mount, type: 'volume', source: `bound${at}`, volume_options: { driver_config } };
     return { ...mount, type: 'bind', bind_options: { create_mountpoint: option === 'create' } };
   });
   return { ...overrides, task_template: { container_spec: { image, mounts }, placement: { constraints } } };

@@ -8,6 +8,7 @@ import { limits } from '../../lib/limits.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { Mount, ServiceSpec, StackRevision } from '../../proto/types.js';
+import { findHostFolder } from '../directories/storage.js';
 import { isWithin } from './binds.js';
 import { cleanPath } from './entries.js';
 
@@ -16,7 +17,9 @@ export const mountsOriginal = (
   { task_template }: Pick<ServiceSpec, 'task_template'>,
   { path }: ConvertedFolder,
 ): boolean =>
-  task_template.container_spec.mounts.some(({ type, source }) => type === 'bind' && isWithin(cleanPath(source), path));
+  task_template.container_spec.mounts
+    .flatMap((mount) => findHostFolder(mount) ?? [])
+    .some((folder) => isWithin(cleanPath(folder), path));
 
 export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);

@@ -38,6 +38,17 @@ test('the key covers local volumes, and what it cannot cover has a reason', () =
   ]);
 });
 
+test('a bind volume is data if its folder is, and a restore needs even a read-only one', () => {
+  const bind = (source: string, device: string, read_only = false): MountInput =>
+    volume(source, { read_only, volume_options: { driver_config: { options: { o: 'bind', device } } } });
+  const mounts = [bind('pg', '/srv/pg'), bind('logs', '/var/log/app'), bind('conf', '/srv/conf', true)];
+  assert.deepEqual(told([spec(mounts)], []), ['pg: bind volume']);
+  assert.deepEqual(told([spec(mounts, { stack_backup: { target: 'vault' } })], []), [
+    'conf: bind volume',
+    'pg: bind volume',
+  ]);
+});
+
 test('a project folder is data once it has a record, a copy has none, and any service may back up a volume', () => {
   assert.deepEqual(told([spec([volume('site')])], []), []);
   assert.deepEqual(told([spec([volume('site')])], [makeVolume({ name: 'site' })]), ['./site: none']);

@@ -6,6 +6,7 @@
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
+import { classifyStorage, findHostFolder } from '../directories/storage.js';
 import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
@@ -24,7 +25,7 @@ export interface StackDataLocation {
    */
   method?: string | undefined;
   /** Why `x-backup` cannot cover the data. */
-  obstacle?: 'host folder' | 'volume driver' | 'named by node or task';
+  obstacle?: 'host folder' | 'bind volume' | 'volume driver' | 'named by node or task';
 }
 
 /**
@@ -63,18 +64,18 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
   return [...distinct].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, data]) => data);
 }
 
-function mayHoldData({ type, source, read_only, volume_options }: Mount): boolean {
-  if (read_only || source === '') return false;
-  if (type === 'bind') return mayHaveData(source);
-  return type === 'volume' && volume_options?.driver_config?.options['type'] !== 'tmpfs';
+function mayHoldData(mount: Mount): boolean {
+  if (mount.read_only || mount.source === '') return false;
+  const storage = classifyStorage(mount);
+  return storage.kind === 'folder' ? mayHaveData(storage.path) : storage.kind !== 'memory';
 }
 
 /**
- * Whether this is a bind mount of the user's own files in a stack that is backed up as a whole. Even a read-only one
+ * Whether this is a host folder with the user's own files in a stack that is backed up as a whole. Even a read-only one
  * counts: the user expects to restore the stack on a new host, which would lack those files.
  */
-const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
-  stack_backup !== null && type === 'bind' && isUserPath(source);
+const isNeededFromHost = ({ stack_backup }: ServiceSpec, mount: Mount): boolean =>
+  stack_backup !== null && isUserPath(findHostFolder(mount) ?? '');
 
 /**
  * Returns why the mount cannot be backed up. The managers do not track volumes that have a driver, or whose name is a
@@ -83,11 +84,12 @@ const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount
  */
 function findBackupObstacle(
   spec: ServiceSpec,
-  { type, source }: Mount,
+  mount: Mount,
   records: readonly Volume[] = [],
 ): StackDataLocation['obstacle'] {
-  if (type === 'bind') return 'host folder';
-  const reason = findUntrackedReason(spec, source);
+  // A deploy converts only bind mounts, so the advice on those does not fit a bind volume.
+  if (findHostFolder(mount) !== undefined) return mount.type === 'bind' ? 'host folder' : 'bind volume';
+  const reason = findUntrackedReason(spec, mount.source);
   if (reason === UNTRACKED_REASONS.name) return 'named by node or task';
   return reason !== undefined || records.some(({ has_driver }) => has_driver) ? 'volume driver' : undefined;
 }

@@ -7,7 +7,8 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
-import type { ServiceSpec } from '../../proto/types.js';
+import type { Mount, ServiceSpec } from '../../proto/types.js';
+import { findHostFolder } from '../directories/storage.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { isWithin, mayHaveData } from '../host-paths/binds.js';
 import { stripStackPrefix, STACK_LABEL } from '../labels.js';
@@ -65,6 +66,12 @@ function toMountResources({ type, source: name, read_only: isReadOnly }: Omit<Co
   return type === 'bind' && mayHaveData(name) ? [{ kind: 'folder', name, isReadOnly }] : [];
 }
 
+/** A volume with `o: bind` uses its folder too, which Compose may mount under another name. */
+function toBindVolumeResources(mount: Mount): UsedResource[] {
+  const source = mount.type === 'volume' ? findHostFolder(mount) : undefined;
+  return source === undefined ? [] : toMountResources({ ...mount, type: 'bind', source });
+}
+
 /** `port` has the form "tcp/8080". */
 const toPortResource = (port: string): UsedResource => ({
   kind: 'port',
@@ -74,6 +81,7 @@ const toPortResource = (port: string): UsedResource => ({
 
 const listUsedResources = ({ task_template, endpoint_spec }: ServiceSpec): UsedResource[] => [
   ...task_template.container_spec.mounts.flatMap(toMountResources),
+  ...task_template.container_spec.mounts.flatMap(toBindVolumeResources),
   ...(endpoint_spec?.ports ?? [])
     .filter(({ published_port }) => published_port > 0)
     .map(({ protocol, published_port }) => toPortResource(`${protocol}/${published_port}`)),

@@ -10,6 +10,7 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { Ledger } from '../ledger.js';
 import { deployStagingBesideProduction, renameDatabase } from './second-server.js';
 
 const SLEEP = 'trap "exit 0" TERM; sleep 100000 & wait';
@@ -89,6 +90,19 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
     const place = ['--replicas', '2', '--constraint', 'node.hostname==h2'];
     await cluster.swarm('service', 'create', '--name', 'ballast', ...place, 'busybox', ...LOOP);
     await takesOrders();
+  });
+
+  await chapter('a database on a bind volume finds its folder, and a deploy keeps it on that busy host', async () => {
+    const device = '/var/lib/pg';
+    await lab.must('h2', ['mkdir', device]);
+    const ledger = await Ledger.start(t, cluster, 'bound', { device });
+    await ledger.hasAllOn('h2');
+    for (const host of ['h1', 'h3']) await lab.must(host, ['mkdir', device]);
+    const [first] = cluster.running(ledger.name);
+    await cluster.swarm(...ledger.deployment({ device, mounts: ['/etc/passwd:/users:ro'] }));
+    await cluster.until('a new task runs', () => cluster.running(ledger.name).some(({ id }) => id !== first?.id));
+    await ledger.hasAllOn('h2');
+    await ledger.remove();
   });
 
   await chapter('its host is off for longer than any time-out: it waits, and says how to end that', async () => {

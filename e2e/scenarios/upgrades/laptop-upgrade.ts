@@ -17,6 +17,8 @@ const LAPTOP = 'h3';
 /** Enough for a busy machine. */
 const UPGRADE = ['swarm', '-H', 'ssh://root@h1', 'upgrade', '--yes', '--timeout', '5m'];
 
+const NOTES_FOLDER = '/var/lib/notes';
+const NOTES_PLACEMENT = 'deploy: { placement: { constraints: [node.role==worker] } }';
 const STACK = `
 services:
   app:
@@ -28,8 +30,18 @@ services:
     secrets: [key]
     volumes: ['data:/data']
     deploy: { placement: { constraints: [node.hostname==h2] } }
+  notes:
+    image: busybox
+    pull_policy: never
+    command: sh -c 'touch /notes/$$RELEASE && exec sleep 1d'
+    stop_signal: SIGKILL
+    environment: [RELEASE=1]
+    volumes: ['notes:/notes']
+    ${NOTES_PLACEMENT}
 secrets: { key: { file: key } }
-volumes: { data: {} }
+volumes:
+  data: {}
+  notes: { driver_opts: { type: none, o: bind, device: ${NOTES_FOLDER} } }
 `;
 
 export async function upgradeFromLaptop(t: TestContext, release: PastRelease): Promise<void> {
@@ -58,11 +70,12 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
   const write = folder(t);
   write('key', 'the key');
   const deploy = (stack: string) => cluster.swarm('stack', 'deploy', '-c', write('stack.yml', stack), 'shop');
+  for (const host of NODES) await lab.must(host, ['mkdir', NOTES_FOLDER]);
   await deploy(STACK);
 
   const containers = () => Promise.all(NODES.map((host) => cluster.containers(host)));
   const atFirst = await containers();
-  assert.equal(atFirst.flat().length, 3);
+  assert.equal(atFirst.flat().length, 4);
   const allRun = async (version: string): Promise<void> => {
     await cluster.until(`all nodes are ready with ${version}`, () =>
       cluster.nodes.every(
@@ -91,7 +104,9 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
   await chapter('an unchanged deploy replaces nothing, and a changed one keeps the data and the secret', async () => {
     await deploy(STACK);
     await allRun(build);
-    await deploy(STACK.replace('RELEASE=1', 'RELEASE=2'));
+    // Without its constraint, only its bind volume keeps the service from h1, which has fewer tasks.
+    await deploy(STACK.replaceAll('RELEASE=1', 'RELEASE=2').replace(NOTES_PLACEMENT, ''));
+    assert.equal(await cluster.swarm('exec', 'shop_notes', 'ls', '/notes'), '1\n2\n');
     const files = await cluster.swarm('exec', 'shop_app', 'wget', '-qO-', 'http://app/key-1', 'http://app/key-2');
     assert.equal(files, 'the key\nthe key\n');
   });

@@ -2,6 +2,7 @@
  * Decides which bind mounts an isolated copy of a stack (`stack restore --as` or `--test`) may keep. The copy must not
  * be able to contact the original stack through a Unix socket, and a read-only mount would not prevent that. Pure.
  */
+import { findHostFolder } from '../../../model/directories/storage.js';
 import { isUserPath, isWithin } from '../../../model/host-paths/binds.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Mount, Service, ServiceSpec } from '../../../proto/types.js';
@@ -38,10 +39,18 @@ export function findWithholdReason(
   if (kind === 'file') return undefined;
   // Also refuse a path that another service mounts writable. That service may be a server that is stopped or
   // restarting, and so has no socket that the search could find.
-  const isWritableOverlap = ({ source: path, read_only }: Mount): boolean =>
-    !read_only && isUserPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
+  const isWritableOverlap = (mount: Mount): boolean => {
+    const path = findHostFolder(mount) ?? '';
+    return (
+      !mount.read_only &&
+      isUserPath(path) &&
+      kinds.get(path) !== 'file' &&
+      (isWithin(path, source) || isWithin(source, path))
+    );
+  };
   const server = services.find(
-    ({ spec }) => spec.name !== serviceName && !isJob(spec) && getBindMounts(spec).some(isWritableOverlap),
+    ({ spec }) =>
+      spec.name !== serviceName && !isJob(spec) && spec.task_template.container_spec.mounts.some(isWritableOverlap),
   );
   return server && `${server.spec.name} mounts it writable, and may create a socket there`;
 }
