@@ -171,6 +171,7 @@ test('restore: in place of a lost true copy, it splits a stale copy only if that
     const volume = world.cluster.volume();
     const since = formatRfc3339(parseTime(volume.backup_status.last_good_at) + shift);
     await world.pass(2 * HOUR);
+    world.nodes.data.set('h3:data', 'older');
     await world.cluster.putVolume(withCopy(world.cluster.volume(), { node_id: 'h3', since, ...markStale(since) }));
     await world.cluster.setNode('h1', 'down');
     assert.match(await world.restore({ node: 'h2' }), /^succeeded/);
