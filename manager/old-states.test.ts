@@ -16,8 +16,12 @@ interface OldState {
   written_at: string;
   /** By kind: the id, and the name or the image. */
   objects: Record<string, string[]>;
-  /** The id, the node and the generation, and the phase and the clone of a standby. */
+  /** The id, the node and the generation, and then the phase and the clone of a standby, or the other copies. */
   volumes?: string[];
+  /** The id, the service, the node, the state and the data epoch of each task that should run. */
+  running?: string[];
+  /** The node, the service, the volume, the epoch, and whether it is in use. */
+  write_records?: string[];
   timeline?: string[];
   usage?: { request: Partial<GetUsageRequest>; answer: string };
   files: Record<string, string>;
@@ -57,7 +61,7 @@ async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['obje
   };
 }
 
-for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7']) {
+for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7', '2c51e60d4']) {
   test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
     const { host, state } = await open(t, commit);
     const { api } = host.manager;
@@ -95,6 +99,42 @@ test('the state of a78100d7 keeps its standby in sync, and the leader takes up t
   assert.deepEqual([last?.kind, last?.state, await resumed()], ['restore', 'cancelled', []]);
   const lines = (await volumes()).map(({ id, node_id, generation, standby }) =>
     [id, node_id, generation, standby?.phase, standby?.clone].join(' ').trim(),
+  );
+  assert.deepEqual(lines.sort(), state.volumes);
+});
+
+test('the state of 2c51e60d4 keeps its tasks and copies, and its write records still guard older data', async (t) => {
+  const { host, state } = await open(t, '2c51e60d4');
+  const { api } = host.manager;
+  const all = [whole<ListRequest>('listServices', {}), localCall()] as const;
+  const services = await collectItems((await api.listServices(...all)).services);
+  const { version, spec, previous_spec } = must(
+    services.find(({ service }) => service.spec.name === 'db'),
+    'db',
+  ).service;
+  const update = { ref: spec.name, version: version.index, spec: previous_spec };
+  await assert.rejects(api.updateService(whole('updateService', update), localCall()), {
+    code: 'OLDER_DATA',
+    message: /from the volume first .* the volume second/,
+  });
+
+  const tasks = await collectItems((await api.listTasks(whole('listTasks', {}), localCall())).tasks);
+  const running = tasks
+    .filter(({ desired_state }) => desired_state === 'running')
+    .map(({ id, service_name, node_id, status, data_epoch }) =>
+      [id, service_name, node_id, status.state, data_epoch].join(' '),
+    );
+  assert.deepEqual(running.sort(), state.running);
+  const nodes = await collectItems((await api.listNodes(whole('listNodes', {}), localCall())).nodes);
+  const records = nodes.flatMap(({ id, description }) =>
+    (description?.write_records ?? []).map(({ service, volume, epoch, in_use }) =>
+      [id, service, volume, epoch, in_use].join(' '),
+    ),
+  );
+  assert.deepEqual(records.sort(), state.write_records);
+  const { volumes } = await api.listVolumes(whole('listVolumes', {}), localCall());
+  const lines = volumes.map(({ id, node_id, generation, copies }) =>
+    [id, node_id, generation, ...copies.map((copy) => `${copy.state} on ${copy.node_id}`)].join(' '),
   );
   assert.deepEqual(lines.sort(), state.volumes);
 });
