@@ -4,7 +4,7 @@
  */
 import type { ContainerRun } from './backend.js';
 import { findCause, SiteTimeline } from './check/availability.js';
-import { AFTERMATH, findData, formatCommand, isPostgres, overlaps } from './check/facts.js';
+import { AFTERMATH, findData, formatCommand, overlaps } from './check/facts.js';
 import { checkSingleServers } from './check/servers.js';
 import type { Violation } from './check/violation.js';
 import { getOutput, type CommandRecord, type History } from './history.js';
@@ -75,16 +75,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       (first, second, history) =>
         isShared(first) && first.host !== second.host && hasRecentFault(history, second.start),
     ),
-  },
-  'rename-with-another-edit': {
-    description: 'A renamed server of an unknown image starts beside the old one, if the deploy has no --prune',
-    matches: matchTwoServers(
-      (first, second) => first.service !== second.service && first.image.startsWith('acme/') && isPostgres(first),
-    ),
-  },
-  'bind-volume-through-link': {
-    description: 'A second server starts on a folder, if the device of its volume names that through a symbolic link',
-    matches: matchTwoServers((first, second) => first.service !== second.service && isBindVolume(second)),
   },
   'successor-on-returning-node': {
     description: 'A node that was down starts the next server on a host folder before its old task there has stopped',

@@ -18,7 +18,7 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
  *   empty one.
  * - `migration_tries_once`: a migration job gets one try.
  * - `routes_await_release`: a deploy moves HTTP routes between services only once its new version runs.
- * - `copies_count_as_servers`: a duplicate of a service counts as a second server on the same files.
+ * - `copies_count_as_servers`: a second Redis, or a copy of another stack's service, counts as a second server.
  * - `older_data_refused`: mounting older data than a service last wrote needs `--accept-older-data`.
  * - `called_start_first`: a stateless service with a health check updates start-first if other services call it.
  * - `slots_are_members`: replicas that each have their own volume are stopped one at a time.

@@ -7,7 +7,13 @@ import { swarmError } from '../../lib/errors.js';
 import { formatDirectory } from '../../model/directories/directory.js';
 import { describeOlderData } from '../../model/directories/older-data-text.js';
 import { findOlderData, listUnaccepted } from '../../model/directories/older-data.js';
-import { toWorkload, findMountOverlaps, hasServerData, type Workload } from '../../model/directories/sharing.js';
+import {
+  toWorkload,
+  findMountOverlaps,
+  hasServerData,
+  isConflict,
+  type Workload,
+} from '../../model/directories/sharing.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Task, WriteRecord } from '../../proto/types.js';
 import type { Engine, RunningContainerInfo } from '../engine/engine.js';
@@ -15,7 +21,7 @@ import type { Engine, RunningContainerInfo } from '../engine/engine.js';
 /**
  * Throws DIRECTORY_IN_USE while a server that the managers do not know uses the task's data directory: a Docker Compose
  * container, or a task of a swarm whose state was lost. `isTaskContainer` says whether a container belongs to a task of
- * this node. A server that may be used as a mere cache (`mayBeCache`) is not checked.
+ * this node.
  */
 export async function checkNoForeignServer(
   task: Task,
@@ -23,15 +29,9 @@ export async function checkNoForeignServer(
   isTaskContainer: (containerId: string) => boolean,
 ): Promise<void> {
   const workload = toWorkload(task);
-  if (!hasServerData(workload) || workload.server?.kind.mayBeCache) return;
+  if (!hasServerData(workload)) return;
   for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
-    /**
-     * Find a mount that overlaps with one of the container's. Only the verdicts 'server' and 'copy' matter: both mean
-     * that two database servers would use the same data directory.
-     */
-    const overlap = findMountOverlaps(workload, describeContainer(container)).find(
-      ({ verdict }) => verdict === 'server' || verdict === 'copy',
-    );
+    const overlap = findMountOverlaps(workload, describeContainer(container)).find((each) => isConflict(each));
     if (overlap)
       throw swarmError('DIRECTORY_IN_USE', {
         directory: formatDirectory(overlap.own.named),

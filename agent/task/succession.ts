@@ -1,5 +1,5 @@
 /** Decides which containers on this node must end before a task's container starts. Pure functions. */
-import { toWorkload, findMountOverlaps } from '../../model/directories/sharing.js';
+import { toWorkload, findMountOverlaps, isConflict } from '../../model/directories/sharing.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';
 
@@ -17,12 +17,7 @@ type Mount = ContainerSpec['mounts'][number];
  */
 export function mustAwaitTask(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
   if (task.id === previous.id) return false;
-  /**
-   * Compares the two tasks' mounts. The verdicts 'server' and 'copy' both mean that two instances of a database or
-   * other stateful program would use the same data directory.
-   */
-  const overlaps = findMountOverlaps(toWorkload(task), toWorkload(previous));
-  if (overlaps.some(({ verdict }) => verdict === 'server' || verdict === 'copy')) return true;
+  if (findMountOverlaps(toWorkload(task), toWorkload(previous)).some((overlap) => isConflict(overlap))) return true;
   if (task.service_name !== previous.service_name) return false;
   if (task.service_id === previous.service_id) return task.slot === previous.slot && isTerminal(previousState);
   const used = new Set(listWritableSources(previous));

@@ -1,4 +1,6 @@
 import { swarmError } from '../../lib/errors.js';
+import { checkRenamesPruned } from '../../model/directories/renames.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { getNodeName } from '../../model/node/name.js';
 import { ensureRoutesSupported } from '../../model/route/available.js';
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
@@ -43,6 +45,12 @@ export async function predictPlanImpact(
   if (routes.length > 0) ensureRoutesSupported(await access.cluster.getCluster({}, access.call), routes);
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
+  );
+  checkRenamesPruned(
+    existing
+      .map(({ spec }) => spec)
+      .filter(({ name, labels }) => labels[STACK_LABEL] === plan.stack && !removed.includes(name)),
+    services.map(({ spec }) => spec),
   );
   /** Refuse a plan that would run a second database server on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');

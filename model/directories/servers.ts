@@ -114,10 +114,10 @@ const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
 /** Returns undefined if the container runs an unknown program, or a client or Redis Sentinel from a server's image. */
 export function recognizeServer({ image, words, env }: ContainerInvocation): DatabaseServer | undefined {
-  const commands = splitCommands(words).filter(({ length }) => length > 0);
+  const commands = splitCommands(words);
   const programs = commands.map(findProgram);
   const repository = withoutDigest(image).replace(/:[^/]*$/, '');
-  const runsDefault = programs.every((program) => program === undefined);
+  const runsDefault = runsImageDefault(words);
   const recognized = SERVERS.find((server) =>
     runsDefault ? server.images.test(repository) : programs.some((program) => server.programs.includes(program ?? '')),
   );
@@ -126,7 +126,7 @@ export function recognizeServer({ image, words, env }: ContainerInvocation): Dat
   if (!kind) return undefined;
   const serverArgs = commands.filter((_, index) => runsDefault || kind.programs.includes(programs[index] ?? '')).flat();
   if (serverArgs.includes('--sentinel')) return undefined;
-  const chosen = findFlag(serverArgs, kind.flags ?? []) ?? findVariable(env, kind.variable);
+  const chosen = findChosenPath(kind, serverArgs, env);
   const defaultPaths =
     kind.role && serverArgs.includes(kind.role.flag) ? [...kind.dataPaths, kind.role.dataPath] : kind.dataPaths;
   return {
@@ -151,13 +151,17 @@ export const isDataTarget = (target: string, dataPath: string): boolean =>
 export const isDatabasePath = (target: string): boolean =>
   SERVERS.some(({ dataPaths, mayBeCache }) => !mayBeCache && dataPaths.some((path) => isDataTarget(target, path)));
 
+/** Whether the words at most add flags to the image's own command. */
+export const runsImageDefault = (words: readonly string[]): boolean =>
+  splitCommands(words).every((command) => findProgram(command) === undefined);
+
 /** Splits a command line at shell operators, since servers are often started by `sh -c`. */
 function splitCommands(words: readonly string[]): string[][] {
   const commands = words
     .join(' ')
     .replaceAll('\\\n', ' ')
     .split(/[;&|\n]+/);
-  return commands.map((command) => command.split(/[\s'"]+/).filter((word) => word !== ''));
+  return commands.map((command) => command.match(/[^\s'"]+/g) ?? []).filter(({ length }) => length > 0);
 }
 
 /** Programs and shell keywords that only run the next word. */
@@ -186,6 +190,18 @@ function findProgram(command: readonly string[]): string | undefined {
   }
   return IMAGE_START_SCRIPT.test(wrapper) ? undefined : wrapper;
 }
+
+/** Returns the data directory that a flag or variable selects, if the container runs the server with this name. */
+export function findServerDataPath(
+  name: string,
+  { words, env }: Omit<ContainerInvocation, 'image'>,
+): string | undefined {
+  const kind = SERVERS.find((server) => server.name === name);
+  return kind && findChosenPath(kind, splitCommands(words).flat(), env);
+}
+
+const findChosenPath = (kind: ServerKind, args: readonly string[], env: readonly string[]): string | undefined =>
+  findFlag(args, kind.flags ?? []) ?? findVariable(env, kind.variable);
 
 function findFlag(words: readonly string[], flags: readonly string[]): string | undefined {
   const parts = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));

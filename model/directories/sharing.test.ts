@@ -37,6 +37,12 @@ const node = makeNode({
     { path: '/srv/link', real_path: '/srv/db' },
     { path: '/srv/app.conf', content: 'file' },
   ],
+  description: {
+    write_records: [
+      { service: 'shop_a', volume: 'found', path: '/', target: '/pg', in_use: true, database: 'PostgreSQL' },
+      { service: 'shop_db', volume: 'served', path: '/', target: DATA, in_use: true, database: 'PostgreSQL' },
+    ],
+  },
 });
 
 /** The verdict must not depend on which of the two comes first. */
@@ -72,12 +78,16 @@ test('directories: two database servers on the same files conflict, however they
         args: ['entrypoint.sh', 'run.sh'].map((name) => `/opt/bitnami/scripts/postgresql/${name}`),
       },
     ],
-    'a built image': [
-      { image: 'swarm.internal/shop/db:1', env: ['POSTGRES_PASSWORD=a'] },
-      { image: 'swarm.internal/staging/db:2', stack: 'staging', env: ['POSTGRES_PASSWORD_FILE=/b'] },
+    Redis: [
+      { image: 'redis', ...at('r', '/data') },
+      { image: 'valkey/valkey', ...at('r', '/data') },
     ],
     'a nested path': [at('/srv/db', '/var/lib/postgresql'), at('/srv/db/data/')],
     'a symbolic link': [at('/srv/db'), at('/srv/link')],
+    'a bound volume through a link': [
+      at('/srv/db'),
+      withOptions('x', { type: 'none', o: 'bind', device: '/srv/link' }),
+    ],
     'a checkout in /tmp': [at('/tmp/shop/db'), at('/tmp/shop/db')],
     "the volume's own folder": [{}, at('/var/lib/docker/volumes/db/_data')],
     'a bound volume': [at('/srv/db'), withOptions('x', { type: 'none', o: 'bind', device: '/srv/db' })],
@@ -131,17 +141,13 @@ test('directories: a copy of an unknown program is a guess, and anything less is
     renamed: [app(), app({ image: 'example/app:2' })],
     'renamed and built': [built('git'), built('gitea')],
     'another stack': [app(), staging({})],
-    'an own image of a database': [{}, { image: 'example/db', env: ['POSTGRES_PASSWORD=a'] }],
+    "another image at a database's path": [{}, { image: 'example/db' }],
+    'variables of a database': [app({ env: ['MONGO_INITDB_DATABASE=a'] }), app({ env: ['MONGO_INITDB_DATABASE=a'] })],
     'a data folder': [app(at('/srv/data', '/data')), staging(at('/srv/data', '/data'))],
-    Redis: [
-      { image: 'redis', ...at('r', '/data') },
-      { image: 'valkey/valkey', ...at('r', '/data') },
-    ],
   });
   const media = (own: string): Side => ({ mounts: ['/srv/media:/data', `${own}:/config`] });
   check('unknown', {
     'two servers with x-shared': [{}, { spec: { volumes: [{ source: 'db', shared_by_tasks: true }] } }],
-    "another image at a database's path": [{}, { image: 'example/db' }],
     "a script in the server's image": [{}, { command: ['/scripts/backup-entrypoint.sh'] }],
     "a shell in the server's image": [{}, { args: ['bash'] }],
     Sentinel: [
@@ -149,11 +155,31 @@ test('directories: a copy of an unknown program is a guess, and anything less is
       { image: 'redis', args: ['redis-server', '--sentinel'], ...at('r', '/data') },
     ],
     'two workers with uploads': [app(at('files', '/uploads')), app(at('files', '/uploads'))],
-    'roles by environment': [app({ env: ['ROLE=web'] }), app({ env: ['ROLE=worker'] })],
+    certificates: [app(at('certs', '/etc/letsencrypt')), staging(at('certs', '/etc/letsencrypt'))],
     replicas: [app(), app({ spec: { mode: { replicated: { replicas: 2 } } } })],
     "a client from the server's image": [{}, { args: ['sh', '-c', 'while :; do pg_dump -U postgres; done'] }],
     pages: [app(at('/srv/html', '/usr/share/html')), staging(at('/srv/html', '/usr/share/html'))],
     'a single file': [app(at('/srv/app.conf', '/config')), staging(at('/srv/app.conf', '/config'))],
     'state of its own': [app(media('a')), staging(media('b'))],
   });
+});
+
+test("directories: a database's files make a server of any image, but not of a sidecar", () => {
+  const own = (more: Side = {}): Side => ({ image: 'acme/database', ...at('found', '/pg'), ...more });
+  const twice = (side: Side): [Side, Side] => [side, side];
+  check('server', {
+    'other settings': [own({ env: ['POSTGRES_HOST=a'] }), own({ env: ['POSTGRES_HOST=b'], args: ['-c', 'fsync=on'] })],
+    'another target': [own(), own({ ...at('found', '/x'), env: ['PGDATA=/x/pg'] })],
+    'a start script': twice(own({ command: ['/start.sh'] })),
+    'a built image': [own({ image: 'swarm.internal/shop/db:1' }), own({ image: 'swarm.internal/staging/db:2' })],
+    'beside a third service': twice(own(at('served'))),
+  });
+  check('shared', {
+    'another command': [own(), own({ args: ['backup'] })],
+    'another image': [own(), own({ image: 'restic/restic' })],
+    'two folders': [own({ env: ['PGDATA=/pg/a'] }), own({ env: ['PGDATA=/pg/b'] })],
+    'data elsewhere': twice(own({ env: ['PGDATA=/data'] })),
+  });
+  check('unknown', { 'two backups at their own path': twice(own(at('served', '/backup'))) });
+  check('copy', { 'two sidecars with a command': twice(own({ ...at('served'), args: ['sleep', '1000'] })) });
 });

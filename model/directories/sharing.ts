@@ -4,37 +4,38 @@
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { isSameMessage } from '../../proto/objects.js';
 import type { Cluster, ContainerSpec, Node, ServiceSpec, Task } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
-import { parseBuiltImageStack } from '../image/built.js';
-import { toFullImageName, withoutDigest } from '../image/reference.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
-import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import type { MountingTask } from '../volume/names.js';
 import { isStandby } from '../volume/standby.js';
 import {
   areOverlapping,
+  findDatabaseByFiles,
   formatDirectory,
   isHostFolder,
   isOnSharedStorage,
-  isStatePath,
+  isSameDirectory,
   listDirectoryMounts,
-  parseHostPath,
+  locateMount,
+  resolveDevice,
   type DataDirectory,
   type DirectoryMount,
 } from './directory.js';
-import { isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
+import { hasDefaultCommand, haveSameCommand, haveSameImage } from './programs.js';
+import { findServerDataPath, isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
+import { hasState } from './state.js';
 
 /** A workload is an existing task, or the task that would be created from a specification. */
 export interface Workload {
   service: string;
   stack: string | undefined;
   container: ContainerSpec;
+  /** As its image or command shows. */
   server: DatabaseServer | undefined;
   mounts: readonly WorkloadMount[];
 }
@@ -49,7 +50,6 @@ export interface WorkloadMount extends DirectoryMount {
    * once.
    */
   isSharedWriter: boolean;
-  isLocalVolume: boolean;
   /**
    * No other task of the service mounts the directory. Replicas that share a directory are assumed to be designed for
    * that, unless they are database servers.
@@ -64,12 +64,16 @@ export interface WorkloadMount extends DirectoryMount {
 
 export interface MountOverlap {
   /**
-   * - `server`: both workloads run the same database server, with its data in the directory.
-   * - `copy`: both probably run the same stateful program, e.g. because one service is a copy of the other.
+   * - `server`: a fact. Both workloads run the same database server, with its data in the directory.
+   * - `copy`: a guess. Both probably run the same stateful program.
    * - `unknown`: there is no evidence whether they can share the directory.
    * - `shared`: sharing is safe. They are different programs, one only reads or is a job, or a user has allowed it.
    */
   verdict: 'server' | 'copy' | 'unknown' | 'shared';
+  /** The name of the server, with the verdict `server`. */
+  database?: string;
+  /** That server often runs without persistence. */
+  mayBeCache?: boolean;
   own: WorkloadMount;
   other: WorkloadMount;
 }
@@ -85,7 +89,8 @@ export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const labels = spec?.labels ?? task.service_labels;
   const directoryMounts = listDirectoryMounts(task);
   const words = [...container.command, ...container.args];
-  const server = directoryMounts.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  const recognized = directoryMounts.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  const server = recognized?.isGuess ? undefined : recognized;
   /** Whether the task is a one-off task of `swarm run`, or belongs to a job. */
   const isTemporary = Boolean(task.run ?? task.job_iteration) || (spec !== undefined && isJob(spec));
   const multiWriterTargets = [labels, container.labels]
@@ -100,15 +105,14 @@ export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
       ...mount,
       mayConflict: isLongRunningWriter && !isShared,
       isSharedWriter: isLongRunningWriter && isShared,
-      isLocalVolume: listLocalVolumes(task.spec).includes(source),
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
-      dataPath: server && findDataPath(server, target, container),
+      dataPath: server && findDataPath(server.dataPaths, target, container),
     };
   });
   return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
 }
 
-function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }: ContainerSpec): string | undefined {
+function findDataPath(dataPaths: readonly string[], target: string, { mounts }: ContainerSpec): string | undefined {
   const nestedTargets = mounts
     .map((mount) => cleanPath(mount.target))
     .filter((candidate) => candidate !== target && isWithin(candidate, target));
@@ -120,139 +124,126 @@ function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }:
   return path && (isWithin(path, target) ? posix.relative(target, path) : '');
 }
 
+/** One of two workloads that are compared, at one of its mounts. */
+interface OverlapSide {
+  workload: Workload;
+  mount: WorkloadMount;
+  node: Node | undefined;
+  /** The mount's directory, without symbolic links. */
+  real: DataDirectory;
+}
+type OverlapSides = readonly [OverlapSide, OverlapSide];
+
 /**
- * Returns the pairs of mounts that lead to the same files. `node`: the node of both workloads, to resolve symbolic
- * links.
+ * Returns the pairs of mounts that lead to the same files. `node`, on which `other` runs, says where symbolic links
+ * lead, and which directories have a database's files.
  */
 export function findMountOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
-  return own.mounts.flatMap((a) =>
-    other.mounts.flatMap((b) => {
-      if (!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node))) return [];
-      return { verdict: classifyOverlap([own, a], [other, b], node), own: a, other: b };
-    }),
+  const otherSides = listSides(other, node);
+  return listSides(own, node).flatMap((a) =>
+    otherSides
+      .filter((b) => areOverlapping(a.real, b.real))
+      .map((b) => ({ ...classifyOverlap([a, b]), own: a.mount, other: b.mount })),
   );
 }
 
-type MountedWorkload = readonly [Workload, WorkloadMount];
+const listSides = (workload: Workload, node: Node | undefined): OverlapSide[] =>
+  workload.mounts.map((mount) => ({
+    workload,
+    mount,
+    node,
+    real: node && isHostFolder(mount.directory) ? locateMount(mount.expanded, node) : mount.directory,
+  }));
 
-function classifyOverlap(
-  [own, a]: MountedWorkload,
-  [other, b]: MountedWorkload,
-  node: Node | undefined,
-): MountOverlap['verdict'] {
-  if (![a, b].every(({ mayConflict, isSharedWriter }) => mayConflict || isSharedWriter)) return 'shared';
-  const areServers = own.server?.kind === other.server?.kind && [own, other].some(hasDataMount);
-  const verdict = areServers
-    ? classifyServerOverlap([own, a], [other, b], node)
-    : classifyProgramOverlap([own, a], [other, b], node);
-  if (a.mayConflict && b.mayConflict) return verdict;
+function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other'> {
+  const [a, b] = sides;
+  if (!sides.every(({ mount }) => mount.mayConflict || mount.isSharedWriter)) return { verdict: 'shared' };
+  const isDeclaredShared = !(a.mount.mayConflict && b.mount.mayConflict);
+  const kind = a.workload.server?.kind === b.workload.server?.kind ? a.workload.server?.kind : undefined;
+  const isRecognized = kind !== undefined && sides.some(({ workload }) => hasDataMount(workload));
+  const database = isRecognized ? kind.name : findServerByFiles(sides);
+  if (database === undefined) return { verdict: isDeclaredShared ? 'shared' : guessOverlap(sides) };
+  const [x, y] = sides.map((side) =>
+    locateData(side, isRecognized ? side.mount.dataPath : guessDataPath(side, database)),
+  );
+  if (!x || !y || !areOverlapping(x, y)) return { verdict: 'shared' };
   // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
-  return verdict === 'server' ? 'unknown' : 'shared';
+  if (isDeclaredShared) return { verdict: kind?.mayBeCache ? 'shared' : 'unknown' };
+  return { verdict: 'server', database, mayBeCache: kind?.mayBeCache ?? false };
+}
+
+/** Returns the database whose files a node has found in the directory, if both workloads are its server. */
+function findServerByFiles(sides: OverlapSides): string | undefined {
+  const [{ workload: own }, { workload: other }] = sides;
+  const database = sides.map(({ mount, node }) => findDatabaseByFiles(mount, node)).find(Boolean);
+  if (database === undefined) return undefined;
+  const isSameProgram =
+    (own.service === other.service || haveSameImage(own.container, other.container)) &&
+    haveSameCommand(own.container, other.container);
+  return isSameProgram && !sides.some((side) => isSidecar(side, [own.service, other.service])) ? database : undefined;
 }
 
 /**
- * Classifies two workloads that run the same kind of database server. The verdict is only `copy` if the kind was
- * guessed and their images differ, or if that kind of server may be used as a mere cache.
+ * Whether a third service runs on the directory, and is more likely its server: this workload overrides its image's
+ * command, or only the third one has the directory where a database expects it.
  */
-function classifyServerOverlap(
-  [own, a]: MountedWorkload,
-  [other, b]: MountedWorkload,
-  node: Node | undefined,
-): MountOverlap['verdict'] {
-  const [ownData, otherData] = [locateData(a, node), locateData(b, node)];
-  if (!ownData || !otherData || !areOverlapping(ownData, otherData)) return 'shared';
-  const isGuess = (own.server?.isGuess || other.server?.isGuess) && !haveSameImage(own.container, other.container);
-  return isGuess || own.server?.kind.mayBeCache ? 'copy' : 'server';
+function isSidecar({ workload, mount, node, real }: OverlapSide, compared: readonly string[]): boolean {
+  return (node?.description?.write_records ?? []).some(
+    (record) =>
+      record.in_use &&
+      !compared.includes(record.service) &&
+      isSameDirectory(resolveDevice(record), real) &&
+      (!hasDefaultCommand(workload.container) || (isDatabasePath(record.target) && !isDatabasePath(mount.target))),
+  );
 }
 
-/**
- * Classifies two workloads that are not the same recognized database server, by comparing their images, commands and
- * mounts.
- */
-function classifyProgramOverlap(
-  [own, a]: MountedWorkload,
-  [other, b]: MountedWorkload,
-  node: Node | undefined,
-): MountOverlap['verdict'] {
-  const [x, y] = [own.container, other.container];
-  if (own.service === other.service) return 'shared';
+/** An unknown image has its data in the mount itself, unless a flag or variable selects another directory. */
+function guessDataPath({ workload: { container }, mount }: OverlapSide, database: string): string | undefined {
+  const path = findServerDataPath(database, { words: [...container.command, ...container.args], env: container.env });
+  return path?.startsWith('/') ? findDataPath([cleanPath(path)], mount.target, container) : '';
+}
+
+const locateData = ({ real }: OverlapSide, dataPath: string | undefined): DataDirectory | undefined =>
+  dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
+
+function guessOverlap(sides: OverlapSides): MountOverlap['verdict'] {
+  const [a, b] = sides;
+  const [x, y] = [a.workload.container, b.workload.container];
+  if (a.workload.service === b.workload.service) return 'shared';
   if (!haveSameImage(x, y)) {
-    const mayBeServer = ({ server, container: { command, args } }: Workload): boolean =>
-      server !== undefined || command.length + args.length === 0;
-    return [own, other].every(mayBeServer) && [a, b].every(({ target }) => isDatabasePath(target))
-      ? 'unknown'
-      : 'shared';
+    const mayBeServer = ({ workload, mount }: OverlapSide): boolean =>
+      isDatabasePath(mount.target) && (workload.server !== undefined || hasDefaultCommand(workload.container));
+    return sides.every(mayBeServer) ? 'copy' : 'shared';
   }
-  if (!isSameMessage([x.command, x.args, x.dir], [y.command, y.args, y.dir]))
-    return a.dataPath === undefined && b.dataPath === undefined ? 'shared' : 'unknown';
-  if (a.target !== b.target || !a.isSoleTask || !b.isSoleTask) return 'unknown';
-  // Within a stack, different settings may give two services different roles. Between stacks, settings differ anyway.
-  if (own.stack === other.stack)
-    return isSameMessage(listSettings(x), listSettings(y)) && holdsState([own, a], other, node) ? 'copy' : 'unknown';
-  return (a.isLocalVolume && b.isLocalVolume) || holdsState([own, a], other, node) ? 'copy' : 'unknown';
+  if (!haveSameCommand(x, y)) return sides.every(({ mount }) => mount.dataPath === undefined) ? 'shared' : 'unknown';
+  const isCopy = a.mount.target === b.mount.target && sides.every(({ mount }) => mount.isSoleTask);
+  return isCopy && isOnlyState(a, b) && isOnlyState(b, a) ? 'copy' : 'unknown';
+}
+
+/** A program that also has a private state directory keeps its state there, and media in the shared one. */
+function isOnlyState({ workload, mount, node }: OverlapSide, other: OverlapSide): boolean {
+  const otherSides = listSides(other.workload, other.node);
+  const isPrivateState = (side: OverlapSide): boolean =>
+    hasState('copy', side.mount.expanded) && !otherSides.some(({ real }) => areOverlapping(real, side.real));
+  const isFile = node !== undefined && findHostPathEntry(node, mount.directory.path)?.content === 'file';
+  return hasState('copy', mount.expanded) && !isFile && !listSides(workload, node).some(isPrivateState);
 }
 
 const hasDataMount = ({ mounts }: Workload): boolean => mounts.some(({ dataPath }) => dataPath !== undefined);
 
-export const hasServerData = ({ mounts }: Workload): boolean =>
-  mounts.some(({ mayConflict, dataPath }) => mayConflict && dataPath !== undefined);
-
-function locateData({ directory, dataPath }: WorkloadMount, node: Node | undefined): DataDirectory | undefined {
-  const real = resolveLinks(directory, node);
-  return dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
-}
-
-function resolveLinks(directory: DataDirectory, node: Node | undefined): DataDirectory {
-  const real = node && isHostFolder(directory) ? findHostPathEntry(node, directory.path)?.real_path : undefined;
-  return real ? parseHostPath(real) : directory;
-}
+/** Whether the workload may be a database server: by its image or command, or by the files on one of the nodes. */
+export const hasServerData = ({ mounts }: Workload, nodes: readonly Node[] = []): boolean =>
+  mounts.some(
+    (mount) =>
+      mount.mayConflict && (mount.dataPath !== undefined || nodes.some((node) => findDatabaseByFiles(mount, node))),
+  );
 
 /**
- * Ignores tags. An image that a deploy has built is named after its stack and service, and tagged by its content, so
- * two built images match by tag or by service name.
+ * Whether the overlap holds a task, which only a fact does. Several servers that are mere caches may have worked on one
+ * directory, so they count only under the cluster's defaults.
  */
-export function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
-  const [x, y] = [splitImage(a), splitImage(b)];
-  if (parseBuiltImageStack(a) === undefined || parseBuiltImageStack(b) === undefined)
-    return x.repository === y.repository;
-  return x.tag === y.tag || posix.basename(x.repository) === posix.basename(y.repository);
-}
-
-function splitImage(image: string): { repository: string; tag: string } {
-  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:]*))?$/.exec(toFullImageName(withoutDigest(image))) ?? [];
-  return { repository, tag };
-}
-
-const listSettings = ({ env, user, mounts, configs, secrets, project_mounts }: ContainerSpec): unknown[] => [
-  env.toSorted(),
-  user,
-  mounts,
-  configs,
-  secrets,
-  project_mounts,
-];
-
-/**
- * Whether the program probably keeps its state in the mount. Directories with code, web pages or media are often
- * mounted writable for no reason. A program that also has a private state directory keeps its state there instead.
- */
-function holdsState([own, { directory, target }]: MountedWorkload, other: Workload, node: Node | undefined): boolean {
-  const isPrivate = (mount: WorkloadMount): boolean =>
-    !other.mounts.some((otherMount) =>
-      areOverlapping(resolveLinks(otherMount.directory, node), resolveLinks(mount.directory, node)),
-    );
-  const isFile = node !== undefined && findHostPathEntry(node, directory.path)?.content === 'file';
-  const hasPrivateState = own.mounts.some((mount) => mount.isWritable && isStatePath(mount.target) && isPrivate(mount));
-  return isStatePath(target) && !isFile && !hasPrivateState;
-}
-
-/**
- * Whether the cluster must keep the two workloads apart. The verdict `copy` is a guess that could stop a working setup.
- * So it counts only if the cluster has opted in to the newer default behavior, with `swarm update --defaults`.
- */
-export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
-  verdict === 'server' ||
-  (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
+export const isConflict = ({ verdict, mayBeCache }: MountOverlap, cluster?: Cluster): boolean =>
+  verdict === 'server' && (!mayBeCache || (cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers')));
 
 /** Whether both mounts lead to the same files, although their tasks are on different nodes. */
 export const isSharedStorage = (
@@ -265,32 +256,34 @@ export const isSharedStorage = (
  * Describes the conflict, without a final period. `holder` uses the directory, and `own` wants to use it. A mount's
  * `named` is its directory as the specification names it.
  */
-export function describeConflict(own: Workload, holder: Workload, { other }: MountOverlap): string {
+export function describeConflict(own: Workload, holder: Workload, { other, database }: MountOverlap): string {
   const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
   const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;
-  const server = own.server ? `${own.server.kind.name} server` : 'server of the same image';
+  const server = database ? `${database} server` : 'server';
   return `${formatDirectory(other.named)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
 }
 
-/** Returns the ways to resolve a conflict. `isStored`: the service of `own` already exists. */
+/** Returns the ways to resolve a conflict, the likeliest first. `isStored`: the service of `own` already exists. */
 export function adviseOnConflict(
   own: Workload,
   holder: Workload,
-  { own: mount, verdict }: MountOverlap,
+  { own: mount }: MountOverlap,
   isStored = false,
 ): string {
-  if (holder.service === own.service)
-    return `Use "swarm service scale ${shellQuote(`${own.service}=1`)}", or put {{.Task.Slot}} into the source of the mount`;
-  const separate = isHostFolder(mount.named)
-    ? `For separate data, give ${own.service} another folder, or a volume`
-    : `For separate data, give ${own.service} a volume with another name`;
-  const removal = `If ${own.service} is not needed, use "swarm service rm ${shellQuote(own.service)}"`;
-  const remedies =
-    own.stack !== undefined && own.stack === holder.stack
-      ? [`If ${own.service} replaces ${holder.service}, deploy with --prune`, separate]
-      : [separate, `It can only take over this data once ${holder.service} is removed`];
-  if (isStored) remedies.push(removal);
-  return [...remedies, ...(verdict === 'server' ? [] : [adviseOnSharing(mount)])].join('. ');
+  const sharing = mount.dataPath === undefined ? [adviseOnSharing(mount)] : [];
+  if (holder.service === own.service) {
+    const scale = `Use "swarm service scale ${shellQuote(`${own.service}=1`)}", or put {{.Task.Slot}} into the source of the mount`;
+    return [scale, ...sharing].join('. ');
+  }
+  const isSameStack = own.stack !== undefined && own.stack === holder.stack;
+  return [
+    // A deploy refuses a rename before it gets here.
+    ...(isSameStack && isStored ? [`If ${own.service} replaces ${holder.service}, deploy with --prune`] : []),
+    `For separate data, give ${own.service} ${isHostFolder(mount.named) ? 'another folder, or a volume' : 'a volume with another name'}`,
+    ...(isSameStack ? [] : [`It can only take over this data once ${holder.service} is removed`]),
+    ...(isStored ? [`If ${own.service} is not needed, use "swarm service rm ${shellQuote(own.service)}"`] : []),
+    ...sharing,
+  ].join('. ');
 }
 
 export const adviseOnSharing = ({ target }: WorkloadMount): string =>

@@ -7,7 +7,14 @@
 import { parseTime } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
 import { formatDirectory } from '../directories/directory.js';
-import { adviseOnConflict, toWorkload, findMountOverlaps, isConflict, type Workload } from '../directories/sharing.js';
+import {
+  adviseOnConflict,
+  toWorkload,
+  findMountOverlaps,
+  hasServerData,
+  isConflict,
+  type Workload,
+} from '../directories/sharing.js';
 import { getTaskReason, type TaskReason } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
 import { isDesiredToRun } from '../task/state.js';
@@ -42,9 +49,7 @@ function findWaitingTask(
 /**
  * Finds two servers that already run on one directory. An earlier version of swarmd, or earlier default settings,
  * allowed that. The service of the newer task gets the finding. A `Workload` describes a task's mounts, and the
- * `server` program that it is known to run, if any. A mount `mayConflict` if it is writable, belongs to a long-running
- * task, and no user has allowed a second writer. Unless the task is a known server, a mount counts only if no other
- * task of the service has it (`isSoleTask`).
+ * `server` program that it is known to run, if any.
  */
 function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { view } = context;
@@ -57,7 +62,7 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
   const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id)?.spec);
   for (const task of [...view.tasks.byService(service.id)].filter(isWriter)) {
     const own = toTaskWorkload(task);
-    if (!own.mounts.some(({ mayConflict, isSoleTask }) => mayConflict && (isSoleTask || own.server))) continue;
+    if (!hasServerData(own, [view.nodes.get(task.node_id) ?? []].flat())) continue;
     for (const earlier of view.tasks.byNode(task.node_id)) {
       if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
       const earlierWorkload = toTaskWorkload(earlier);

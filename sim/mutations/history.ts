@@ -23,21 +23,23 @@ const hasDatabase = ({ project }: Plan, ...types: StorageType[]): boolean =>
 
 export const historyMutations: readonly HistoryMutation[] = [
   {
-    title: 'starts a renamed service beside the old one on its directory',
+    title: "takes a database's own image for a program that can share its files",
     file: SHARING,
-    find: 'a.mayConflict && b.mayConflict',
-    replace: 'a.mayConflict && b.mayConflict && (own.stack !== other.stack || own.service === other.service)',
+    find: 'isRecognized ? kind.name : findServerByFiles(sides)',
+    replace: 'isRecognized ? kind.name : undefined',
     rule: 'two servers',
-    isPromising: (plan) => hasDatabase(plan) && plan.edits.includes('renameService') && draws(plan, 'stack deploy'),
+    isPromising: (plan) =>
+      plan.project.services.some(({ id, hasCustomImage }) => id === 'db' && hasCustomImage) &&
+      draws(plan, 'service create'),
     seed: 148,
   },
   {
     title: "starts a second stack's server on the folder of the first",
     file: SHARING,
-    find: '!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node))',
+    find: 'areOverlapping(a.real, b.real)',
     replace:
-      '!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node)) || ' +
-      '(isHostFolder(a.directory) && own.stack && other.stack && own.stack !== other.stack)',
+      'areOverlapping(a.real, b.real) && ' +
+      '!(isHostFolder(a.real) && own.stack && other.stack && own.stack !== other.stack)',
     rule: 'two servers',
     isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder') && draws(plan, 'second stack'),
     seed: 52,
@@ -45,8 +47,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'takes a symbolic link for another folder',
     file: SHARING,
-    find: 'real ? parseHostPath(real) : directory',
-    replace: 'directory',
+    find: 'locateMount(mount.expanded, node)',
+    replace: 'mount.directory',
     rule: 'two servers',
     isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder') && draws(plan, 'second stack'),
     seed: 286,

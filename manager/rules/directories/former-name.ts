@@ -1,6 +1,6 @@
 /** Reads from a deploy which service a new one continues, so that its write records follow a rename. Pure. */
 import { listWritableMounts } from '../../../model/directories/write-records.js';
-import { haveSameImage } from '../../../model/directories/sharing.js';
+import { haveSameImage } from '../../../model/directories/programs.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpec } from '../../../proto/types.js';

@@ -21,17 +21,19 @@ import {
   describeConflict,
   toWorkload,
   findMountOverlaps,
+  hasServerData,
   isConflict,
   isSharedStorage,
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
+import { classifyStorage } from '../../../model/directories/storage.js';
 import { hasSameDirectories } from '../../../model/directories/write-records.js';
 import { occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
-import type { Node, ServiceSpec } from '../../../proto/types.js';
+import type { Cluster, Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import type { ViewAtTime } from './older-data.js';
@@ -67,9 +69,8 @@ export function* findDataProblems(viewAndTime: ViewAtTime, change: ProposedServi
 }
 
 /**
- * Reports directories that two services would both mount. Each overlap has a verdict: 'server' (both run the same
- * database server there), 'copy' (both probably run the same stateful program), 'unknown', or 'shared' (sharing is
- * safe). A new conflict has the kind 'second_server', and everything else is a warning.
+ * Returns at most one problem for each directory that several services would mount. A new second server has the kind
+ * 'second_server', and everything else is a warning.
  */
 export function* findSharingProblems(
   view: StoreView,
@@ -107,32 +108,19 @@ export function* findSharingProblems(
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
       .flatMap((other) => findOverlapsBetween(own, other)),
   );
-  const findings = findingsByService.flat();
-  const nonBlocking = findings.filter((finding) => !isBlocking(view, finding));
-  // Report one conflict per mount, preferring the service that owns the directory over one that only waits for it.
-  const byMount = groupBy(
-    findings
-      .filter((finding) => isBlocking(view, finding))
-      .sort((a, b) => Number(b.other.isPlaced) - Number(a.other.isPlaced)),
-    ({ own, overlap, existsAlready: existedBefore }) => `${own.spec.name} ${overlap.own.target} ${existedBefore}`,
-  );
-  const conflicts = [...byMount.values()].flatMap((all) => all.slice(0, 1));
-  return [
-    ...conflicts.map(({ own, other, overlap, existsAlready: existedBefore }): DataProblem => {
-      const isSecond = !own.isPlaced || other.isPlaced;
-      const sides = isSecond
-        ? ([own.workload, other.workload, overlap] as const)
-        : ([other.workload, own.workload, { ...overlap, own: overlap.other, other: overlap.own }] as const);
-      return {
-        kind: existedBefore ? 'warning' : 'second_server',
-        text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`,
-      };
-    }),
-    ...[...warnAboutOtherStacks(nonBlocking), ...warnAboutUnknownPrograms(nonBlocking)].map((text): DataProblem => ({
-      kind: 'warning',
-      text,
-    })),
-  ];
+  const byDirectory = groupBy(findingsByService.flat(), ({ overlap }) => formatDirectory(overlap.own.named));
+  return [...byDirectory].flatMap(([directory, findings]): DataProblem[] => {
+    // A new conflict comes first, and the service that owns the directory before one that only waits for it.
+    const [conflict] = findings
+      .filter((finding) => isRefused(finding, view.cluster()))
+      .sort(
+        (a, b) =>
+          Number(a.existsAlready) - Number(b.existsAlready) || Number(b.other.isPlaced) - Number(a.other.isPlaced),
+      );
+    if (conflict) return [describeSecondServer(conflict)];
+    const text = warnAboutOtherStacks(directory, findings) ?? warnAboutUnknownPrograms(directory, findings);
+    return text === undefined ? [] : [{ kind: 'warning', text }];
+  });
 }
 
 /** A stopped service counts, since it keeps its directories. */
@@ -154,14 +142,19 @@ function predictServiceAfterChange(view: StoreView, spec: ServiceSpec): ServiceA
 }
 
 function findOverlapsBetween(own: ServiceAfterChange, other: ServiceAfterChange): OverlapFinding[] {
-  const otherNodes = new Set(other.nodes);
-  const commonNodes = own.nodes.filter((node) => otherNodes.has(node));
+  const ownNodes = new Set(own.nodes);
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
-  const compare = (a: Workload, b: Workload): MountOverlap[] => {
-    if (commonNodes.length > 0)
-      return (hasFolders ? commonNodes : commonNodes.slice(0, 1)).flatMap((node) => findMountOverlaps(a, b, node));
-    return findMountOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));
-  };
+  const typicalNode = other.nodes.find((node) => ownNodes.has(node)) ?? other.nodes[0];
+  // Nodes differ only in their symbolic links, and in the databases that they have found.
+  const nodes = other.nodes.filter(
+    (node) => node === typicalNode || hasFolders || hasServerData(other.workload, [node]),
+  );
+  const compare = (a: Workload, b: Workload): MountOverlap[] =>
+    nodes.flatMap((node) =>
+      findMountOverlaps(a, b, node).filter(
+        (overlap) => ownNodes.has(node) || isSharedStorage(overlap, own.nodes, [node]),
+      ),
+    );
   const overlaps = compare(own.workload, other.workload);
   const earlier = overlaps.length > 0 && own.before && other.before ? compare(own.before, other.before) : [];
   const distinct = new Map(overlaps.map((one) => [`${one.verdict} ${one.own.target}`, one]));
@@ -179,49 +172,56 @@ const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
   own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
 
 /**
- * Whether a deploy plan refuses the overlap. Besides real conflicts, it refuses one more case, which the scheduler
- * would allow: services of different stacks that look like the same server (the verdict `copy`) mount the same local
- * volume. That applies only if the cluster has enabled the default setting `one_server_per_volume`.
+ * A plan refuses what would hold a task, and also one guess, which a label overrides: the copy of another stack's
+ * service. Within a stack, the file has put both services there on purpose.
  */
-function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
-  const { overlap } = finding;
-  const cluster = view.cluster();
-  const isCopyOnVolume = overlap.verdict === 'copy' && isAcrossStacks(finding) && overlap.own.isLocalVolume;
-  return (
-    isConflict(overlap, cluster) ||
-    (isCopyOnVolume && cluster !== undefined && hasDefault(cluster, 'one_server_per_volume'))
-  );
+function isRefused({ own, other, overlap }: OverlapFinding, cluster: Cluster | undefined): boolean {
+  if (isConflict(overlap, cluster)) return true;
+  const isCopy = overlap.verdict === 'copy' || overlap.verdict === 'server';
+  if (!isCopy || !cluster || own.workload.stack === other.workload.stack) return false;
+  const isLocalVolume = classifyStorage(overlap.own.expanded).kind === 'volume';
+  return hasDefault(cluster, isLocalVolume ? 'one_server_per_volume' : 'copies_count_as_servers');
 }
 
+function describeSecondServer({ own, other, overlap, existsAlready }: OverlapFinding): DataProblem {
+  const sides =
+    !own.isPlaced || other.isPlaced
+      ? ([own.workload, other.workload, overlap] as const)
+      : ([other.workload, own.workload, { ...overlap, own: overlap.other, other: overlap.own }] as const);
+  return {
+    kind: existsAlready ? 'warning' : 'second_server',
+    text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides, existsAlready)}`,
+  };
+}
+
+const TWO_SERVERS_RISK = 'Two servers on the same files can destroy them';
+
 /**
- * Warns about directories that another stack writes to. This happens when a stack file with a fixed volume `name` or a
- * relative path is deployed twice. Safe sharing (the verdict `shared`) is usually reported only when it is new. `named`
- * is the directory as the mount names it.
+ * Warns that another stack writes to the directory. This happens when a stack file with a fixed volume `name` or a
+ * relative path is deployed twice. Safe sharing is usually reported only when it is new.
  */
-function warnAboutOtherStacks(findings: readonly OverlapFinding[]): string[] {
+function warnAboutOtherStacks(directory: string, findings: readonly OverlapFinding[]): string | undefined {
   const reportable = findings.filter((finding) => {
     const { verdict, own, other } = finding.overlap;
     if (!isAcrossStacks(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
     return !finding.existsAlready || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
   });
-  return [...groupBy(reportable, ({ overlap }) => formatDirectory(overlap.own.named))].map(([directory, all]) => {
-    const writers = new Set(all.map(({ other: { workload } }) => `${workload.service} of stack ${workload.stack}`));
-    const risk = all.some(({ overlap }) => overlap.verdict !== 'shared')
-      ? ' Two servers on the same files can destroy them.'
-      : '';
-    const remedy = all.some(({ overlap }) => isHostFolder(overlap.own.named))
-      ? 'deploy from another folder, or use a volume'
-      : 'give the volume another "name", or none';
-    return `${directory} is written by ${formatShortList([...writers])}.${risk} For separate data, ${remedy}`;
-  });
+  if (reportable.length === 0) return undefined;
+  const writers = new Set(
+    reportable.map(({ other: { workload } }) => `${workload.service} of stack ${workload.stack}`),
+  );
+  const risk = findings.some(({ overlap }) => overlap.verdict !== 'shared') ? ` ${TWO_SERVERS_RISK}.` : '';
+  const remedy = reportable.some(({ overlap }) => isHostFolder(overlap.own.named))
+    ? 'deploy from another folder, or use a volume'
+    : 'give the volume another "name", or none';
+  return `${directory} is written by ${formatShortList([...writers])}.${risk} For separate data, ${remedy}`;
 }
 
-function warnAboutUnknownPrograms(findings: readonly OverlapFinding[]): string[] {
-  return findings
-    .filter((finding) => !isAcrossStacks(finding) && !finding.existsAlready && finding.overlap.verdict !== 'shared')
-    .map(
-      ({ own, other, overlap }) =>
-        `${own.spec.name} and ${other.spec.name} both write to the ${formatDirectory(overlap.own.named)}. ` +
-        `Two servers on the same files can destroy them. ${adviseOnSharing(overlap.own)}`,
-    );
+function warnAboutUnknownPrograms(directory: string, findings: readonly OverlapFinding[]): string | undefined {
+  const doubts = findings.filter(({ existsAlready, overlap }) => !existsAlready && overlap.verdict !== 'shared');
+  const writers = new Set(doubts.flatMap(({ own, other }) => [other.spec.name, own.spec.name]));
+  return (
+    doubts[0] &&
+    `${directory} is written by ${formatShortList([...writers])}. ${TWO_SERVERS_RISK}. ${adviseOnSharing(doubts[0].overlap.own)}`
+  );
 }

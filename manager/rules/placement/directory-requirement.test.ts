@@ -8,7 +8,7 @@ import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.j
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
-import { findDataProblems } from '../directories/problems.js';
+import { findDataProblems, findSharingProblems } from '../directories/problems.js';
 import { buildServiceUpdate } from '../specs/service-writes.js';
 
 const DATA = '/var/lib/postgresql/data';
@@ -129,12 +129,15 @@ test('directories: a network file system is one directory for all nodes, and a l
   }
 });
 
-test('directories: a copy of an unknown program conflicts under the new defaults, which stop no task', async () => {
+test('directories: a copy of an unknown program runs, until its node has found the files of a database', async () => {
   const { cluster: c } = await Hosts.start();
+  await setDefaults(c, '0.23');
   const app = (more: SpecOverrides = {}) => server('files', { image: 'app:1', ...more });
   await c.deploy('a', app());
   await c.deploy('b', app());
-  await setDefaults(c, '0.19');
+  assert.equal(c.shown('b'), 'running on h1');
+  await report(c, 'h1', { service: 'a', volume: 'files', target: '/data', in_use: true, database: 'MySQL' });
+  assert.match(plan(c, 'c', app()), /^second_server: .* a second MySQL server .*swarm\.multi-writer=\/data$/);
   await c.deploy('c', app());
   assert.deepEqual(
     ['a', 'b', 'c'].map((name) => c.shown(name)),
@@ -144,11 +147,37 @@ test('directories: a copy of an unknown program conflicts under the new defaults
   assert.equal(c.shown('c'), 'running on h1');
 });
 
+test("directories: replicas of an unknown image share a network file system, unless it has a database's files", async () => {
+  for (const database of ['', 'PostgreSQL']) {
+    const hosts = await Hosts.start();
+    const c = hosts.cluster;
+    hosts.put('files', ['h1:/mnt/db', 'h2:/mnt/db'], { shared: true });
+    const replicas = (count: number) =>
+      server('/mnt/db', { image: 'app:1', mode: { replicated: { replicas: count } } });
+    await c.deploy('db', replicas(1));
+    await report(c, c.task('db').node_id, { service: 'db', path: '/mnt/db', target: '/data', in_use: true, database });
+    await c.deploy('db', replicas(3));
+    assert.equal(c.shown('db').match(/running/g)?.length, database ? 1 : 3);
+  }
+});
+
+test('directories: a volume gets one warning, however many services of a file share it', async () => {
+  const { cluster: c } = await Hosts.start();
+  await setDefaults(c, '0.23');
+  const specs = [...'abcdefg'].map((name) => specOf(name, server('data', { image: 'app:1', ...inStack('shop') })));
+  const problems = runToCompletion(findSharingProblems(c.view, { specs, remove_services: [] }));
+  assert.deepEqual(
+    problems.map(({ kind }) => kind),
+    ['warning'],
+  );
+  assert.match(problems[0]!.text, /^volume data is written by a, b, .*swarm\.multi-writer=\/data$/);
+});
+
 test('directories: a plan refuses a new conflict, and warns of one that exists and of another stack', async () => {
   const { cluster: c } = await Hosts.start();
   const [shop, staging] = [inStack('shop'), inStack('staging')];
   await c.deployAll({ shop_db: server('data', shop), shop_app: server('files', { image: 'app:1', ...shop }) });
-  assert.match(plan(c, 'shop_postgres', server('data', shop)), /^second_server: .* deploy with --prune/);
+  assert.match(plan(c, 'shop_postgres', server('data', shop)), /^second_server: [^.]*\. For separate data/);
   assert.equal(plan(c, 'shop_postgres', server('data', shop), ['shop_db']), '');
   assert.match(
     plan(c, 'staging_db', server('data', staging)),

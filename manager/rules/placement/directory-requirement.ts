@@ -60,7 +60,7 @@ export function findDirectoryRequirement(task: Task, view: StoreView): Directory
 }
 
 export const runsKnownServer = (task: Task, view: StoreView): boolean =>
-  task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view));
+  task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view), [...view.nodes.values()]);
 
 /** Cached because each placement compares its task with all other tasks on the node. */
 const workloadCache = new WeakMap<Task, { service: Service | undefined; workload: Workload }>();
@@ -89,9 +89,8 @@ export class DirectoryRequirement implements PlacementRequirement {
     this.#task = task;
     this.#workload = workload;
     this.#view = view;
-    this.#mayConflict = workload.mounts.some(
-      ({ mayConflict, isSoleTask, dataPath }) => mayConflict && (isSoleTask || dataPath !== undefined),
-    );
+    this.#mayConflict =
+      workload.mounts.some(({ mayConflict, isSoleTask }) => mayConflict && isSoleTask) || runsKnownServer(task, view);
   }
 
   fits(info: NodeInfo): boolean {
@@ -232,11 +231,11 @@ export class DirectoryRequirement implements PlacementRequirement {
       (task) =>
         task.spec.container_spec.mounts.length > 0 &&
         mayHaveContainer(task, view) &&
-        this.#compareTask(task, undefined).length > 0,
+        this.#compareTask(task, view.nodes.get(task.node_id)).length > 0,
     );
     return this.#remoteTasks.flatMap((task) => {
       const otherNodes = task.node_id === node.id ? [] : [view.nodes.get(task.node_id) ?? []].flat();
-      const holders = otherNodes.length > 0 ? this.#compareTask(task, undefined) : [];
+      const holders = otherNodes.length > 0 ? this.#compareTask(task, otherNodes[0]) : [];
       return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], otherNodes));
     });
   }

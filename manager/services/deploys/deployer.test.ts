@@ -287,6 +287,23 @@ test('a service is removed after the tasks of its dependents have stopped, or af
   assert.deepEqual([world.images, world.history[1]], [['other:1'], '2 deployed succeeded']);
 });
 
+test('a rename needs the removal of the former service, and waits until that has stopped', async () => {
+  const world = await DeployWorld.start();
+  const data: ServiceSpecInput = {
+    task_template: { container_spec: { mounts: [{ type: 'bind', source: '/srv/git', target: '/data' }] } },
+  };
+  await world.deploy([shop('git', 'gitea:1', data)]);
+  const renamed = [shop('gitea', 'gitea:2', data)];
+  await assert.rejects(world.begin(renamed), { code: 'VOLUME_HAS_SERVER', message: /deploy with --prune/ });
+  world.stops = () => false;
+  await world.begin(renamed, { remove_services: ['git'] });
+  await world.pass(1000);
+  assert.deepEqual(world.images, []);
+  world.stops = () => true;
+  await world.finish();
+  assert.deepEqual(world.images, ['gitea:2']);
+});
+
 test('a pruned service returns with its login, which no answer shows and no ended revision keeps', async () => {
   const world = await DeployWorld.start();
   await world.deploy([shop('old', 'old:1', login('OLD-LOGIN')), shop('web', 'web:1')]);

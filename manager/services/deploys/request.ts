@@ -9,6 +9,7 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
+import { checkRenamesPruned } from '../../../model/directories/renames.js';
 import { FAULTS_LEVEL, SOURCES_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
@@ -63,7 +64,7 @@ interface Requester {
 /**
  * Returns the writes that store the deploy. `initialSnapshot` is a view of the cluster store with the current time.
  * `variableUpdate` has the changes to the stack's stored variables that come with the deploy. Throws DEPLOY_OVERTAKEN,
- * OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications.
+ * OLDER_DATA, VOLUME_HAS_SERVER, STACK_TOO_LARGE, OUT_OF_DATE, and the validation errors of specifications.
  */
 export function acceptDeploy(
   initialSnapshot: StoreMoment,
@@ -82,6 +83,10 @@ export function acceptDeploy(
   checkRequest(request, history);
   const liveServices = listStackServices(view, stack);
   const work = planWork(view, request, liveServices, variableUpdate);
+  checkRenamesPruned(
+    liveServices.filter((service) => !work.removed.includes(service)).map(({ spec }) => spec),
+    work.changed.map(({ spec }) => spec),
+  );
   checkClusterRoutes(
     view,
     { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services },
