@@ -334,7 +334,10 @@ export class TaskWorker {
    */
   #findBlockingContainer(task: Task): string {
     for (const other of this.#listRunners()) {
-      if (other.isLingering && mustAwaitTask(task, other.task, other.status.state))
+      if (
+        other.isLingering &&
+        mustAwaitTask(task, other.task, other.status.state, this.#options.journal?.records ?? [])
+      )
         return formatContainerName(other.task);
     }
     return '';

@@ -7,13 +7,8 @@ import { swarmError } from '../../lib/errors.js';
 import { formatDirectory } from '../../model/directories/directory.js';
 import { describeOlderData } from '../../model/directories/older-data-text.js';
 import { findOlderData, listUnaccepted } from '../../model/directories/older-data.js';
-import {
-  toWorkload,
-  findMountOverlaps,
-  hasServerData,
-  isConflict,
-  type Workload,
-} from '../../model/directories/sharing.js';
+import { toWorkload, findMountOverlaps, isConflict, type Workload } from '../../model/directories/sharing.js';
+import { hasState } from '../../model/directories/state.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Task, WriteRecord } from '../../proto/types.js';
 import type { Engine, RunningContainerInfo } from '../engine/engine.js';
@@ -29,7 +24,7 @@ export async function checkNoForeignServer(
   isTaskContainer: (containerId: string) => boolean,
 ): Promise<void> {
   const workload = toWorkload(task);
-  if (!hasServerData(workload)) return;
+  if (!workload.mounts.some(({ dataPath, expanded }) => dataPath !== undefined || hasState('copy', expanded))) return;
   for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
     const overlap = findMountOverlaps(workload, describeContainer(container)).find((each) => isConflict(each));
     if (overlap)

@@ -1,7 +1,8 @@
 /** Decides which containers on this node must end before a task's container starts. Pure functions. */
 import { toWorkload, findMountOverlaps, isConflict } from '../../model/directories/sharing.js';
 import { isTerminal } from '../../model/task/state.js';
-import type { ContainerSpec, Task } from '../../proto/types.js';
+import { makeNode } from '../../proto/objects.js';
+import type { ContainerSpec, Task, WriteRecord } from '../../proto/types.js';
 
 type Mount = ContainerSpec['mounts'][number];
 
@@ -14,10 +15,18 @@ type Mount = ContainerSpec['mounts'][number];
  * - A container was restarted after its task had terminated.
  * - A container still uses the volume of a service that was removed and created again.
  * - A database server is still stopping, which the managers do not know because they were restored from a backup.
+ *   The node's write `records` say which directories have a database's files.
  */
-export function mustAwaitTask(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
+export function mustAwaitTask(
+  task: Task,
+  previous: Task,
+  previousState: Task['status']['state'],
+  records: readonly WriteRecord[],
+): boolean {
   if (task.id === previous.id) return false;
-  if (findMountOverlaps(toWorkload(task), toWorkload(previous)).some((overlap) => isConflict(overlap))) return true;
+  const node = makeNode({ description: { write_records: [...records] } });
+  if (findMountOverlaps(toWorkload(task), toWorkload(previous), node).some((overlap) => isConflict(overlap)))
+    return true;
   if (task.service_name !== previous.service_name) return false;
   if (task.service_id === previous.service_id) return task.slot === previous.slot && isTerminal(previousState);
   const used = new Set(listWritableSources(previous));

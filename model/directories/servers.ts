@@ -3,6 +3,7 @@
  * environment.
  */
 import { posix } from 'node:path';
+import type { ContainerSpec } from '../../proto/types.js';
 import { cleanPath } from '../host-paths/entries.js';
 import { POSTGRES_HOME } from '../image/postgres.js';
 import { withoutDigest } from '../image/reference.js';
@@ -192,12 +193,9 @@ function findProgram(command: readonly string[]): string | undefined {
 }
 
 /** Returns the data directory that a flag or variable selects, if the container runs the server with this name. */
-export function findServerDataPath(
-  name: string,
-  { words, env }: Omit<ContainerInvocation, 'image'>,
-): string | undefined {
+export function findServerDataPath(name: string, { command, args, env }: ContainerSpec): string | undefined {
   const kind = SERVERS.find((server) => server.name === name);
-  return kind && findChosenPath(kind, splitCommands(words).flat(), env);
+  return kind && findChosenPath(kind, splitCommands([...command, ...args]).flat(), env);
 }
 
 const findChosenPath = (kind: ServerKind, args: readonly string[], env: readonly string[]): string | undefined =>

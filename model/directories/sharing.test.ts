@@ -172,6 +172,10 @@ test("directories: a database's files make a server of any image, but not of a s
     'another target': [own(), own({ ...at('found', '/x'), env: ['PGDATA=/x/pg'] })],
     'a start script': twice(own({ command: ['/start.sh'] })),
     'a built image': [own({ image: 'swarm.internal/shop/db:1' }), own({ image: 'swarm.internal/staging/db:2' })],
+    'its command, as the engine reports it': [
+      own(at('new')),
+      own({ ...at('new'), args: ['docker-entrypoint.sh', 'postgres'] }),
+    ],
     'beside a third service': twice(own(at('served'))),
   });
   check('shared', {
@@ -180,6 +184,9 @@ test("directories: a database's files make a server of any image, but not of a s
     'two folders': [own({ env: ['PGDATA=/pg/a'] }), own({ env: ['PGDATA=/pg/b'] })],
     'data elsewhere': twice(own({ env: ['PGDATA=/data'] })),
   });
-  check('unknown', { 'two backups at their own path': twice(own(at('served', '/backup'))) });
+  check('unknown', {
+    'two backups at their own path': twice(own(at('served', '/backup'))),
+    'an app with a server in its image': [app(), app({ args: ['redis-server'] })],
+  });
   check('copy', { 'two sidecars with a command': twice(own({ ...at('served'), args: ['sleep', '1000'] })) });
 });

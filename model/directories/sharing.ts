@@ -161,26 +161,29 @@ function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other
   const isDeclaredShared = !(a.mount.mayConflict && b.mount.mayConflict);
   const kind = a.workload.server?.kind === b.workload.server?.kind ? a.workload.server?.kind : undefined;
   const isRecognized = kind !== undefined && sides.some(({ workload }) => hasDataMount(workload));
-  const database = isRecognized ? kind.name : findServerByFiles(sides);
+  const database = isRecognized ? kind.name : findServerOfOwnImage(sides);
   if (database === undefined) return { verdict: isDeclaredShared ? 'shared' : guessOverlap(sides) };
-  const [x, y] = sides.map((side) =>
-    locateData(side, isRecognized ? side.mount.dataPath : guessDataPath(side, database)),
-  );
+  const [x, y] = sides.map((side) => locateData(side, database));
   if (!x || !y || !areOverlapping(x, y)) return { verdict: 'shared' };
   // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
   if (isDeclaredShared) return { verdict: kind?.mayBeCache ? 'shared' : 'unknown' };
   return { verdict: 'server', database, mayBeCache: kind?.mayBeCache ?? false };
 }
 
-/** Returns the database whose files a node has found in the directory, if both workloads are its server. */
-function findServerByFiles(sides: OverlapSides): string | undefined {
+/** Returns the database if both workloads run its server from an image of any name. */
+function findServerOfOwnImage(sides: OverlapSides): string | undefined {
   const [{ workload: own }, { workload: other }] = sides;
+  if (own.service !== other.service && !haveSameImage(own.container, other.container)) return undefined;
+  // The engine reports an image's default command in full, so a foreign container names the server of its image.
+  const named = sides.find(({ mount }) => mount.dataPath !== undefined)?.workload.server?.kind;
+  const runsNamed = ({ workload: { container }, mount }: OverlapSide): boolean =>
+    mount.dataPath !== undefined ||
+    (hasDefaultCommand(container) &&
+      (isDatabasePath(mount.target) || findServerDataPath(named?.name ?? '', container) !== undefined));
+  if (named && sides.every(runsNamed)) return named.name;
   const database = sides.map(({ mount, node }) => findDatabaseByFiles(mount, node)).find(Boolean);
-  if (database === undefined) return undefined;
-  const isSameProgram =
-    (own.service === other.service || haveSameImage(own.container, other.container)) &&
-    haveSameCommand(own.container, other.container);
-  return isSameProgram && !sides.some((side) => isSidecar(side, [own.service, other.service])) ? database : undefined;
+  if (database === undefined || !haveSameCommand(own.container, other.container)) return undefined;
+  return sides.some((side) => isSidecar(side, [own.service, other.service])) ? undefined : database;
 }
 
 /**
@@ -198,13 +201,12 @@ function isSidecar({ workload, mount, node, real }: OverlapSide, compared: reado
 }
 
 /** An unknown image has its data in the mount itself, unless a flag or variable selects another directory. */
-function guessDataPath({ workload: { container }, mount }: OverlapSide, database: string): string | undefined {
-  const path = findServerDataPath(database, { words: [...container.command, ...container.args], env: container.env });
-  return path?.startsWith('/') ? findDataPath([cleanPath(path)], mount.target, container) : '';
+function locateData({ workload, mount, real }: OverlapSide, database: string): DataDirectory | undefined {
+  const chosen = findServerDataPath(database, workload.container);
+  const ofUnknown = chosen?.startsWith('/') ? findDataPath([cleanPath(chosen)], mount.target, workload.container) : '';
+  const dataPath = workload.server?.kind.name === database ? mount.dataPath : ofUnknown;
+  return dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
 }
-
-const locateData = ({ real }: OverlapSide, dataPath: string | undefined): DataDirectory | undefined =>
-  dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
 
 function guessOverlap(sides: OverlapSides): MountOverlap['verdict'] {
   const [a, b] = sides;

@@ -25,7 +25,7 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: "takes a database's own image for a program that can share its files",
     file: SHARING,
-    find: 'isRecognized ? kind.name : findServerByFiles(sides)',
+    find: 'isRecognized ? kind.name : findServerOfOwnImage(sides)',
     replace: 'isRecognized ? kind.name : undefined',
     rule: 'two servers',
     isPromising: (plan) =>
