@@ -82,8 +82,10 @@ export function findOlderData(task: MountingTask, { own, others = [], hasUsed }:
     const followed = foreign.flatMap((record) => followOtherService(record, older, mount, mounts, others));
     if (!older)
       return [...left.flatMap((newer) => judgeFirstUse(newer, foreign, hasUsed?.(mount, newer))), ...followed];
-    const later = left.length > 0 || !isWritten(older) ? left : listUnmatchedRecords(mounts, own);
-    return [...later.flatMap((newer) => judgeReturn(older, newer)), ...followed];
+    const judge = (records: NodeWriteRecord[]): Finding[] => records.flatMap((newer) => judgeReturn(older, newer));
+    const atTarget = judge(left);
+    const later = atTarget.length > 0 || !isWritten(older) ? atTarget : judge(listUnmatchedRecords(mounts, own));
+    return [...later, ...followed];
   };
   return mounts
     .filter(({ isWritable }) => isWritable)

@@ -1,4 +1,5 @@
 /** Tells a plan which data its services would leave behind: for older data, or for a new directory. Pure. */
+import { posix } from 'node:path';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { arePathsNested, isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import { explainOlderData } from '../../../model/directories/older-data-text.js';
@@ -19,7 +20,7 @@ import {
   listTrackedMounts,
   type TrackedMount,
 } from '../../../model/directories/write-records.js';
-import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
+import { cleanPath, getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
@@ -73,8 +74,11 @@ function warnAboutNewDirectory(view: StoreView, change: ServiceChange, mount: Tr
   const task = buildFirstSlotTask(spec);
   const [records, mounts] = [listChangeWrites(view, change), listTrackedMounts(task)];
   const written = records.filter((record) => !record.isOutOfReach && (isWritten(record) || record.isStarting));
-  const atTarget = listLeftRecords(mount, mounts, written);
-  const left = findLatestWrite(atTarget.length > 0 ? atTarget : listUnmatchedRecords(mounts, written), compareByTime);
+  const current = change.stored && listSpecMounts(change.stored.spec);
+  const dropped = listUnmatchedRecords(mounts, written).filter(
+    (record) => current?.some((other) => isSameLocation(other, record)) ?? true,
+  );
+  const left = findLatestWrite([...dropped, ...listLeftRecords(mount, mounts, written)], compareByTime);
   if (!left || findLastUse(written, mount) || isConversion(change, mount, left)) return [];
   if (left.database === '' && !holdsData(task, mount.target, isHostFolder(mount) && isHostFolder(left))) return [];
   const hasData = hasKnownData(view, mount, left);
@@ -93,9 +97,12 @@ function hasKnownData(view: StoreView, mount: TrackedMount, left: NodeWriteRecor
     : [...view.volumes.byName(volume)].some(({ has_data }) => has_data);
 }
 
-/** The deploy copies the folder into the volume. */
-const isConversion = ({ spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean =>
-  isHostFolder(left) && spec.task_template.container_spec.project_mounts.some(({ volume }) => volume === mount.volume);
+/** Whether the mount is the volume into which a deploy copies the folder. */
+function isConversion({ spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean {
+  const project = spec.task_template.container_spec.project_mounts.find(({ volume }) => volume === mount.volume);
+  if (!project || !isHostFolder(left) || !left.path.endsWith(cleanPath(posix.join(project.path, mount.path)))) return false;
+  return isSameLocation({ ...left, data_folder: mount.data_folder }, left);
+}
 
 /** model/warnings/renamed-volumes.ts reports these, with advice on how to keep the volume. */
 const isRenamedVolume = ({ stored, spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean =>
