@@ -4,7 +4,7 @@
  */
 import type { ContainerRun } from './backend.js';
 import { findCause, SiteTimeline } from './check/availability.js';
-import { AFTERMATH, findData, formatCommand, overlaps } from './check/facts.js';
+import { AFTERMATH, findData, formatCommand, listSiteRuns, overlaps } from './check/facts.js';
 import { checkSingleServers } from './check/servers.js';
 import type { Violation } from './check/violation.js';
 import { getOutput, type CommandRecord, type History } from './history.js';
@@ -130,12 +130,14 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       }),
   },
   'deferred-update-without-downtime-line': {
-    description: 'An update that waits for a paused or drained node stops its task later, without a "Downtime:" line',
+    description:
+      'An update or a drain that waits for a paused or drained node stops its task later, without a "Downtime:" line',
     matches: (violation, history) =>
       violation.rule === 'unannounced failures' &&
       violation.calls.every((call) => findCause(history, call)?.args.includes('active')) &&
       history.commands.some(
-        ({ outcome, args, start }) => start < violation.at && (outcome === 'unknown' || args.includes('--detach')),
+        ({ outcome, args, start }) =>
+          start < violation.at && (outcome === 'unknown' || args.includes('--detach') || args.includes('drain')),
       ),
   },
   'failed-restore-is-all-well': {
@@ -144,6 +146,16 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       violation.rule === 'no recovery' &&
       /All is well.*stopped by a user/s.test(violation.output) &&
       history.commands.some((command) => getOutput(command).includes('so no service runs: restore again')),
+  },
+  'starting-task-without-downtime-line': {
+    description: 'A backup has no "Downtime:" line for a service whose task is just starting',
+    matches: (violation, history) => {
+      if (violation.rule !== 'unannounced failures') return false;
+      const backup = findLastCommand(history, /^(stack|volume) backup /, violation.at);
+      const isStarting = ({ start }: ContainerRun): boolean => Math.abs(start - (backup?.start ?? Infinity)) < 5_000;
+      const runs = (['SITE', 'NEEDED_BY'] as const).flatMap((role) => listSiteRuns(history, violation.site, role));
+      return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === backup);
+    },
   },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',

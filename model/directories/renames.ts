@@ -55,6 +55,16 @@ export function checkRenamesPruned(kept: readonly ServiceSpec[], deployed: reado
   throw swarmError('VOLUME_HAS_SERVER', { conflict: sentences.join('. ') });
 }
 
+/** Whether `to` may continue `from` under another name, also if its data mount has got another source. */
+export function continuesService(from: ServiceSpec, to: ServiceSpec): boolean {
+  const [former, added] = [toDataUser(from), toDataUser(to)];
+  const hasSameTarget = added.dataMounts.some(({ target }) => former.dataMounts.some((old) => old.target === target));
+  return (
+    matchRename(former, added) !== undefined ||
+    (hasSameTarget && haveSameImage(former.workload.container, added.workload.container))
+  );
+}
+
 const listMissing = (specs: readonly ServiceSpec[], others: readonly ServiceSpec[]): ServiceSpec[] =>
   specs.filter((spec) => !isJob(spec) && !others.some(({ name }) => name === spec.name));
 

@@ -1,8 +1,6 @@
 /** Reads from a deploy which service a new one continues, so that its write records follow a rename. Pure. */
-import { listWritableMounts } from '../../../model/directories/write-records.js';
-import { haveSameImage } from '../../../model/directories/programs.js';
+import { continuesService } from '../../../model/directories/renames.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
@@ -21,25 +19,21 @@ export function withoutServices(view: StoreView, names: readonly string[]): Stor
 }
 
 /**
- * Returns the name of a service of an earlier file that is gone after the deploy, and had the same image and a writable
- * mount in common: its target or its source. Returns "" if there is none. Two services of one file are never a rename.
+ * Returns the name of the service of an earlier file that the new one continues, and that is gone after the deploy, or
+ * "". Two services of one file are never a rename.
  */
 export function findFormerName(
   view: StoreView,
   spec: ServiceSpec,
   { specs, remove_services }: ProposedServices,
 ): string {
-  const mounts = listWritableMounts(buildFirstSlotTask(spec));
-  if (mounts.length === 0) return '';
+  if (spec.task_template.container_spec.mounts.length === 0) return '';
   const files = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').map(({ services }) => services);
   const hasService = (file: readonly ServiceSpec[], name: string): boolean => file.some((each) => each.name === name);
   const filesWithSpec = [specs, ...files.filter((file) => hasService(file, spec.name))];
   const isFormer = (other: ServiceSpec): boolean =>
     (remove_services.includes(other.name) || !view.services.byName(other.name)) &&
     !filesWithSpec.some((file) => hasService(file, other.name)) &&
-    haveSameImage(other.task_template.container_spec, spec.task_template.container_spec) &&
-    listWritableMounts(buildFirstSlotTask(other)).some(({ source, target }) =>
-      mounts.some((mount) => mount.target === target || mount.source === source),
-    );
+    continuesService(other, spec);
   return files.flat().findLast(isFormer)?.name ?? '';
 }

@@ -2,7 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
 import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';
-import { contentOf } from './disk.js';
+import { contentOf, type Content } from './disk.js';
 import { listMounts } from './engine.js';
 import type { Folders } from './folders.js';
 import type { Handlers } from './handlers.js';
@@ -27,11 +27,16 @@ export const folderCalls = {
     const folders = requireFolder(host, path);
     await work(20, 300, 3_000);
     if (last) checkNoWriter(host, [path, folders.resolve(path)]);
-    host.daemon?.staged.set(staging, { ...contentOf(folders.create(path)), isBackup: false });
+    host.daemon?.staged.set(staging, { ...copyFolder(folders, path), isBackup: false });
     return {};
   },
   'folder-close': () => ({}),
 } satisfies Partial<Handlers>;
+
+function copyFolder(folders: Folders, path: string): Content {
+  const below = folders.listSubfolders(path).map(([name, folder]) => [name, contentOf(folder)] as const);
+  return { ...contentOf(folders.create(path)), otherFolders: below.length > 0 ? Object.fromEntries(below) : undefined };
+}
 
 function requireFolder({ disk: { folders } }: Host, path: string): Folders {
   if (!folders?.exists(path)) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: 'it does not exist' });

@@ -50,6 +50,12 @@ export class Folders {
   hasFiles(path: string): boolean {
     return this.listWithin(path).some(({ writes, database }) => writes !== 0n || database);
   }
+  /** Returns the folders below the path, with their relative paths. */
+  listSubfolders(path: string): [string, Folder][] {
+    const real = this.resolve(path);
+    const below = [...this.#findOwner(real).#folders].filter(([name]) => name !== real && isWithin(name, real));
+    return below.map(([name, folder]) => [posix.relative(real, name), folder]);
+  }
   isShared(path: string): boolean {
     return this.#findOwner(path) !== this;
   }
