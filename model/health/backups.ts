@@ -28,6 +28,7 @@ const TITLES: Record<BackupProblem['kind'], (subject: string) => string> = {
   'test failed': (subject) => `the test of a restore of ${subject} has failed`,
   'test overdue': (subject) => `the test of a restore of ${subject} is overdue`,
   'not restored': (subject) => `${subject} was not restored after the loss of its node`,
+  'half restored': (subject) => `${subject} is stopped, since its restore has not finished`,
 };
 
 /**

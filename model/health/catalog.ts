@@ -78,6 +78,7 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   volume_shadowed: 'a VOLUME of the image lies inside a named volume, and takes the data that is meant for it',
   volume_copy_left: 'a failover has left a copy, or a volume is split that is unused or may start without its data',
   restore_failed: 'a volume could not be restored',
+  restore_unfinished: 'the restore of a stack has ended halfway, and has left it stopped',
   backup_damaged: 'a check has found a backup damaged',
   database_replaced: 'a volume has a new PostgreSQL database in place of the one that was backed up',
   backup_gap: 'a part of the WAL of a database is lost, and no base backup has followed yet',

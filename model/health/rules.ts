@@ -12,7 +12,7 @@ import type { BackupTarget, DnsZone, Network, Node, Volume } from '../../proto/t
 import { STACK_LABEL } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { listDeployedStacks } from '../revision/stack-history.js';
-import { listStackBackupProblems } from '../stack/backup-health.js';
+import { listStackBackupProblems, listUnfinishedRestoreProblems } from '../stack/backup-health.js';
 import { listManagersBackupProblems, listVolumeBackupProblems } from '../volume/backup-health.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
@@ -219,6 +219,13 @@ const VOLUME_RULES = [
  */
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: createBackupRule('not restored') },
+  {
+    code: 'restore_unfinished',
+    topic: 'restore',
+    severity: 'critical',
+    waits: 1,
+    find: createBackupRule('half restored'),
+  },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: createBackupRule('damaged') },
   { code: 'database_replaced', topic: 'database', severity: 'critical', waits: 0, find: createBackupRule('replaced') },
   { code: 'backup_gap', topic: 'gap', severity: 'warning', waits: 0, find: createBackupRule('gap') },
@@ -309,7 +316,10 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
   const stackBackups = yield* mapInSteps(view.stackBackups.values(), (record) => ({
     subject: { kind: 'stack', id: record.id, name: record.id } as const,
     of: `stack ${record.id}`,
-    problems: listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now),
+    problems: [
+      ...listUnfinishedRestoreProblems(record, servicesByStack.get(record.id) ?? [], view.tasks),
+      ...listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now),
+    ],
     changedAt: record.updated_at,
   }));
   const managerBackups = [...view.backupTargets.values()].map((target) => ({

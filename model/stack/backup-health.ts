@@ -6,7 +6,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Service, StackBackup } from '../../proto/types.js';
+import type { Service, StackBackup, Task } from '../../proto/types.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
 import { truncateToSecond } from '../volume/spans.js';
 import { formatSuspectStackBackupAdvice } from './operation-text.js';
@@ -49,4 +49,22 @@ export function listStackBackupProblems(
       advice,
     });
   return problems;
+}
+
+/** A restore stops all services before it replaces their data. A user who has started one since has accepted that data. */
+export function listUnfinishedRestoreProblems(
+  { id, operation, history }: StackBackup,
+  services: readonly Service[],
+  tasks: { byService(serviceId: string): Iterable<Task> },
+): BackupProblem[] {
+  const last = history.findLast(({ kind, phase }) => kind === 'restore' && ['replacing', 'starting'].includes(phase));
+  if (last?.phase !== 'replacing' || operation?.kind === 'restore' || services.length === 0) return [];
+  const wasStarted = (service: Service): boolean =>
+    !service.stopped || [...tasks.byService(service.id)].some(({ created_at }) => created_at > last.ended_at);
+  if (services.some(wasStarted)) return [];
+  const stack = shellQuote(id);
+  const advice =
+    `Remove the cause, and use "swarm stack restore --set ${last.set.id} ${stack}". ` +
+    `To go on with the data as it is, use "swarm stack start ${stack}"`;
+  return [{ kind: 'half restored', text: last.message, advice }];
 }

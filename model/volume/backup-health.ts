@@ -21,6 +21,7 @@ export interface BackupProblem {
     | 'suspect'
     | 'damaged'
     | 'not restored'
+    | 'half restored'
     | 'log not stored'
     | 'gap'
     | 'no base'
