@@ -64,6 +64,9 @@ export const areLastLinesOff = (labels: Record<string, string>): boolean =>
 /** On a service: host paths, separated by commas, below which all nodes have the same files. */
 export const SHARED_PATHS_LABEL = 'swarm.shared-paths';
 
+/** On a service: "wait" or "empty", as `x-on-loss` for its host folders on shared storage. */
+export const ON_LOSS_LABEL = 'swarm.on-loss';
+
 /** On a service: mount targets, separated by commas, that several servers may write to at once. */
 export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
 

@@ -19,7 +19,7 @@ const TASK_REASONS = [
   'no_node', // the scheduler finds no node for the task
   'node_down', // the task's node is down, and no other node may run it
   'awaits_node', // the task's node is down, and the task waits a while before it moves
-  'awaits_volume', // cannot run on the node that has the data of its volume or host folder
+  'awaits_volume', // cannot run on the node with its data, or a task on a down node may still write to that data
   'awaits_path', // no eligible node has the source of the task's bind mount, or the data in it
   'directory_in_use', // the task would be a second server on a data directory
   'older_data', // would start on outdated data, which no user has confirmed
@@ -30,6 +30,7 @@ const TASK_REASONS = [
   'owner_ended', // stopped: the task whose network namespace it shares is terminating
   'follows_member', // stopped: a service that shares its network namespace needs another node
   'node_left',
+  'never_started', // stopped: the node went down while the task was only prepared
   'evicted', // stopped: the node no longer has the resources that the task reserved
   'stopped_first', // stopped before its replacement starts, although the update order is start-first
   'service_stopped', // stopped: a user has stopped the service. This reason has no message

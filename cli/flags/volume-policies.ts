@@ -3,8 +3,12 @@
  * lost) and `--shared-volume` (all tasks use one copy).
  */
 import { swarmError } from '../../lib/errors.js';
-import { listLocalVolumes } from '../../model/service/local-volumes.js';
-import { hasExplicitPolicy, filterMountedPolicies, listNamedVolumeSources } from '../../model/volume/policy.js';
+import {
+  hasExplicitPolicy,
+  filterMountedPolicies,
+  listNamedVolumeSources,
+  listOnLossVolumes,
+} from '../../model/volume/policy.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { parseChoice } from './units.js';
@@ -12,7 +16,7 @@ import { parseChoice } from './units.js';
 /**
  * Applies `--on-loss [VOLUME=]CHOICE`. The choices are to wait for the node, to restore a backup on another node, or to
  * start with an empty volume. An empty CHOICE means the cluster's default ('inherit'). Without VOLUME, the choice
- * applies to all local volumes, and an entirely empty `value` resets all mounted volumes. The mount flags must already
+ * applies to all volumes that can have it, and an entirely empty `value` resets all mounted volumes. The mount flags must already
  * be applied to `spec`.
  */
 export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void {
@@ -21,7 +25,9 @@ export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void 
   const on_loss = choice === '' ? 'inherit' : parseChoice(flag, choice, ['wait', 'restore', 'empty']);
   const mounted = listNamedVolumeSources(spec.task_template);
   const sources =
-    separator < 0 ? listLocalVolumes(spec.task_template) : mounted.filter((name) => name === value.slice(0, separator));
+    separator < 0
+      ? listOnLossVolumes(spec.task_template)
+      : mounted.filter((name) => name === value.slice(0, separator));
   if (sources.length === 0 && value !== '') throw createNotMountedError(flag, value, separator < 0 ? [] : mounted);
   for (const source of value === '' ? mounted : sources) setPolicy(spec, source, { on_loss });
 }

@@ -17,6 +17,7 @@ interface Scope {
 }
 
 const OLDER_DATA = /would get older data from the (?:volume|folder) (\S+)/g;
+const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
 const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
 const hasAgreed = (command: CommandRecord): boolean =>
@@ -66,6 +67,13 @@ function findScope(
         /^volume (move|use|restore) |--move-volumes/.test(formatCommand(each)),
     );
     return last?.host === host || hasMovedSince ? allowSources([volume], true) : undefined;
+  }
+  if (line.startsWith('node rm ')) {
+    const [, host, folders = ''] = ONLY_COPY.exec(getOutput(command)) ?? [];
+    const allows = (server: ContainerRun): boolean =>
+      server.host !== host &&
+      folders.split(', ').some((path) => `${findData(server)?.directory}/`.includes(`:${path}/`));
+    return wasAsked(command) && servers.some(allows) ? { allows, isExplicit: true } : undefined;
   }
   const previous = commands[commands.indexOf(command) - 1];
   if (!args.includes('--accept-older-data') || !previous) return undefined;

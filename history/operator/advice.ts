@@ -1,7 +1,7 @@
 /** The operator does what `swarm status` says. */
 import { getOutput } from '../history.js';
 import { MAIN_STACK } from '../project/stack-file.js';
-import { join } from './hosts.js';
+import { join, removeNode } from './hosts.js';
 import type { Operator } from './operator.js';
 
 /** With an operand or a flag. Without one, the text only names a command. */
@@ -37,6 +37,12 @@ export async function applyRemedy(operator: Operator, line: string): Promise<voi
     const words = line.split(' ').slice(2);
     const stack = words.find((word) => operator.stacks.has(word)) ?? MAIN_STACK;
     await operator.deploy(stack, words.filter((word) => word.startsWith('--')).join(' '), { accepts: true });
+    return;
+  }
+  if (line.startsWith('node rm ')) {
+    const [rows, words] = [await operator.listNodes(), line.split(' ')];
+    for (const row of rows.filter(({ id, host }) => words.includes(id) || words.includes(host)))
+      await removeNode(operator, row, rows, words.includes('--force') ? '--force' : '');
     return;
   }
   if (/^(stack|service) /.test(line)) operator.isFileDeployed = false;

@@ -48,6 +48,7 @@ export const backupRunErrors = {
     'the volume {name} has data on {node}. A restore stops its tasks, and moves that data to another volume',
     'FAILED_PRECONDITION',
   ),
+  TASK_MAY_WRITE: defineError('{why}', 'FAILED_PRECONDITION'),
   RESTORE_LONE_MEMBER: defineError(
     "the volume {name} holds one member of {store}, and old data would be inconsistent with the other members. Recover a lost member from its peers, with the store's own procedure. To go back to a backup, {whole}. To restore only this member anyway, add --alone",
     'FAILED_PRECONDITION',

@@ -72,6 +72,11 @@ export const controlErrors = {
     httpStatus: 501,
   }),
   NOT_REPLICATED: defineError('{name}: rebalance can only be used with replicated mode', 'INVALID_ARGUMENT'),
+  NODE_HAS_DATA: defineError('{why}', 'FAILED_PRECONDITION'),
+  NODE_REMOVAL_UNCONFIRMED: defineError(
+    'node {node} was not removed. To remove it without a prompt, use --yes',
+    'FAILED_PRECONDITION',
+  ),
   NODE_NOT_DOWN: defineError("node {id} is not down and can't be removed", 'FAILED_PRECONDITION'),
   NODE_IS_MANAGER: defineError(
     'node {id} is a cluster manager and is a member of the raft cluster. It must be demoted to worker before removal',

@@ -123,6 +123,7 @@ export const CLUSTER_CALL_ROLES = {
   restoreVolume: 'admin',
   previewVolumeBackup: 'admin',
   previewVolumeRestore: 'admin',
+  previewVolumeReplacement: 'admin',
   previewStackBackup: 'admin',
   listBackups: 'view',
 

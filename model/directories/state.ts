@@ -26,6 +26,8 @@ const LEVEL_NEEDED = {
   older_data: 'data',
   /** A deploy refuses a copy of the service on the same directory. */
   copy: 'state',
+  /** On shared storage, a task waits for the one that it replaces, even if that one's node is down. */
+  second_writer: 'state',
 } satisfies Record<string, StateLevel>;
 type StateRule = keyof typeof LEVEL_NEEDED;
 

@@ -21,6 +21,8 @@ const ACTION_EFFECTS = {
   reboot: 'node_stop',
   backup: 'backup',
   restore: 'restore',
+  volume_restore: 'restore',
+  volume_use: 'restore',
 } as const satisfies Record<string, DisruptiveAction>;
 export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
@@ -125,7 +127,7 @@ function chooseRemedy(
   if (context.isAtDeadline) return 'no_deadline';
   if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
   if (context.members && context.members < 3) return 'more_members';
-  if (action === 'volume_move' || action === 'restore' || code === 'pod') return undefined;
+  if (action === 'volume_move' || ACTION_EFFECTS[action] === 'restore' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which the user cannot change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;

@@ -19,6 +19,8 @@ const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
   drain: ({ node, remedy }) => (remedy === 'no_deadline' ? `from the deadline of ${node}` : `while ${node} is drained`),
   reboot: ({ node }) => `while ${node} reboots`,
   restore: () => 'during the restore',
+  volume_restore: () => 'at the end of the restore',
+  volume_use: () => 'while it changes to other data',
   backup: ({ schedule }) => (schedule === '' ? 'during a backup' : `during each backup (${schedule})`),
 };
 
@@ -50,6 +52,8 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   no_successor: () => 'its tasks stop at once, and the new ones start elsewhere',
   deadline: () => 'the deadline leaves no time to start a successor first',
   restore: () => 'the whole stack stops while its data is replaced',
+  volume_restore: ({ subject }) => `it stops while the data of the volume ${subject} is replaced`,
+  volume_use: ({ subject }) => `it starts again on another copy of the volume ${subject}`,
   no_other_node: () => 'no other node can run it',
   data_on_node: () => 'its data is there',
   volume_move: ({ subject }) => `it stops until the volume ${subject} is complete on the new node`,

@@ -22,6 +22,8 @@ export interface DisruptionReason {
     | 'deadline' // a drain's deadline stops the task before it has moved
     | 'data_on_node' // the volume or folder `subject` ties the task to its node
     | 'volume_move' // the volume `subject` is copied to another node
+    | 'volume_restore' // the volume `subject` gets the data of a backup
+    | 'volume_use' // the task starts again on another copy of the volume `subject`
     | 'restore' // the task's stack stops while its data is restored
     | 'backup'; // the tasks stop while `subject` is backed up
   subject?: string;

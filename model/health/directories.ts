@@ -5,19 +5,22 @@
  * service's last update is not to blame.
  */
 import { parseTime } from '../../lib/clock.js';
-import type { Task } from '../../proto/types.js';
-import { formatDirectory } from '../directories/directory.js';
+import type { Node, Task } from '../../proto/types.js';
+import { formatDirectory, isOnSharedStorage } from '../directories/directory.js';
 import {
   adviseOnConflict,
   toWorkload,
   findMountOverlaps,
   hasServerData,
   isConflict,
+  isSharedStorage,
   type Workload,
 } from '../directories/sharing.js';
+import { getNodeName } from '../node/name.js';
 import { getTaskReason, type TaskReason } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
 import { isDesiredToRun } from '../task/state.js';
+import { mayStillWrite } from '../task/writing.js';
 import type { HealthContext, HealthFinding } from './problem.js';
 import { isOnLostNode, type ServiceHealth } from './slots.js';
 
@@ -47,37 +50,45 @@ function findWaitingTask(
 }
 
 /**
- * Finds two servers that already run on one directory. An earlier version of swarmd, or earlier default settings,
- * allowed that. The service of the newer task gets the finding. A `Workload` describes a task's mounts, and the
- * `server` program that it is known to run, if any.
+ * Finds two servers that already run on one directory, on one host or on shared storage. An earlier version of swarmd,
+ * or earlier default settings, allowed that. The service of the newer task gets the finding.
  */
 function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { view } = context;
+  if (service.spec.task_template.container_spec.mounts.length === 0) return undefined;
   const isWriter = (task: Task): boolean =>
     task.spec.container_spec.mounts.length > 0 &&
     task.status.state === 'running' &&
-    isDesiredToRun(task) &&
-    !isOnLostNode(task, context);
-  if (service.spec.task_template.container_spec.mounts.length === 0) return undefined;
+    (isDesiredToRun(task) || isOnLostNode(task, context)) &&
+    mayStillWrite(task, view.nodes.get(task.node_id));
   const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id)?.spec);
   for (const task of [...view.tasks.byService(service.id)].filter(isWriter)) {
-    const own = toTaskWorkload(task);
-    if (!hasServerData(own, [view.nodes.get(task.node_id) ?? []].flat())) continue;
-    for (const earlier of view.tasks.byNode(task.node_id)) {
-      if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
-      const earlierWorkload = toTaskWorkload(earlier);
-      const overlap = findMountOverlaps(own, earlierWorkload, view.nodes.get(task.node_id)).find((candidate) =>
-        isConflict(candidate, view.cluster()),
-      );
-      if (!overlap) continue;
-      const directory = formatDirectory(overlap.own.named);
-      return {
-        title: `${service.spec.name} is a second server on the ${directory}`,
-        text: `${formatTaskName(task)} and ${formatTaskName(earlier)} both run on the ${directory}, which can destroy its files`,
-        since: parseTime(task.running_since || task.updated_at),
-        advice: `First take a dump from each server, since each may have writes that the other lacks. ${adviseOnConflict(own, earlierWorkload, overlap, true)}`,
-        isUnrelatedToChange: true,
-      };
+    const [own, node] = [toTaskWorkload(task), view.nodes.get(task.node_id)];
+    if (!node || !hasServerData(own, [node]) || isOnLostNode(task, context)) continue;
+    const nodes = own.mounts.some((mount) => isOnSharedStorage(mount, [node])) ? view.nodes.values() : [node];
+    for (const otherNode of nodes) {
+      for (const earlier of view.tasks.byNode(otherNode.id)) {
+        if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
+        const earlierWorkload = toTaskWorkload(earlier);
+        const overlap = findMountOverlaps(own, earlierWorkload, otherNode).find(
+          (each) =>
+            isConflict(each, view.cluster()) && (otherNode === node || isSharedStorage(each, [node], [otherNode])),
+        );
+        if (!overlap) continue;
+        const directory = formatDirectory(overlap.own.named);
+        const formatPlace = (each: Task, host: Node): string =>
+          otherNode === node ? formatTaskName(each) : `${formatTaskName(each)} on ${getNodeName(host)}`;
+        const remedy = isOnLostNode(earlier, context)
+          ? `Then stop the container on ${getNodeName(otherNode)}, as by a restart of swarmd there`
+          : adviseOnConflict(own, earlierWorkload, overlap, true);
+        return {
+          title: `${service.spec.name} is a second server on the ${directory}`,
+          text: `${formatPlace(task, node)} and ${formatPlace(earlier, otherNode)} both run on the ${directory}, which can destroy its files`,
+          since: parseTime(task.running_since || task.updated_at),
+          advice: `First take a dump from each server, since each may have writes that the other lacks. ${remedy}`,
+          isUnrelatedToChange: true,
+        };
+      }
     }
   }
   return undefined;

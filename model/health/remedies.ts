@@ -5,6 +5,7 @@
 import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
+import { isUnreachableWriter, listKeptDirectories } from '../directories/shared-writers.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
@@ -134,7 +135,11 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<Heal
     // move these to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
+  const hasSharedWriter = nodeIds.some((id) =>
+    [...view.tasks.byNode(id)].some((task) => listKeptDirectories(task, view).some(isUnreachableWriter)),
+  );
   return [
+    ...(hasSharedWriter ? ['make sure that no container runs there, or a second server starts on shared storage'] : []),
     ...pinnedServices.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
     ...volumes.map((volume) => adviseOnVolumeRecovery(volume, context)),
   ];

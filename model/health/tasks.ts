@@ -10,13 +10,21 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
 import { formatCount } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
+import {
+  adviseOnSharedWriter,
+  describeSharedWriter,
+  isUnreachableWriter,
+  listKeptDirectories,
+} from '../directories/shared-writers.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
 import { isWaitingForPort, isRunningAndReady } from '../task/readiness.js';
 import { hasCurrentContainerSpec } from '../task/up-to-date.js';
 import { getNodeName } from '../node/name.js';
 import { getTaskReason } from '../reasons.js';
+import { computeMaxStopTime } from '../route/drain.js';
 import { isJob } from '../service/mode.js';
 import { formatTaskName } from '../task/name.js';
 import { wasNeverHealthy } from '../task/never-healthy.js';
@@ -160,7 +168,30 @@ export function findFailedJob({ service, slots }: ServiceHealth): HealthFinding 
   };
 }
 
-export function findDataWait(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+export const findDataWait = (health: ServiceHealth, context: HealthContext): HealthFinding | undefined =>
+  findSharedWriterWait(health, context) ?? findVolumeWait(health, context);
+
+function findSharedWriterWait(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  const getStopDeadline = (task: Task): Millis =>
+    parseTime(task.updated_at) + computeMaxStopTime([task]) + limits.stop_wait_ms;
+  const writer = health.slots
+    .flatMap(({ state, tasks }) => (state === 'up' || state === 'idle' ? [] : tasks))
+    .flatMap((task) => listKeptDirectories(task, context.view))
+    .find(
+      (each) => isUnreachableWriter(each) || (!isDesiredToRun(each.task) && context.now > getStopDeadline(each.task)),
+    );
+  if (!writer) return undefined;
+  const summary = describePossiblyServing(health, context) ?? describeTaskCount(health);
+  return {
+    title: `${health.service.spec.name} waits for its old task to stop`,
+    text: `${summary}. No other task starts, since ${describeSharedWriter(writer)}`,
+    since: parseTime(writer.node.status.down_since || writer.task.updated_at),
+    advice: adviseOnSharedWriter(writer, context.view),
+    isUnrelatedToChange: true,
+  };
+}
+
+function findVolumeWait(health: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const slot = health.slots.find((candidate) => candidate.state === 'awaits_data');
   if (!slot) return undefined;
   const { name } = health.service.spec;

@@ -6,12 +6,21 @@
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
+import { classifyStorage } from '../directories/storage.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from './names.js';
 
 /** Returns the sources of the mounts that a policy can name. */
 export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec): string[] {
   return [...new Set(mounts.flatMap(({ type, source }) => (type === 'volume' && source !== '' ? [source] : [])))];
+}
+
+/** Returns the named volumes for which `on_loss` has a meaning. A volume with `o: bind` may be on shared storage. */
+export function listOnLossVolumes(task: TaskSpec): string[] {
+  const mounts = task.container_spec.mounts.filter((mount) =>
+    ['volume', 'folder', 'shared'].includes(classifyStorage(mount).kind),
+  );
+  return listNamedVolumeSources({ ...task, container_spec: { ...task.container_spec, mounts } });
 }
 
 /**

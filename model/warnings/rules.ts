@@ -33,6 +33,7 @@ import {
   listReservedRouteWarnings,
 } from './routes.js';
 import { listSealedVariableWarnings } from './sealed-variables.js';
+import { listOnLossLabelWarnings, listSharedFailoverWarnings } from './shared-storage.js';
 import { listSharedVolumeWarnings } from './shared-volumes.js';
 import { listUnsharedVolumeWarnings } from './unshared-volumes.js';
 import { listDroppedOptionWarnings, listVolumePolicyWarnings } from './volume-settings.js';
@@ -57,6 +58,7 @@ const RULES = {
     listPlacementWarnings,
     listDependencyWarnings,
     listVolumePolicyWarnings,
+    listOnLossLabelWarnings,
   ]),
   alerts: applyToEachService([listAlertLabelWarnings]),
   staying: applyToEachUpdate(listRebalanceHints),
@@ -78,6 +80,7 @@ const RULES = {
   unshared: listUnsharedVolumeWarnings,
   shared: listSharedVolumeWarnings,
   directories: listDataDirectoryWarnings,
+  failover: listSharedFailoverWarnings,
   drivers: applyToEachUpdate(listDroppedOptionWarnings),
   volumes: listVolumeWarnings,
   anonymous: listAnonymousVolumeWarnings,

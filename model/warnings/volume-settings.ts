@@ -3,14 +3,14 @@
  * file may have no effect: `x-shared` (all tasks use one copy), and on-loss (what a task does if the volume's node is
  * lost). Both only work for a service that is "bound" to the volume, which means that its tasks run on the node with
  * the data. Neither works for an "untracked" volume: one with a driver, or with a name that depends on the node or
- * task.
+ * task. On-loss also works on shared storage.
  */
 import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isBoundToVolume } from '../volume/binding.js';
 import { getBackupMethod } from '../volume/methods/table.js';
-import { buildFirstSlotTask, findUntrackedReason } from '../volume/policy.js';
+import { buildFirstSlotTask, findUntrackedReason, listOnLossVolumes } from '../volume/policy.js';
 
 export function listVolumePolicyWarnings(spec: ServiceSpec): string[] {
   return spec.volumes.flatMap((policy) =>
@@ -27,6 +27,8 @@ function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy
   // `inherit` (unset) and `empty` (start without the data) need no binding. A job runs on the node of the service that
   // has the data, so its own setting does not matter.
   if (on_loss === 'inherit' || on_loss === 'empty' || isJob(spec)) return [];
+  if (listOnLossVolumes(spec.task_template).includes(source) && !listLocalVolumes(spec.task_template).includes(source))
+    return [];
   const reason = findUntrackedReason(spec, source) ?? explainUnbound(spec, source);
   return reason === undefined
     ? []

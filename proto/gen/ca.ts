@@ -121,6 +121,7 @@ import type { PluginDescriptionInput as _swarm_v1_PluginDescriptionInput, Plugin
 import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm_v1_PortConfig } from './swarm/v1/PortConfig.js';
 import type { PrivilegesInput as _swarm_v1_PrivilegesInput, Privileges as _swarm_v1_Privileges } from './swarm/v1/Privileges.js';
 import type { ProjectMountInput as _swarm_v1_ProjectMountInput, ProjectMount as _swarm_v1_ProjectMount } from './swarm/v1/ProjectMount.js';
+import type { PromoteStandbyRequestInput as _swarm_v1_PromoteStandbyRequestInput, PromoteStandbyRequest as _swarm_v1_PromoteStandbyRequest } from './swarm/v1/PromoteStandbyRequest.js';
 import type { ProxyObstacleInput as _swarm_v1_ProxyObstacleInput, ProxyObstacle as _swarm_v1_ProxyObstacle } from './swarm/v1/ProxyObstacle.js';
 import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from './swarm/v1/ProxyRecord.js';
 import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _swarm_v1_ProxyReport } from './swarm/v1/ProxyReport.js';
@@ -336,6 +337,7 @@ export interface ProtoGrpcType {
       PortConfig: MessageTypeDefinition<_swarm_v1_PortConfigInput, _swarm_v1_PortConfig>
       Privileges: MessageTypeDefinition<_swarm_v1_PrivilegesInput, _swarm_v1_Privileges>
       ProjectMount: MessageTypeDefinition<_swarm_v1_ProjectMountInput, _swarm_v1_ProjectMount>
+      PromoteStandbyRequest: MessageTypeDefinition<_swarm_v1_PromoteStandbyRequestInput, _swarm_v1_PromoteStandbyRequest>
       ProxyObstacle: MessageTypeDefinition<_swarm_v1_ProxyObstacleInput, _swarm_v1_ProxyObstacle>
       ProxyRecord: MessageTypeDefinition<_swarm_v1_ProxyRecordInput, _swarm_v1_ProxyRecord>
       ProxyReport: MessageTypeDefinition<_swarm_v1_ProxyReportInput, _swarm_v1_ProxyReport>

@@ -106,7 +106,8 @@ export interface ControlCalls {
   FindImageVolumes: { request: import("./swarm/v1/FindImageVolumesRequest.js").FindImageVolumesRequest; answer: import("./swarm/v1/FindImageVolumesResponse.js").FindImageVolumesResponse; answerName: "FindImageVolumesResponse"; isStream: false };
   FindComposeProjects: { request: import("./swarm/v1/FindComposeProjectsRequest.js").FindComposeProjectsRequest; answer: import("./swarm/v1/FindComposeProjectsResponse.js").FindComposeProjectsResponse; answerName: "FindComposeProjectsResponse"; isStream: false };
   UseVolume: { request: import("./swarm/v1/UseVolumeRequest.js").UseVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
-  PromoteStandby: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
+  PromoteStandby: { request: import("./swarm/v1/PromoteStandbyRequest.js").PromoteStandbyRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
+  PreviewVolumeReplacement: { request: import("./swarm/v1/PreviewReplacementRequest.js").PreviewReplacementRequest; answer: import("./swarm/v1/ReplacementPreview.js").ReplacementPreview; answerName: "ReplacementPreview"; isStream: false };
   NoteVolumeCopy: { request: import("./swarm/v1/VolumeOnNode.js").VolumeOnNode; answer: import("./swarm/v1/NoteVolumeCopyResponse.js").NoteVolumeCopyResponse; answerName: "NoteVolumeCopyResponse"; isStream: false };
   RemoveVolumeCopy: { request: import("./swarm/v1/RemoveVolumeCopyRequest.js").RemoveVolumeCopyRequest; answer: import("./swarm/v1/RemoveVolumeCopyResponse.js").RemoveVolumeCopyResponse; answerName: "RemoveVolumeCopyResponse"; isStream: false };
   MoveVolume: { request: import("./swarm/v1/MoveVolumeRequest.js").MoveVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };

@@ -288,6 +288,7 @@ import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, Prep
 import type { PreviewDrainRequestInput as _swarm_v1_PreviewDrainRequestInput, PreviewDrainRequest as _swarm_v1_PreviewDrainRequest } from './swarm/v1/PreviewDrainRequest.js';
 import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput, PreviewFilesetRequest as _swarm_v1_PreviewFilesetRequest } from './swarm/v1/PreviewFilesetRequest.js';
 import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from './swarm/v1/PreviewFilesetResponse.js';
+import type { PreviewReplacementRequestInput as _swarm_v1_PreviewReplacementRequestInput, PreviewReplacementRequest as _swarm_v1_PreviewReplacementRequest } from './swarm/v1/PreviewReplacementRequest.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from './swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from './swarm/v1/PreviewResponse.js';
 import type { PreviewedVolumeInput as _swarm_v1_PreviewedVolumeInput, PreviewedVolume as _swarm_v1_PreviewedVolume } from './swarm/v1/PreviewedVolume.js';
@@ -298,6 +299,7 @@ import type { ProjectVersionsInput as _swarm_v1_ProjectVersionsInput, ProjectVer
 import type { ProjectVolumeInput as _swarm_v1_ProjectVolumeInput, ProjectVolume as _swarm_v1_ProjectVolume } from './swarm/v1/ProjectVolume.js';
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from './swarm/v1/PromoteRequest.js';
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from './swarm/v1/PromoteResponse.js';
+import type { PromoteStandbyRequestInput as _swarm_v1_PromoteStandbyRequestInput, PromoteStandbyRequest as _swarm_v1_PromoteStandbyRequest } from './swarm/v1/PromoteStandbyRequest.js';
 import type { PromotionInput as _swarm_v1_PromotionInput, Promotion as _swarm_v1_Promotion } from './swarm/v1/Promotion.js';
 import type { ProxyObstacleInput as _swarm_v1_ProxyObstacleInput, ProxyObstacle as _swarm_v1_ProxyObstacle } from './swarm/v1/ProxyObstacle.js';
 import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from './swarm/v1/ProxyRecord.js';
@@ -339,6 +341,7 @@ import type { RemoveServiceResponseInput as _swarm_v1_RemoveServiceResponseInput
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
 import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from './swarm/v1/RemovedObject.js';
+import type { ReplacementPreviewInput as _swarm_v1_ReplacementPreviewInput, ReplacementPreview as _swarm_v1_ReplacementPreview } from './swarm/v1/ReplacementPreview.js';
 import type { ReplicateFilesetResponseInput as _swarm_v1_ReplicateFilesetResponseInput, ReplicateFilesetResponse as _swarm_v1_ReplicateFilesetResponse } from './swarm/v1/ReplicateFilesetResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
 import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, ReplicatedService as _swarm_v1_ReplicatedService } from './swarm/v1/ReplicatedService.js';
@@ -785,6 +788,7 @@ export interface ProtoGrpcType {
       PreviewDrainRequest: MessageTypeDefinition<_swarm_v1_PreviewDrainRequestInput, _swarm_v1_PreviewDrainRequest>
       PreviewFilesetRequest: MessageTypeDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetRequest>
       PreviewFilesetResponse: MessageTypeDefinition<_swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetResponse>
+      PreviewReplacementRequest: MessageTypeDefinition<_swarm_v1_PreviewReplacementRequestInput, _swarm_v1_PreviewReplacementRequest>
       PreviewRequest: MessageTypeDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewRequest>
       PreviewResponse: MessageTypeDefinition<_swarm_v1_PreviewResponseInput, _swarm_v1_PreviewResponse>
       PreviewedVolume: MessageTypeDefinition<_swarm_v1_PreviewedVolumeInput, _swarm_v1_PreviewedVolume>
@@ -795,6 +799,7 @@ export interface ProtoGrpcType {
       ProjectVolume: MessageTypeDefinition<_swarm_v1_ProjectVolumeInput, _swarm_v1_ProjectVolume>
       PromoteRequest: MessageTypeDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteRequest>
       PromoteResponse: MessageTypeDefinition<_swarm_v1_PromoteResponseInput, _swarm_v1_PromoteResponse>
+      PromoteStandbyRequest: MessageTypeDefinition<_swarm_v1_PromoteStandbyRequestInput, _swarm_v1_PromoteStandbyRequest>
       Promotion: MessageTypeDefinition<_swarm_v1_PromotionInput, _swarm_v1_Promotion>
       ProxyObstacle: MessageTypeDefinition<_swarm_v1_ProxyObstacleInput, _swarm_v1_ProxyObstacle>
       ProxyRecord: MessageTypeDefinition<_swarm_v1_ProxyRecordInput, _swarm_v1_ProxyRecord>
@@ -837,6 +842,7 @@ export interface ProtoGrpcType {
       RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
       RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
       RemovedObject: MessageTypeDefinition<_swarm_v1_RemovedObjectInput, _swarm_v1_RemovedObject>
+      ReplacementPreview: MessageTypeDefinition<_swarm_v1_ReplacementPreviewInput, _swarm_v1_ReplacementPreview>
       ReplicateFilesetResponse: MessageTypeDefinition<_swarm_v1_ReplicateFilesetResponseInput, _swarm_v1_ReplicateFilesetResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>
       ReplicatedService: MessageTypeDefinition<_swarm_v1_ReplicatedServiceInput, _swarm_v1_ReplicatedService>

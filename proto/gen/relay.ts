@@ -170,6 +170,7 @@ import type { PrivilegesInput as _swarm_v1_PrivilegesInput, Privileges as _swarm
 import type { ProjectMountInput as _swarm_v1_ProjectMountInput, ProjectMount as _swarm_v1_ProjectMount } from './swarm/v1/ProjectMount.js';
 import type { ProjectVersionsInput as _swarm_v1_ProjectVersionsInput, ProjectVersions as _swarm_v1_ProjectVersions } from './swarm/v1/ProjectVersions.js';
 import type { ProjectVolumeInput as _swarm_v1_ProjectVolumeInput, ProjectVolume as _swarm_v1_ProjectVolume } from './swarm/v1/ProjectVolume.js';
+import type { PromoteStandbyRequestInput as _swarm_v1_PromoteStandbyRequestInput, PromoteStandbyRequest as _swarm_v1_PromoteStandbyRequest } from './swarm/v1/PromoteStandbyRequest.js';
 import type { ProxyObstacleInput as _swarm_v1_ProxyObstacleInput, ProxyObstacle as _swarm_v1_ProxyObstacle } from './swarm/v1/ProxyObstacle.js';
 import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from './swarm/v1/ProxyRecord.js';
 import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _swarm_v1_ProxyReport } from './swarm/v1/ProxyReport.js';
@@ -464,6 +465,7 @@ export interface ProtoGrpcType {
       ProjectMount: MessageTypeDefinition<_swarm_v1_ProjectMountInput, _swarm_v1_ProjectMount>
       ProjectVersions: MessageTypeDefinition<_swarm_v1_ProjectVersionsInput, _swarm_v1_ProjectVersions>
       ProjectVolume: MessageTypeDefinition<_swarm_v1_ProjectVolumeInput, _swarm_v1_ProjectVolume>
+      PromoteStandbyRequest: MessageTypeDefinition<_swarm_v1_PromoteStandbyRequestInput, _swarm_v1_PromoteStandbyRequest>
       ProxyObstacle: MessageTypeDefinition<_swarm_v1_ProxyObstacleInput, _swarm_v1_ProxyObstacle>
       ProxyRecord: MessageTypeDefinition<_swarm_v1_ProxyRecordInput, _swarm_v1_ProxyRecord>
       ProxyReport: MessageTypeDefinition<_swarm_v1_ProxyReportInput, _swarm_v1_ProxyReport>

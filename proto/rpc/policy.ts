@@ -149,6 +149,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     RestoreVolume: acts(USERS),
     PreviewVolumeBackup: reads(USERS),
     PreviewVolumeRestore: reads(USERS),
+    PreviewVolumeReplacement: reads(USERS),
     PreviewStackBackup: reads(USERS),
     ListBackups: reads(USERS),
     BackupStack: acts(USERS),

@@ -67,7 +67,7 @@ const volumeKeys = extensible({
   ),
   'x-on-loss': field(
     onLoss,
-    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data. Default: `wait` with `x-backup` or `x-shared`, and otherwise the setting of the cluster.',
+    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data (on shared storage, with it). Default: `wait` with `x-backup` or `x-shared`, and otherwise the setting of the cluster.',
   ),
   'x-shared': field(
     flag,

@@ -2,7 +2,7 @@
  * `swarm node rm`: removes nodes from the cluster, and warns about the data in volumes and folders that is lost with
  * them.
  */
-import { hasCode } from '../../../lib/errors.js';
+import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import { listRemovedNodeFolderWarnings } from '../../../model/warnings/data-left.js';
 import { listNodeRemovalWarnings, listRescueAdvice } from '../../../model/warnings/node-removal.js';
 import { fetchVolumeContext } from '../../../model/warnings/volume-context.js';
@@ -10,15 +10,16 @@ import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { listAllServices } from '../volume/records.js';
 import { createClusterContext } from '../../cluster-client.js';
-import { runForEach, type AddCommand } from '../shared.js';
+import { confirm, runForEach, type AddCommand } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<node...>', 'host names, ids or beginnings of ids')
     .option('-f, --force', 'Force remove a node from the swarm')
+    .option('-y, --yes', 'Do not ask if it has the only copy of a host folder, or a writer on shared storage')
     .action(
-      app.action<{ force?: boolean }>(async (refs, { force = false }) => {
+      app.action<{ force?: boolean; yes?: boolean }>(async (refs, { force = false, yes = false }) => {
         let isAnyNodeUp = false;
         const warn = (warnings: readonly string[]): void =>
           warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
@@ -27,7 +28,7 @@ export const addCommand: AddCommand = (command, app) => {
         const code = await runForEach(app, refs, async (ref) => {
           const node = await app.cluster.getNode({ ref });
           const { warnings, rescue } = await collectDataWarnings(app, node);
-          await app.cluster.removeNode({ ref, force }).catch((error: unknown) => {
+          await removeWithConsent(app, ref, force, yes).catch((error: unknown) => {
             isAnyNodeUp ||= hasCode(error, 'NODE_NOT_DOWN');
             if (hasCode(error, 'NODE_NOT_DOWN') || hasCode(error, 'NODE_IS_MANAGER'))
               forceWarnings.push(...warnings, ...rescue);
@@ -42,6 +43,17 @@ export const addCommand: AddCommand = (command, app) => {
       }),
     );
 };
+
+async function removeWithConsent(app: App, ref: string, force: boolean, isAccepted: boolean): Promise<void> {
+  try {
+    await app.cluster.removeNode({ ref, force, accept_data_risk: isAccepted });
+  } catch (error) {
+    if (!hasCode(error, 'NODE_HAS_DATA')) throw error;
+    if (!(await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)))
+      throw swarmError('NODE_REMOVAL_UNCONFIRMED', { node: ref });
+    await app.cluster.removeNode({ ref, force, accept_data_risk: true });
+  }
+}
 
 /** Returns warnings about the data that is lost with the node, and advice on how to rescue that data first. */
 async function collectDataWarnings(app: App, node: Node): Promise<{ warnings: string[]; rescue: string[] }> {

@@ -10,6 +10,7 @@ import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatUtcOffset } from '../../../lib/time-zone.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { POINT_IN_TIME_LEVEL, WAL_VERIFICATION_LEVEL } from '../../../model/features/table.js';
 import { ensureFeatureLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/types.js';
@@ -18,6 +19,7 @@ import { parseTimeFlag, TIMES_HELP, getTimeZone } from '../../flags/period.js';
 import { createAliasOption } from '../../flags/scripting.js';
 import { renderRestorePreview } from '../../render/previews.js';
 import { formatLocalTime } from '../../render/timeline.js';
+import { announceDowntimes } from '../downtime.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
@@ -53,7 +55,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
-    .option('--replace', 'Do not ask before replacing the data of a volume whose node is up')
+    .option('--replace', 'Do not ask before replacing the data of a volume whose host is up')
     .addOption(createAliasOption('-y, --yes', 'replace'))
     .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')
     .addOption(
@@ -89,6 +91,8 @@ Examples:
             level: WAL_VERIFICATION_LEVEL,
           });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
+        if (!test)
+          announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeReplacement({ ref, restore: true })));
         if (options.dryRun) {
           const preview = await app.cluster.previewVolumeRestore(
             { ref, node, backup, test, alone, before_revision },
@@ -103,7 +107,7 @@ Examples:
         const requestRestore = (replace: boolean): Promise<Volume> =>
           app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, callOptions);
         const volume = await requestRestore(options.replace ?? false).catch(async (error: unknown) => {
-          if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
+          if (!hasCode(error, 'RESTORE_REPLACES') && !hasCode(error, 'TASK_MAY_WRITE')) throw error;
           if (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) return requestRestore(true);
           throw swarmError('RESTORE_UNCONFIRMED', {});
         });

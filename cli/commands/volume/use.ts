@@ -3,14 +3,17 @@
  * which tasks use. The other copies become stale, or "split" if they may have data that the true copy lacks. With
  * --standby, promotes the PostgreSQL standby of a database instead.
  */
-import { swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
+import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { createAliasOption } from '../../flags/scripting.js';
 import { joinLines } from '../../render/escape.js';
 import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
+import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import { confirm, fetchNodeNames, type AddCommand } from '../shared.js';
 import { followVolumeOperations } from './follow.js';
@@ -63,21 +66,44 @@ async function confirmEmptyVolume(app: App, ref: string): Promise<boolean> {
   return confirm(app, `The services of ${name} will start without their data. Continue?`);
 }
 
+/** Asks, and repeats the request with consent, if a task may still write to the data. Returns undefined after a "no". */
+async function requestWithConsent(
+  app: App,
+  force: boolean,
+  request: (force: boolean) => Promise<Volume>,
+): Promise<Volume | undefined> {
+  try {
+    return await request(force);
+  } catch (error) {
+    if (!hasCode(error, 'TASK_MAY_WRITE')) throw error;
+    return (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) ? request(true) : undefined;
+  }
+}
+
+function reportUnconfirmed({ io }: App): ExitCode {
+  io.err('Nothing has changed. In a script, add --force.\n');
+  return exitCodes.failed;
+}
+
 async function useVolume(
   app: App,
   ref: string,
   node: string | undefined,
-  { empty, standby, force }: Options,
+  { empty, standby, force = false }: Options,
 ): Promise<ExitCode> {
   if ([node !== undefined, empty, standby].filter(Boolean).length !== 1)
     throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty, or --standby' });
-  if (standby) return followVolumeOperations(app, [{ volume: await app.cluster.promoteStandby({ ref }), ref }], {});
-  const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
-  if (empty && !force && !(await confirmEmptyVolume(app, ref))) {
-    app.io.err('Nothing has changed. In a script, add --force.\n');
-    return exitCodes.failed;
+  if (standby) {
+    const volume = await requestWithConsent(app, force, (force) => app.cluster.promoteStandby({ ref, force }));
+    return volume ? followVolumeOperations(app, [{ volume, ref }], {}) : reportUnconfirmed(app);
   }
-  const volume = await app.cluster.useVolume({ ref, node: nodeId }, { checkCommand: 'swarm volume ls' });
+  const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
+  announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeReplacement({ ref, node: nodeId })));
+  if (empty && !force && !(await confirmEmptyVolume(app, ref))) return reportUnconfirmed(app);
+  const volume = await requestWithConsent(app, force, (force) =>
+    app.cluster.useVolume({ ref, node: nodeId, force }, { checkCommand: 'swarm volume ls' }),
+  );
+  if (!volume) return reportUnconfirmed(app);
   const { name, spread_services: spreadServices } = volume;
   const names = await fetchNodeNames(app, true);
   const stale = listKnownCopies(volume).flatMap((copy) => (copy.state === 'stale' ? [formatCopyRef(copy, names)] : []));

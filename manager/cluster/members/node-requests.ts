@@ -12,6 +12,7 @@ import { resolveNode } from '../../rules/objects/resolve.js';
 import { checkManagersMax, getEffectiveRole } from '../../rules/objects/role.js';
 import { assertVersion } from '../../rules/objects/versions.js';
 import { validateNodeSpec } from '../../rules/validate/node-spec.js';
+import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import type { GroupMember } from './group.js';
@@ -88,7 +89,7 @@ export class NodeApi {
    *
    * A manager that the quorum needs is never removed, even with `force`: users type that flag to confirm the removal of
    * a manager, so it must not also confirm the loss of the quorum. To remove such a manager, demote it by force first.
-   * Throws NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
+   * Throws NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK, NODE_HAS_DATA.
    */
   async remove(request: RemoveNodeRequest): Promise<void> {
     const { id } = this.get(request.ref);
@@ -100,10 +101,10 @@ export class NodeApi {
       if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
       if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
       const removal = { action: 'remove', kind: 'node', object: node } as const;
-      if (!isManager) return [removal];
       const remedy = 'Bring a manager back or promote a node first.';
-      checkMajorityWithout(view, this.#raftMember, node, { what: 'remove', force: false, remedy });
-      return [removal, ...touchCluster(view)];
+      if (isManager) checkMajorityWithout(view, this.#raftMember, node, { what: 'remove', force: false, remedy });
+      checkRemovalConsent(view, node, request);
+      return isManager ? [removal, ...touchCluster(view)] : [removal];
     });
   }
 

@@ -12,6 +12,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
+import { mayStillWrite } from '../../../model/task/writing.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
@@ -23,7 +24,6 @@ import type { StoreEventHandlers } from '../../store/watches.js';
 import {
   chooseLossAction,
   mustFollowRestoredCompanion,
-  mayStillServe,
   computeNextAttemptTime,
   explainRestoreCancellation,
   withLossOperation,
@@ -110,11 +110,12 @@ export class LossRestorer extends KeyedLoop {
 
   /**
    * Returns how much longer to wait for the node before restoring its volumes. The wait does not begin while the node
-   * has a planned reboot, or while its tasks may still have clients.
+   * has a planned reboot, or while its tasks may still write.
    */
   #computeRemainingGrace(nodeId: string): Millis {
     const { store, clock } = this.options;
-    if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {
+    const node = store.view.nodes.get(nodeId);
+    if (node?.reboot || [...store.view.tasks.byNode(nodeId)].some((task) => mayStillWrite(task, node))) {
       this.#downSince.delete(nodeId);
       return RECHECK_INTERVAL;
     }

@@ -56,15 +56,6 @@ export function chooseLossAction(
     : 'forced failover';
 }
 
-/**
- * Whether the tasks of a node that is down may still have clients: its host still answers, and a running task was not
- * taken out of load balancing (`withdrawn`). Their data must not be replaced by older data.
- */
-export function mayStillServe(view: StoreView, nodeId: string): boolean {
-  if (!view.nodes.get(nodeId)?.status.host_reachable) return false;
-  return [...view.tasks.byNode(nodeId)].some(({ status }) => status.state === 'running' && !status.withdrawn);
-}
-
 /** Returns why an automatic restore in progress must not replace the data, or undefined if it may. */
 export function explainRestoreCancellation(view: StoreView, volume: Volume): string | undefined {
   const action = chooseLossAction(view, volume);

@@ -22,6 +22,7 @@ import { makeVolume } from '../../../proto/objects.js';
 import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
+import { checkNoDownWriters, describeDownWriters } from '../../rules/volumes/down-writers.js';
 import { findFormerRecord, resolveVolume, formatNodeName } from '../../rules/volumes/find.js';
 import { checkLoneRestore } from '../../rules/volumes/lone-restore.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
@@ -143,6 +144,7 @@ export class BackupApi {
     return this.#writeVolume((view) => {
       const volume = resolveOrCreateVolume(view, ref);
       const { id: node_id } = chooseRestoreNode(view, volume, request);
+      if (!test && !replace) checkNoDownWriters(view, volume);
       if (needsReplaceConfirmation(view, volume, request))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: formatNodeName(view, volume.node_id) });
       return withOperation({ view, now: clock.now() }, volume, kind, {
@@ -319,7 +321,11 @@ const resolveOrCreateVolume = (view: StoreView, ref: string): Volume =>
  * `missing` is 'gone' if the node has lost the volume.
  */
 const needsReplaceConfirmation = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
-  !test && !replace && volume.has_data && volume.missing !== 'gone' && !isNodeGone(view, volume.node_id);
+  !test &&
+  !replace &&
+  volume.has_data &&
+  volume.missing !== 'gone' &&
+  (!isNodeGone(view, volume.node_id) || describeDownWriters(view, volume) !== undefined);
 
 /**
  * Returns the repositories of other stored volumes with the same name that no longer have a node. Those volumes

@@ -18,17 +18,21 @@ import {
   withTrueCopy,
 } from '../../../model/volume/copies.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
+import type { PreviewReplacementRequest } from '../../../proto/gen/swarm/v1/PreviewReplacementRequest.js';
+import type { ReplacementPreview } from '../../../proto/gen/swarm/v1/ReplacementPreview.js';
 import type { RemoveVolumeCopyRequest } from '../../../proto/gen/swarm/v1/RemoveVolumeCopyRequest.js';
 import type { UseVolumeRequest } from '../../../proto/gen/swarm/v1/UseVolumeRequest.js';
 import type { VolumeOnNode } from '../../../proto/gen/swarm/v1/VolumeOnNode.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
+import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
 import { formatStoredVolumeRef, resolveVolume, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { withPreemption, listOperationVolumes, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
@@ -91,15 +95,20 @@ export class VolumeApi {
   }
 
   /** Serves `swarm volume use`: makes the node's copy the true copy. Without a node, the volume starts again empty. */
-  async use({ ref, node }: UseVolumeRequest, signal: AbortSignal): Promise<Volume> {
+  async use({ ref, node, force }: UseVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
     const initial = resolveChosenRecord(this.#store.view, ref, nodeId);
     checkChoice(this.#store.view, initial, nodeId);
+    const checkConsent = (view: StoreView, volume: Volume): void => {
+      if (!force && !confirmsTrueCopy(volume, nodeId)) checkNoDownWriters(view, volume);
+    };
+    checkConsent(this.#store.view, initial);
     const needsVerification = nodeId !== '' && !confirmsTrueCopy(initial, nodeId);
     const mark = needsVerification ? await this.#verifyAndMarkCopy(initial, nodeId, signal) : initial.mark;
     await this.#store.update((view) => {
       const volume = this.#getRecord(initial.id);
       checkChoice(view, volume, nodeId);
+      checkConsent(view, volume);
       if (volume.generation !== initial.generation) throw swarmError('VOLUME_CHANGED', { name: initial.name });
       const now = this.#clock.now();
       return applyCopyChoice(view, volume, { nodeId, ...(needsVerification && { mark }) }, now)
@@ -112,12 +121,24 @@ export class VolumeApi {
     });
     return this.#getRecord(initial.id);
   }
+  previewReplacement({ ref, node, restore }: PreviewReplacementRequest): ReplacementPreview {
+    const { view } = this.#store;
+    const nodeId = restore || node === '' ? '' : resolveNode(view, node).id;
+    const volume = resolveChosenRecord(view, ref, nodeId);
+    const stopsTasks = nodeId !== volume.node_id;
+    return {
+      downtimes: stopsTasks
+        ? predictVolumeDowntimes(view, restore ? 'volume_restore' : 'volume_use', [volume], true)
+        : [],
+    };
+  }
   /** Forces a failover of the volume's database to its standby. */
-  async promoteStandby(ref: string): Promise<Volume> {
+  async promoteStandby(ref: string, force = false): Promise<Volume> {
     let volume = this.get(ref);
     await this.#store.update((view) => {
       const input = { id: generateId(this.#options.random), automatic: false };
       volume = withForcedFailover({ view, now: this.#clock.now() }, resolveVolume(view, ref), input);
+      if (!force) checkNoDownWriters(view, volume);
       return [buildVolumeUpdate(volume)];
     });
     return volume;

@@ -94,7 +94,7 @@ export const countReplicas = (services: readonly Service[]): number =>
 /** Returns the downtimes from stopping all tasks that use these volumes, at the same time. */
 export function predictVolumeDowntimes(
   view: StoreView,
-  action: 'volume_move' | 'backup',
+  action: 'volume_move' | 'volume_restore' | 'volume_use' | 'backup',
   volumes: readonly Volume[],
   isForced = false,
 ): ServiceDowntime[] {

@@ -13,6 +13,12 @@ import {
 } from '../../../model/directories/directory.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/write-records.js';
 import {
+  createSharedWriterError,
+  describeSharedWriter,
+  isUnreachableWriter,
+  type SharedWriter,
+} from '../../../model/directories/shared-writers.js';
+import {
   adviseOnConflict,
   describeConflict,
   toWorkload,
@@ -36,6 +42,7 @@ import { mayHaveContainer } from '../tasks/task.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
 import type { NodeInfo } from './node-info.js';
+import { findAwaitedWriter } from './shared-writer.js';
 
 /**
  * Another workload that uses a directory that the task needs. In `overlap`, `own` is the task's mount and `other` is
@@ -83,6 +90,7 @@ export class DirectoryRequirement implements PlacementRequirement {
   readonly #mayConflict: boolean;
   #volumeHolders: DirectoryHolder[] | undefined;
   #remoteTasks: Task[] | undefined;
+  #awaited: { writer: SharedWriter | undefined } | undefined;
 
   constructor(task: Task, workload: Workload, view: StoreView) {
     this.key = `${task.service_id}@${task.spec_version.index} ${task.slot}`;
@@ -94,11 +102,14 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   fits(info: NodeInfo): boolean {
-    return !this.#findHolder(info) && !this.#describeUnresolved(info);
+    return !this.#findWriter() && !this.#findHolder(info) && !this.#describeUnresolved(info);
   }
   listRejections(info: NodeInfo): string[] {
     const holder = this.#findHolder(info);
-    const conflict = holder && describeConflict(this.#workload, holder.workload, holder.overlap);
+    const writer = this.#findWriter();
+    const conflict = holder
+      ? describeConflict(this.#workload, holder.workload, holder.overlap)
+      : writer && describeSharedWriter(writer);
     return [conflict ?? this.#describeUnresolved(info)].filter((text) => text !== '');
   }
   explain(count: number): string {
@@ -110,6 +121,8 @@ export class DirectoryRequirement implements PlacementRequirement {
    * are the nodes that would otherwise accept the task.
    */
   getError(candidates: readonly NodeInfo[]): TaskError | undefined {
+    const writer = this.#findWriter();
+    if (writer) return isUnreachableWriter(writer) ? createSharedWriterError(writer, this.#view) : NO_ERROR;
     const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
     const [holder] = holders;
     const err = candidates.map((info) => this.#describeUnresolved(info)).find((text) => text !== '');
@@ -140,6 +153,10 @@ export class DirectoryRequirement implements PlacementRequirement {
       : '';
   }
 
+  #findWriter(): SharedWriter | undefined {
+    return (this.#awaited ??= { writer: findAwaitedWriter(this.#task, this.#workload, this.#view) }).writer;
+  }
+
   #findHolder(info: NodeInfo): DirectoryHolder | undefined {
     if (!this.#mayConflict) return undefined;
     const holders = [
@@ -152,12 +169,14 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   #compareTask(other: Task, node: Node | undefined): DirectoryHolder[] {
-    const { service_id, slot, node_id } = this.#task;
-    // Tasks of the same slot, or of a global service (slot 0) on the same node, do not conflict: the orchestrator
-    // decides when one replaces the other.
-    if (other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot)) return [];
+    const { service_id, slot, node_id, desired_state } = this.#task;
     const isLeaving =
       !isDesiredToRun(this.#view.tasks.get(other.id) ?? other) || !this.#view.services.get(other.service_id);
+    // Within a slot, or a node of a global service (slot 0), the orchestrator decides when a task replaces another. But
+    // it does not wait for a node that is down, which may return and learn of the new task before the old one's stop.
+    const isSameSlot =
+      other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot);
+    if (isSameSlot && !(isLeaving && desired_state === 'running')) return [];
     return this.#compare(getWorkload(other, this.#view), node, isLeaving);
   }
   #compare(workload: Workload, node: Node | undefined, isLeaving: boolean): DirectoryHolder[] {

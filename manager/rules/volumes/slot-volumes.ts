@@ -6,6 +6,13 @@
  * the true copy. `listVolumeNeeds` returns the volumes whose location determines the task's node, with `isStrict` set
  * if the task must not start without the true copy.
  */
+import {
+  createSharedWriterError,
+  findKeptDirectory,
+  isUnreachableWriter,
+  listKeptDirectories,
+  type SharedWriter,
+} from '../../../model/directories/shared-writers.js';
 import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
 import type { TaskError } from '../../../model/reasons.js';
@@ -42,8 +49,8 @@ export function findVolumeStopReason(task: Task, service: Service, view: StoreVi
 }
 
 /**
- * Returns the error for a task that stays on its down node indefinitely, because its data is there. Returns undefined
- * if its volumes and host folders allow replacing it.
+ * Returns the error for a task that stays on its down node indefinitely, because its data is there, or because it may
+ * still write to shared storage. Returns undefined if its volumes and host folders allow replacing it.
  */
 export function explainStrandedByVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
   const node = view.nodes.get(task.node_id);
@@ -52,7 +59,21 @@ export function explainStrandedByVolume(task: Task, service: Service, view: Stor
   const volume = listVolumeNeeds(task, service, view).find(
     ({ volume, isStrict }) => isStrict && volume?.node_id === node.id && hasDataNode(volume, view),
   )?.volume;
-  return volume ? createNodeDownError(view, volume) : explainStrandedByFolder(task, view);
+  if (volume) return createNodeDownError(view, volume);
+  const writer = task.slot === 0 ? undefined : listKeptDirectories(task, view).find(isUnreachableWriter);
+  return explainStrandedByFolder(task, view) ?? (writer && createSharedWriterError(writer, view));
+}
+
+/** Returns a task that was told to stop, and that still keeps a directory of `next` on shared storage. */
+export function findStoppingWriter(
+  next: MountingTask,
+  slotTasks: readonly Task[],
+  { spec }: Service,
+  view: StoreView,
+): SharedWriter | undefined {
+  if (next.spec.container_spec.mounts.length === 0) return undefined;
+  const stopping = slotTasks.filter((task) => !isDesiredToRun(task) && !hasTerminated(task));
+  return stopping.flatMap((old) => findKeptDirectory(old, toWorkload(next, spec), view) ?? [])[0];
 }
 
 /** Whether one of the task's volumes has no record yet. That record will decide whether the task waits for its node. */

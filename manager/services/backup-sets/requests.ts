@@ -21,6 +21,7 @@ import { isNodeGone, chooseNodeToReadTarget } from '../../data/backups/nodes.js'
 import { withResticPool } from '../../data/backups/pool.js';
 import { getClusterId, type RepositoryCaller } from '../../data/backups/repository.js';
 import { predictRestoreDowntimes } from '../../rules/disruption/downtime.js';
+import { describeDownWriters } from '../../rules/volumes/down-writers.js';
 import { fieldError, isServiceName } from '../../rules/validate/errors.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
@@ -169,12 +170,13 @@ export class BackupSetApi {
      * not replay that WAL.
      */
     const walWarnings = stack === set.stack ? await listLaterWalWarnings(view, caller, plan.volumes) : [];
+    const writerWarnings = plan.volumes.flatMap(({ record }) => describeDownWriters(view, record) ?? []);
     return {
       set,
       stack,
       steps,
-      replaces,
-      warnings: [...warnings, ...plan.warnings, ...directoryWarnings, ...walWarnings],
+      replaces: replaces || writerWarnings.length > 0,
+      warnings: [...warnings, ...writerWarnings, ...plan.warnings, ...directoryWarnings, ...walWarnings],
       downtimes: predictRestoreDowntimes(view, listStackServices(view, stack)),
       operation_id: '',
     };

@@ -131,8 +131,9 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     },
     volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
-      if (event.action === 'update' && changesOnLoss(event.old, event.object))
-        for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
+      if (event.action !== 'update' || !changesOnLoss(event.old, event.object)) return;
+      for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
+      for (const id of this.#strandedServices) this.enqueue(id);
     },
   };
   /**
@@ -201,8 +202,9 @@ function isAboutToTakeOver({ desired_state, status: { state } }: Task, hasNewErr
   return desired_state === 'ready' && (hasNewError || state === 'assigned' || state === 'ready');
 }
 
-/** `on_loss` is the cluster's default for what happens to a volume whose node is lost. */
-const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
+/** `on_loss` is the cluster's default for what happens to a volume whose node is lost. On shared storage, `defaults` decide too. */
+const changesOnLoss = (old: Cluster, cluster: Cluster): boolean =>
+  old.spec.on_loss !== cluster.spec.on_loss || old.spec.defaults !== cluster.spec.defaults;
 
 /**
  * Whether the node's members of quorum groups (such as etcd) may have become available, or may now be stopped by force.
@@ -216,6 +218,7 @@ function affectsPlacement(old: Node, node: Node): boolean {
   const isSame =
     old.status.state === node.status.state &&
     old.status.addr === node.status.addr &&
+    old.status.host_reachable === node.status.host_reachable &&
     isSameMessage(old.spec, node.spec) &&
     isSameMessage(old.description, node.description);
   return !isSame;

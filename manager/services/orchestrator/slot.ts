@@ -11,11 +11,13 @@
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { isCompletedInCurrentRun, isJobService, isInCurrentRun } from '../../../model/service/job-runs.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
+import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { computeRecordWait } from '../../rules/directories/handover.js';
 import { findOlderDataError } from '../../rules/placement/older-data-requirement.js';
@@ -46,11 +48,13 @@ import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
 import { computeDataWaitDeadline, findSlotDataNode } from '../../rules/volumes/data-node.js';
 import {
   awaitsVolumeRecord,
+  findStoppingWriter,
   findWriteConflict,
   findVolumeStopReason,
   explainStrandedByVolume,
 } from '../../rules/volumes/slot-volumes.js';
 import { startsBesideOld, updatesStartFirst } from '../../rules/volumes/task-order.js';
+import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { fallBackToStopFirst } from './stop-first-fallback.js';
 import { moveBack } from './move-back.js';
@@ -63,6 +67,7 @@ import { stopVoluntarily } from './voluntary-stop.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
+const NEVER_STARTED: TaskError = { err: 'its node went down before it was started', reason_code: 'never_started' };
 const STOP_MARGIN_MS = limits.stop_wait_ms; // as in swarmkit, a successor starts after a minute anyway
 
 /**
@@ -137,6 +142,8 @@ function createSlotTask(
   const blocker =
     (isCurrentVersion ? plan.waits : undefined) ??
     (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
+  /** The node of such a task may return before the new task is placed, so the scheduler's wait is not enough. */
+  const hasWriter = tasks.some((task) => listKeptDirectories(task, view).length > 0);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   /**
    * Quick checks are health checks ahead of their interval. A canary (a trial task of a new version) gets none.
@@ -144,7 +151,7 @@ function createSlotTask(
    * data.
    */
   const settings = {
-    desired_state: startAfter !== undefined || old ? 'ready' : 'running',
+    desired_state: startAfter !== undefined || old || hasWriter ? 'ready' : 'running',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     ...summarizeSlotHistory(plan, tasks, service),
     quick_checks: tasks.at(-1)?.canary ? 'never' : chooseQuickChecks(plan, service, follows !== ''),
@@ -272,7 +279,8 @@ function replaceTasks(
   for (const task of obsolete) {
     const isUnfit = !hasTerminated(task) && violatesPlacement(task, service, view);
     const nodeError = isUnfit ? NODE_UNFIT : isStuckStarting(task, service, view) ? NODE_UNHEALTHY : undefined;
-    stopTask(plan, task, findVolumeStopReason(task, service, view) ?? findPodStopReason(plan, task) ?? nodeError);
+    const cause = findVolumeStopReason(task, service, view) ?? findPodStopReason(plan, task) ?? nodeError;
+    stopTask(plan, task, isUnstartedOnLostNode(task, view) ? NEVER_STARTED : cause);
   }
   // With start-first, the old task waits for its successor to run. A successor that has already completed its work has
   // taken over too.
@@ -284,6 +292,13 @@ function replaceTasks(
   if (needsSuccessor)
     createSlotTask(plan, service, slot, { startAfter: hasFailed || restartsAt > now ? restartsAt : undefined });
 }
+
+/** Once such a task is told to stop, only its reason code shows that it has written nothing. */
+const isUnstartedOnLostNode = (task: Task, view: StoreView): boolean =>
+  task.desired_state === 'ready' &&
+  task.spec.container_spec.mounts.length > 0 &&
+  !hasTerminated(task) &&
+  isOnLostNode(task, view);
 
 /**
  * Of several desired tasks, keeps one: a task of the service's current spec, unless that must wait for other services.
@@ -361,7 +376,8 @@ function findMostAdvanced(tasks: readonly Task[]): Task | undefined {
 
 /**
  * Sets the desired state of a prepared task to `running` once its restart delay has passed and the slot's other tasks
- * have stopped. The wait for those is limited, unless one of them writes to the same copy of a volume.
+ * have stopped. The wait for those is limited, unless one of them writes to the same copy of a volume, or to
+ * shared storage.
  */
 function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlot, task: Task): void {
   const { view, now } = plan;
@@ -372,7 +388,16 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
       mayHaveContainer(other, view) &&
       !isStuckStarting(other, service, view),
   );
-  if (stopping.some((other) => findWriteConflict(other, service, view))) return;
+  /** Even on a node that is down, which may learn of this start before that stop. */
+  const onSameNode = slot.tasks.filter(
+    (other) => other.node_id === task.node_id && !isDesiredToRun(other) && hasUnconfirmedEnd(other),
+  );
+  const awaited = isOnLostNode(task, view) ? [...stopping, ...onSameNode] : stopping;
+  if (awaited.some((other) => findWriteConflict(other, service, view))) return;
+  if (findStoppingWriter(task, slot.tasks, service, view)) {
+    plan.isStranded = true;
+    return;
+  }
   const startTime = Math.max(
     computeStartTime(task, now),
     computeRecordWait(task, service, view, now) ?? now,

@@ -8,6 +8,7 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slices.js';
+import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
@@ -25,7 +26,7 @@ import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downt
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
 import { withAssumedImages } from '../../rules/placement/filters/images.js';
 import { withOwnerTask, findOwnerTask } from '../../rules/tasks/pods.js';
-import { hasTerminated } from '../../rules/tasks/task.js';
+import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
@@ -110,7 +111,8 @@ export function* simulateChanges(
   );
   yield* addDraftVolumes(draft, allChanges);
   for (const task of allChanges.flatMap(({ taskChanges }) => taskChanges.leaving))
-    if (runsKnownServer(task, view)) draft.tasks.put(toStopped(task));
+    if (!isOnLostNode(task, view) && (runsKnownServer(task, view) || listKeptDirectories(task, view).length > 0))
+      draft.tasks.put(toStopped(task));
   const leaving = new Set(allChanges.flatMap(({ taskChanges }) => taskChanges.leaving.map(({ id }) => id)));
   for (const { service, taskChanges } of allChanges)
     yield* forEachInSteps(taskChanges.added, (task) =>

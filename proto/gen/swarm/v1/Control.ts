@@ -110,10 +110,12 @@ import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, Prep
 import type { PreviewDrainRequestInput as _swarm_v1_PreviewDrainRequestInput, PreviewDrainRequest as _swarm_v1_PreviewDrainRequest } from '../../swarm/v1/PreviewDrainRequest.js';
 import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput, PreviewFilesetRequest as _swarm_v1_PreviewFilesetRequest } from '../../swarm/v1/PreviewFilesetRequest.js';
 import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from '../../swarm/v1/PreviewFilesetResponse.js';
+import type { PreviewReplacementRequestInput as _swarm_v1_PreviewReplacementRequestInput, PreviewReplacementRequest as _swarm_v1_PreviewReplacementRequest } from '../../swarm/v1/PreviewReplacementRequest.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from '../../swarm/v1/PreviewResponse.js';
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from '../../swarm/v1/PromoteRequest.js';
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from '../../swarm/v1/PromoteResponse.js';
+import type { PromoteStandbyRequestInput as _swarm_v1_PromoteStandbyRequestInput, PromoteStandbyRequest as _swarm_v1_PromoteStandbyRequest } from '../../swarm/v1/PromoteStandbyRequest.js';
 import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from '../../swarm/v1/PurgeLogsRequest.js';
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from '../../swarm/v1/PurgeLogsResponse.js';
 import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from '../../swarm/v1/PurgeStackRequest.js';
@@ -137,6 +139,7 @@ import type { RemoveServiceRequestInput as _swarm_v1_RemoveServiceRequestInput, 
 import type { RemoveServiceResponseInput as _swarm_v1_RemoveServiceResponseInput, RemoveServiceResponse as _swarm_v1_RemoveServiceResponse } from '../../swarm/v1/RemoveServiceResponse.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from '../../swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from '../../swarm/v1/RemoveVolumeCopyResponse.js';
+import type { ReplacementPreviewInput as _swarm_v1_ReplacementPreviewInput, ReplacementPreview as _swarm_v1_ReplacementPreview } from '../../swarm/v1/ReplacementPreview.js';
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
 import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from '../../swarm/v1/RestorePreview.js';
@@ -870,6 +873,15 @@ export interface ControlClient extends grpc.Client {
   previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
   previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
   
+  PreviewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  previewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  previewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  previewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  previewVolumeReplacement(argument: _swarm_v1_PreviewReplacementRequestInput, callback: grpc.requestCallback<_swarm_v1_ReplacementPreview>): grpc.ClientUnaryCall;
+  
   PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
   PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
   PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
@@ -888,14 +900,14 @@ export interface ControlClient extends grpc.Client {
   promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   promote(argument: _swarm_v1_PromoteRequestInput, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   
-  PromoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  PromoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  PromoteStandby(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  PromoteStandby(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  promoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  promoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  promoteStandby(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  promoteStandby(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_PromoteStandbyRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   
   PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
   PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
@@ -1408,11 +1420,13 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   PreviewVolumeBackup: grpc.handleUnaryCall<_swarm_v1_BackupVolumeRequest, _swarm_v1_BackupPreviewInput>;
   
+  PreviewVolumeReplacement: grpc.handleUnaryCall<_swarm_v1_PreviewReplacementRequest, _swarm_v1_ReplacementPreviewInput>;
+  
   PreviewVolumeRestore: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_RestorePreviewInput>;
   
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
   
-  PromoteStandby: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
+  PromoteStandby: grpc.handleUnaryCall<_swarm_v1_PromoteStandbyRequest, _swarm_v1_VolumeInput>;
   
   PurgeLogs: grpc.handleUnaryCall<_swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponseInput>;
   
@@ -1581,9 +1595,10 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   PreviewStackBackup: MethodDefinition<_swarm_v1_BackupStackRequestInput, _swarm_v1_BackupPreviewInput, _swarm_v1_BackupStackRequest, _swarm_v1_BackupPreview>
   PreviewVolumeBackup: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_BackupPreviewInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_BackupPreview>
+  PreviewVolumeReplacement: MethodDefinition<_swarm_v1_PreviewReplacementRequestInput, _swarm_v1_ReplacementPreviewInput, _swarm_v1_PreviewReplacementRequest, _swarm_v1_ReplacementPreview>
   PreviewVolumeRestore: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestorePreviewInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_RestorePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
-  PromoteStandby: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
+  PromoteStandby: MethodDefinition<_swarm_v1_PromoteStandbyRequestInput, _swarm_v1_VolumeInput, _swarm_v1_PromoteStandbyRequest, _swarm_v1_Volume>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
   PurgeStack: MethodDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackRequest, _swarm_v1_PurgeStackResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>

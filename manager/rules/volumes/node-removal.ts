@@ -1,0 +1,70 @@
+/** Decides whether the removal of a node needs consent, because the swarm would forget what protects some data. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { capitalize } from '../../../lib/human.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { hasDefault } from '../../../model/defaults.js';
+import { describeSharedWriter, listKeptDirectories } from '../../../model/directories/shared-writers.js';
+import { listHostBinds, mustFollowData } from '../../../model/host-paths/binds.js';
+import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { mayStillWrite } from '../../../model/task/writing.js';
+import { buildSlotTasks } from '../../../model/volume/policy.js';
+import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
+import type { Node } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { listPathDataNodes } from './host-path-homes.js';
+
+/**
+ * Throws NODE_HAS_DATA. Users type `force` for a manager, or for a node that is up, so it counts as consent only from a
+ * client that has no other flag, and under earlier defaults.
+ */
+export function checkRemovalConsent(view: StoreView, node: Node, request: RemoveNodeRequest): void {
+  const { force, accept_data_risk: isAccepted = force } = request;
+  const cluster = view.cluster();
+  const isStrict = cluster !== undefined && hasDefault(cluster, 'node_removal_asks');
+  if (isAccepted || (force && !isStrict)) return;
+  const [first, ...others] = [...describeWriters(view, node), ...(isStrict ? describeFolders(view, node) : [])];
+  if (first !== undefined) throw swarmError('NODE_HAS_DATA', { why: [first, ...others.map(capitalize)].join('. ') });
+}
+
+function describeWriters(view: StoreView, node: Node): string[] {
+  const tasks = node.status.has_left ? [] : [...view.tasks.byNode(node.id)].filter((task) => mayStillWrite(task, node));
+  const writers = tasks.flatMap((task) => listKeptDirectories(task, view)).map(describeSharedWriter);
+  return writers.length === 0
+    ? []
+    : [
+        `${formatShortList(writers)}. The removal stops no container, so a second writer could destroy those files. ` +
+          'First run "swarm leave" there, or switch the host off',
+      ];
+}
+
+function describeFolders(view: StoreView, node: Node): string[] {
+  /** The same host, if it has joined again. */
+  const successors = [...view.nodes.values()].filter(
+    (other) => other !== node && other.status.state === 'ready' && getNodeName(other) === getNodeName(node),
+  );
+  const isOnlyCopy = (path: string): boolean =>
+    isLocalFolder(node, path) && !successors.some((other) => hasContent(getHostPathState(other, path)));
+  const paths = [...view.services.values()].flatMap((service) =>
+    (service.spec.task_template.container_spec.mounts.length === 0 ? [] : buildSlotTasks(service.spec))
+      .flatMap((task) => listHostBinds(task).filter((bind) => bind.writes && mustFollowData(service.spec, bind, task)))
+      .flatMap(({ path }) => (isOnlyCopy(path) && listPathDataNodes(view, service, path).includes(node) ? path : [])),
+  );
+  // A removed stack may be deployed again.
+  const unused = node.host_paths.filter(
+    (entry) =>
+      entry.services.some((name) => !view.services.byName(name)) && hasContent(entry) && isOnlyCopy(entry.path),
+  );
+  const folders = [...new Set([...paths, ...unused.map(({ path }) => path)])].sort();
+  return folders.length === 0
+    ? []
+    : [
+        `node ${getNodeName(node)} has the only copy of ${folders.join(', ')}. ` +
+          'Without that node, tasks start on any other that has the path or may create it, even if it is empty',
+      ];
+}
+
+function isLocalFolder(node: Node, path: string): boolean {
+  const { shared, content } = getHostPathState(node, path);
+  return !shared && content !== 'special' && content !== 'file';
+}

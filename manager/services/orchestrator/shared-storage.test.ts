@@ -1,0 +1,214 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { formatRfc3339, HOUR } from '../../../lib/clock.js';
+import { ON_LOSS_LABEL, MULTI_WRITER_LABEL } from '../../../model/labels.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
+import type { NodeStatusInput } from '../../../proto/gen/swarm/v1/NodeStatus.js';
+import { makeNode } from '../../../proto/objects.js';
+import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
+import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
+import { VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
+
+const PGDATA = '/var/lib/postgresql/data';
+const onNfs = (target: string): MountInput => ({
+  type: 'volume',
+  source: 'nas',
+  target,
+  volume_options: { driver_config: { name: 'local', options: { type: 'nfs', device: 'nas:/db' } } },
+});
+const run = (image: string, mount: MountInput, constraints: string[] = []): SpecOverrides => ({
+  task_template: { container_spec: { image, mounts: [mount] }, placement: { constraints } },
+});
+const POSTGRES = run('postgres:15', onNfs(PGDATA));
+const NEXT_POSTGRES = run('postgres:15.1', onNfs(PGDATA));
+const SQLITE = run('notes:1', onNfs('/data'));
+const WAITS = 'running on h1: awaits_volume';
+
+async function start(service: SpecOverrides, defaults = '0.23'): Promise<VolumeCluster> {
+  const cluster = await VolumeCluster.start();
+  await setDefaults(cluster, defaults);
+  await cluster.deploy('db', service);
+  assert.equal(cluster.shown('db'), 'running on h1');
+  return cluster;
+}
+function setDefaults(cluster: VolumeCluster, defaults: string): Promise<void> {
+  const stored = cluster.view.cluster()!;
+  return cluster.change({
+    action: 'update',
+    kind: 'cluster',
+    object: { ...stored, spec: { ...stored.spec, defaults } },
+  });
+}
+function setDown(cluster: VolumeCluster, id: string, fields: NodeStatusInput = {}): Promise<void> {
+  const status = { state: 'down', down_since: formatRfc3339(cluster.clock.now()), ...fields } as const;
+  return cluster.change({
+    action: 'update',
+    kind: 'node',
+    object: makeNode({ ...cluster.view.nodes.get(id), status }),
+  });
+}
+const stall = (cluster: VolumeCluster, id = 'h1'): Promise<void> => setDown(cluster, id, { host_reachable: true });
+const removeNode = (cluster: VolumeCluster, id: string): Promise<void> =>
+  cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get(id)! });
+
+test('shared storage: while its host answers, a sole writer stays, under any settings', async () => {
+  for (const service of [POSTGRES, SQLITE]) {
+    const cluster = await start({ ...service, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.16');
+    await stall(cluster);
+    await cluster.settle(HOUR);
+    assert.equal(cluster.shown('db'), WAITS);
+    assert.match(
+      cluster.task('db').status.err,
+      /may still write .* on node h1, which is down although its host answers/,
+    );
+    await setDown(cluster, 'h1');
+    assert.equal(cluster.shown('db'), 'running on h2');
+  }
+});
+
+test('shared storage: tasks without state, or made for sharing, fail over at once', async () => {
+  const services = [
+    run('nginx', onNfs('/usr/share/nginx/html')),
+    run('notes:1', { ...onNfs('/data'), read_only: true }),
+    { ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } },
+  ];
+  for (const service of services) {
+    const cluster = await start(service);
+    await stall(cluster);
+    assert.equal(cluster.shown('db'), 'running on h2');
+  }
+});
+
+test('shared storage: if its host does not answer, x-on-loss and the defaults decide', async () => {
+  const cases: [SpecOverrides, string, string][] = [
+    [POSTGRES, '0.23', WAITS],
+    [POSTGRES, '0.22', 'running on h2'],
+    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'wait' }] }, '0.22', WAITS],
+    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.23', 'running on h2'],
+    [{ ...POSTGRES, labels: { [ON_LOSS_LABEL]: 'empty' } }, '0.23', 'running on h2'],
+    [SQLITE, '0.23', 'running on h2'],
+    [{ ...SQLITE, labels: { [ON_LOSS_LABEL]: 'wait' } }, '0.23', WAITS],
+  ];
+  for (const [index, [service, defaults, expected]] of cases.entries()) {
+    const cluster = await start(service, defaults);
+    await setDown(cluster, 'h1');
+    assert.equal(cluster.shown('db'), expected, `case ${index}`);
+  }
+});
+
+test('shared storage: the removal of the node ends the wait, and needs consent while its host answers', async () => {
+  const cluster = await start(POSTGRES);
+  const check = (request: object) => () =>
+    checkRemovalConsent(cluster.view, cluster.view.nodes.get('h1')!, { ref: 'h1', force: true, ...request });
+  await stall(cluster);
+  assert.throws(check({ accept_data_risk: false }), { code: 'NODE_HAS_DATA' });
+  assert.throws(check({ force: false }), { code: 'NODE_HAS_DATA' });
+  assert.doesNotThrow(check({ accept_data_risk: true }));
+  await setDown(cluster, 'h1');
+  assert.doesNotThrow(check({ accept_data_risk: false }));
+  assert.match(cluster.task('db').status.err, /"swarm node rm h1"/);
+  await removeNode(cluster, 'h1');
+  assert.equal(cluster.shown('db'), 'running on h2');
+});
+
+test('shared storage: no deploy, drain or other service brings a second writer', async () => {
+  const changes: [string, (cluster: VolumeCluster) => Promise<void>][] = [
+    ['db', (cluster) => cluster.deploy('db', NEXT_POSTGRES)],
+    ['db', (cluster) => cluster.setSpec('h1', { availability: 'drain' })],
+    ['db', (cluster) => cluster.remove('db').then(() => cluster.deploy('db', POSTGRES))],
+    ['pg', (cluster) => cluster.remove('db').then(() => cluster.deploy('pg', POSTGRES))],
+  ];
+  for (const [name, change] of changes) {
+    const cluster = await start(POSTGRES);
+    await stall(cluster);
+    await change(cluster);
+    await cluster.settle(HOUR);
+    assert.equal(cluster.shown(name), 'pending: awaits_volume');
+    cluster.stops = () => false;
+    await cluster.setUp('h1');
+    assert.doesNotMatch(cluster.shown(name), /running/, 'the node is back, but the old task still stops');
+    cluster.stops = () => true;
+    await cluster.settle();
+    assert.match(cluster.shown(name), /^running on h\d$/);
+  }
+});
+
+test('shared storage: a renamed sole writer waits for its former task', async () => {
+  const cluster = await start(SQLITE);
+  await stall(cluster);
+  await cluster.remove('db');
+  await cluster.deploy('notes', SQLITE);
+  assert.equal(cluster.shown('notes'), 'pending: awaits_volume');
+  await setDown(cluster, 'h1');
+  assert.equal(cluster.shown('notes'), 'running on h2');
+});
+
+test('shared storage: a prepared successor waits for a task that has not confirmed its stop', async () => {
+  const cluster = await start(SQLITE);
+  cluster.stops = () => false;
+  await cluster.deploy('db', run('notes:2', onNfs('/data'), ['node.id==h2']));
+  await cluster.settle(HOUR);
+  assert.equal(cluster.shown('db'), 'ready on h2');
+  await stall(cluster);
+  assert.equal(cluster.shown('db'), 'ready on h2');
+  await setDown(cluster, 'h1');
+  assert.equal(cluster.shown('db'), 'running on h2');
+});
+
+test('shared storage: a successor that was only prepared on a lost node holds nothing', async () => {
+  const cluster = await start(POSTGRES);
+  cluster.stops = () => false;
+  await cluster.deploy('db', run('postgres:15', onNfs(PGDATA), ['node.id!=h1']));
+  assert.equal(cluster.shown('db'), 'ready on h2');
+  await setDown(cluster, 'h2');
+  cluster.stops = () => true;
+  await cluster.settle();
+  assert.equal(cluster.shown('db'), 'running on h3');
+});
+
+test('shared storage: a failover from before the new defaults holds no later task', async () => {
+  const cluster = await start(POSTGRES, '0.22');
+  await setDown(cluster, 'h1');
+  const failedOver = { ...cluster.task('db'), running_since: formatRfc3339(cluster.clock.now()) };
+  await cluster.change({ action: 'update', kind: 'task', object: failedOver });
+  await setDefaults(cluster, '0.23');
+  await cluster.deploy('db', NEXT_POSTGRES);
+  assert.deepEqual(
+    cluster
+      .tasks('db')
+      .flatMap((task) => (isDesiredToRun(task) ? [task.spec.container_spec.image, task.status.state] : [])),
+    ['postgres:15.1', 'running'],
+  );
+});
+
+test('shared storage: the server of a node that has left gets the time to stop', async () => {
+  const cluster = await start(POSTGRES);
+  await setDown(cluster, 'h1', { has_left: true });
+  assert.equal(cluster.shown('db'), 'ready on h2');
+  await cluster.settle(HOUR);
+  assert.equal(cluster.shown('db'), 'running on h2');
+});
+
+test('host folder: a node that returns gets the next server only after its old one has stopped', async () => {
+  const folder = { type: 'bind', source: '/srv/db', target: PGDATA } as const;
+  const cluster = await VolumeCluster.start('wait', 3);
+  await cluster.deploy('db', run('postgres:15', folder, ['node.id==h1']));
+  await stall(cluster);
+  await cluster.deploy('db', run('postgres:15.1', folder, ['node.id==h1']));
+  cluster.stops = () => false;
+  await cluster.setUp('h1');
+  cluster.stops = () => true;
+  await cluster.settle();
+  assert.deepEqual([cluster.shown('db'), cluster.mostAtOnce], ['running on h1', 1]);
+});
+
+test('local volume: replacing its data needs consent while the host of its task answers', async () => {
+  const cluster = await start({});
+  const check = () => checkNoDownWriters(cluster.view, cluster.volume('data'));
+  assert.doesNotThrow(check);
+  await stall(cluster);
+  assert.throws(check, { code: 'TASK_MAY_WRITE', message: /db\.1 may still write to the volume data on h1/ });
+  await setDown(cluster, 'h1');
+  assert.doesNotThrow(check);
+});

@@ -1,0 +1,147 @@
+/**
+ * Decides when a task keeps its directory on shared storage, although its node is down or it was told to stop. Other
+ * nodes reach the same files, so nothing else keeps a second writer away.
+ */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Cluster, Node, OnLoss, Service, ServiceSpec, Task } from '../../proto/types.js';
+import { hasDefault } from '../defaults.js';
+import { ON_LOSS_LABEL } from '../labels.js';
+import { formatNodeArgument, getNodeName } from '../node/name.js';
+import type { TaskError } from '../reasons.js';
+import { formatTaskName } from '../task/name.js';
+import { hasUnconfirmedEnd, mayStillWrite } from '../task/writing.js';
+import type { MountingTask } from '../volume/names.js';
+import {
+  areOverlapping,
+  findDatabaseByFiles,
+  formatDirectory,
+  isOnSharedStorage,
+  type DirectoryMount,
+} from './directory.js';
+import { toWorkload, type Workload, type WorkloadMount } from './sharing.js';
+import { hasState } from './state.js';
+import { classifyStorage } from './storage.js';
+
+/** The parts of the store that these rules read. */
+export interface SharedWriterView {
+  nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
+  services: { get(id: string): Service | undefined; byName(name: string): Service | undefined };
+  tasks: { byService(serviceId: string): Iterable<Task> };
+  cluster(): Cluster | undefined;
+}
+
+/** A mount on shared storage that tolerates only one writer. */
+export interface ExclusiveMount {
+  mount: WorkloadMount;
+  isDatabase: boolean;
+  /** What the user has chosen for it. */
+  onLoss: OnLoss;
+}
+
+/** A task that no other may succeed on the directory of `mount` yet. */
+export interface SharedWriter {
+  task: Task;
+  node: Node;
+  mount: WorkloadMount;
+}
+
+/** `spec` is the current specification of the task's service, unless that was removed. */
+export function listExclusiveMounts(
+  task: MountingTask,
+  spec: ServiceSpec | undefined,
+  nodes: readonly Node[],
+): ExclusiveMount[] {
+  const workload = toWorkload(task, spec);
+  const labels = spec?.labels ?? task.service_labels;
+  return workload.mounts.flatMap((mount) => {
+    if ((!mount.mayConflict && !mount.isSharedWriter) || !mayBeShared(mount)) return [];
+    if (!isOnSharedStorage(mount, nodes)) return [];
+    const isDatabase = hasDatabase(workload, mount, nodes);
+    const onLoss = readOnLoss(mount, labels, spec);
+    const isSoleWriter = mount.mayConflict && mount.isSoleTask && !spec?.mode.global;
+    const isExclusive =
+      isDatabase || (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded)));
+    return isExclusive ? { mount, isDatabase, onLoss } : [];
+  });
+}
+
+/** Whether it is worth asking the nodes: a host folder may turn out to be on a shared file system. */
+export const mayBeShared = ({ expanded }: DirectoryMount): boolean =>
+  ['shared', 'folder'].includes(classifyStorage(expanded).kind);
+
+/** Replicas on one directory are made for that, unless their image or command shows a server. */
+const hasDatabase = ({ server }: Workload, mount: WorkloadMount, nodes: readonly Node[]): boolean =>
+  (mount.dataPath !== undefined && !server?.kind.mayBeCache) ||
+  (mount.isSoleTask && nodes.some((node) => findDatabaseByFiles(mount, node) !== undefined));
+
+function readOnLoss(
+  { source }: WorkloadMount,
+  labels: Readonly<Record<string, string>>,
+  spec: ServiceSpec | undefined,
+): OnLoss {
+  const policy = spec?.volumes.find((candidate) => candidate.source === source)?.on_loss ?? 'inherit';
+  const label = labels[ON_LOSS_LABEL];
+  return policy === 'inherit' && (label === 'wait' || label === 'empty') ? label : policy;
+}
+
+/** Whether the mount's task stays the only writer while its host does not answer. */
+export function waitsForLostHost({ isDatabase, onLoss }: ExclusiveMount, cluster: Cluster | undefined): boolean {
+  if (onLoss !== 'inherit') return onLoss !== 'empty';
+  return isDatabase && cluster?.spec.on_loss === 'wait' && hasDefault(cluster, 'shared_databases_wait');
+}
+
+/** Returns one entry for each directory that the task keeps. */
+export function listKeptDirectories(task: Task, view: SharedWriterView): SharedWriter[] {
+  const node = view.nodes.get(task.node_id);
+  if (!node || task.spec.container_spec.mounts.length === 0 || !hasUnconfirmedEnd(task)) return [];
+  const service = view.services.byName(task.service_name);
+  const kept = listExclusiveMounts(task, service?.spec, [...view.nodes.values()]).filter(
+    (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
+  );
+  if (kept.length === 0 || (node.status.state === 'down' && hasFailedOver(task, service, view))) return [];
+  return kept.map(({ mount }) => ({ task, node, mount }));
+}
+
+/** After a failover, as under earlier settings, a wait for the old task would only keep the service down. */
+const hasFailedOver = (task: Task, service: Service | undefined, view: SharedWriterView): boolean =>
+  [...view.tasks.byService(service?.id ?? task.service_id)].some(
+    ({ slot, node_id, running_since, created_at }) =>
+      slot === task.slot && node_id !== task.node_id && running_since !== '' && created_at > task.created_at,
+  );
+
+/** Returns what `old` keeps of the directories to which `next`, a later task of its service, would write. */
+export const findKeptDirectory = (old: Task, next: Workload, view: SharedWriterView): SharedWriter | undefined =>
+  listKeptDirectories(old, view).find(({ mount }) =>
+    next.mounts.some(
+      ({ mayConflict, isSharedWriter, directory }) =>
+        (mayConflict || isSharedWriter) && areOverlapping(directory, mount.directory),
+    ),
+  );
+
+/** Whether the writer's node cannot stop it, so that a wait does not end by itself. */
+export const isUnreachableWriter = ({ node: { status } }: SharedWriter): boolean =>
+  status.state === 'down' && !status.has_left;
+
+export const describeSharedWriter = ({ task, node, mount }: SharedWriter): string =>
+  `${formatTaskName(task)} may still write to the shared ${formatDirectory(mount.named)} on node ${getNodeName(node)}`;
+
+export function adviseOnSharedWriter({ node }: SharedWriter, { nodes }: SharedWriterView): string {
+  if (node.status.state !== 'down' || node.status.host_reachable)
+    return 'Restart swarmd or the engine on that host, or switch the host off';
+  const removal = `swarm node rm ${node.manager_status ? '--force ' : ''}${formatNodeArgument(node, nodes)}`;
+  return `Bring the node back. Or make sure that its host is off, and use "${removal}"`;
+}
+
+export function createSharedWriterError(writer: SharedWriter, view: SharedWriterView): TaskError {
+  const state = writer.node.status.host_reachable ? 'is down although its host answers' : 'is down';
+  return {
+    err: `${describeSharedWriter(writer)}, which ${state}, so no second writer starts. ${adviseOnSharedWriter(writer, view)}`,
+    reason_code: 'awaits_volume',
+  };
+}
+
+/** Returns the setting with which a user chooses what happens to the mount's task when its host does not answer. */
+export const formatOnLossSetting = ({ expanded }: WorkloadMount, choice: 'wait' | 'empty'): string =>
+  expanded.type === 'volume'
+    ? `give the volume "x-on-loss: ${choice}"`
+    : `give the service the label ${shellQuote(`${ON_LOSS_LABEL}=${choice}`)}`;
