@@ -52,9 +52,9 @@ export async function saveImageStore(lab: string, host: string, folder: string):
   await must(['cp', '--archive', ...['overlay2', 'image'].map((name) => join(getImageStore(lab, host), name)), folder]);
 }
 
-export async function mountSharedFolder(host: RunningHost): Promise<void> {
+export async function mountSharedFolder(host: RunningHost, target = SHARED_MOUNT): Promise<void> {
   const bindfs = await findProgram('bindfs', 'usr/bin/bindfs');
-  await must(inHost(host, [...bindfs, '-o', SHARED_OPTIONS, '/run/shared', SHARED_MOUNT]));
+  await must(inHost(host, [...bindfs, '-o', SHARED_OPTIONS, '/run/shared', target]));
 }
 
 /** Makes the disk drop all that is not synced: EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. */

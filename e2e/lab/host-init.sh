@@ -39,11 +39,13 @@ mount --bind "$dir/hosts" /etc/hosts
 [ ! -e "$dir/sbin" ] || mount --bind "$dir/sbin" /usr/local/sbin
 case $resolv in /run/*) mkdir -p "$(dirname "$resolv")" && touch "$resolv" ;; esac
 [ ! -e "$resolv" ] || mount --bind "$dir/resolv.conf" "$resolv"
+mkdir -p "$dir/../shared" /run/shared
+mount --bind "$dir/../shared" /run/shared
 var_lib=$dir/var-lib
 if [ -e "$dir/disk.img" ]; then # see disk.ts
   disk=/run/disk
   var_lib=$disk/var-lib
-  mkdir $disk /run/shared
+  mkdir $disk
   # The loop device ends with the mount. It needs no barriers, since the machine's page cache survives the host.
   mount -t ext4 -o loop,commit=600,nobarrier,noinit_itable "$dir/disk.img" $disk
   mkdir -p "$var_lib/docker"
@@ -55,7 +57,6 @@ if [ -e "$dir/disk.img" ]; then # see disk.ts
   done
   mkdir -p $disk/srv
   mount --bind $disk/srv /srv
-  mount --bind "$dir/../shared" /run/shared
   mount -t tmpfs -o mode=755 tmpfs /mnt
   mkdir /mnt/shared
 fi

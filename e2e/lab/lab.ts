@@ -142,6 +142,12 @@ export class Lab {
     await this.startEngine(host);
   }
 
+  /** Mounts the hosts' shared file system, until the host is switched off. Hosts with disks have it at /mnt/shared. */
+  async mountSharedFolder(host: string, target: string): Promise<void> {
+    await this.must(host, ['mkdir', '-p', target]);
+    await mountSharedFolder(this.#on(host), target);
+  }
+
   /** Like `boot`, without the engine. */
   async powerOn(host: string): Promise<void> {
     const state = this.#host(host);

@@ -51,7 +51,7 @@ export class ConvertedShop extends DatabaseProject {
     await this.type(`swarm leave --force; swarm restore --advertise-addr ${this.cluster.address(HOST)} ${MANAGERS}`);
     await this.cluster.caughtUp();
     for (const { id, manager_status } of this.cluster.nodes)
-      if (!manager_status) await this.type(`swarm node rm --force ${id}`);
+      if (!manager_status) await this.type(`swarm node rm --force --yes ${id}`);
   }
 
   /** Returns the status, which must name both locations. */

@@ -157,7 +157,7 @@ const renamed: Story = async (db, cluster) => {
 const rejoined: Story = async (db, cluster) => {
   await cluster.swarm('volume', 'backup', db.name);
   const left = await cluster.tryOn('h3', 'leave');
-  const removed = await cluster.trySwarm('node', 'rm', '--force', 'h3');
+  const removed = await cluster.trySwarm('node', 'rm', '--force', '--yes', 'h3');
   await cluster.join('h3', await cluster.token());
   for (const { stdout, stderr } of [left, removed]) assert.match(stdout + stderr, /rejoined_db/);
   let advice = '';

@@ -12,6 +12,7 @@ import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Ledger } from '../ledger.js';
 import { deployStagingBesideProduction, renameDatabase } from './second-server.js';
+import { stallDaemonOnSharedStorage } from './shared-storage.js';
 
 const SLEEP = 'trap "exit 0" TERM; sleep 100000 & wait';
 const LOOP = ['sh', '-c', SLEEP];
@@ -81,6 +82,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
 
   await renameDatabase(cluster, chapter);
   await deployStagingBesideProduction(cluster, chapter);
+  await stallDaemonOnSharedStorage(cluster, chapter);
 
   await chapter('it starts on the only open worker', async () => {
     await cluster.swarm('node', 'update', '--availability', 'pause', 'h3');
