@@ -79,16 +79,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === backup);
     },
   },
-  'starting-task-without-downtime-line': {
-    description: 'A backup has no "Downtime:" line for a service whose task is just starting',
-    matches: (violation, history) => {
-      if (violation.rule !== 'unannounced failures') return false;
-      const backup = findLastCommand(history, /^(stack|volume) backup /, violation.at);
-      const isStarting = ({ start }: ContainerRun): boolean => Math.abs(start - (backup?.start ?? Infinity)) < 5_000;
-      const runs = (['SITE', 'NEEDED_BY'] as const).flatMap((role) => listSiteRuns(history, violation.site, role));
-      return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === backup);
-    },
-  },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',
     matches: matchDependency(
