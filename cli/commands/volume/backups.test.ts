@@ -5,6 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { HOUR, SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, NEVER } from '../../../manager/data/backups/testing/backup-world.js';
+import { VolumeApi } from '../../../manager/data/volumes/requests.js';
 import { resolveVolume } from '../../../manager/rules/volumes/find.js';
 import { POINT_IN_TIME_LEVEL } from '../../../model/features/table.js';
 import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
@@ -25,7 +26,10 @@ async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = t
   const slow = <Request extends object, Answer extends object>(
     handle: (request: Request, signal: AbortSignal) => Promise<Answer>,
   ) => unary((request: Request) => world.answer(handle(request, NEVER)));
+  const volumes = new VolumeApi({ ...cluster.options, callNode: () => assert.fail('no node is asked') });
   server.addService(Control.service, {
+    UseVolume: slow(volumes.use.bind(volumes)),
+    PreviewVolumeReplacement: unary(volumes.previewReplacement.bind(volumes)),
     CreateBackupTarget: slow(targets.create.bind(targets)),
     UpdateBackupTarget: slow(targets.update.bind(targets)),
     GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
@@ -215,4 +219,37 @@ test('volume backup and restore: a dry run begins nothing, and JSON has the resu
   assert.equal((await json('restore --yes'))['status'], 'succeeded');
   world.nodes.fail('backup-store');
   assert.equal((await json('backup')).error?.code, 'OPERATION_FAILED');
+});
+
+test('volume restore and use: they announce the downtime, and ask if a task on a down node may still write', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const swarm = await commandsFor(t, world);
+  const { cluster } = world;
+  await swarm('volume backup data');
+  const questions: string[] = [];
+  const answer = (...answers: string[]): Partial<Io> => ({
+    readLine: (question) => (questions.push(question), Promise.resolve(answers.shift() ?? '')),
+  });
+  assert.match(
+    (await swarm('volume restore data', answer('n'))).err,
+    /^Downtime: db is down at the end of the restore/,
+  );
+  assert.match((await swarm('volume use --empty data', answer('n'))).err, /^Downtime: db is down while it changes/);
+
+  // This world takes tasks that should run off a node that is down.
+  const [task] = cluster.view.tasks.byService('db');
+  await cluster.write({ action: 'create', kind: 'task', object: { ...task!, id: 'old', desired_state: 'shutdown' } });
+  const node = cluster.view.nodes.get('h1')!;
+  const status = { ...node.status, state: 'down', host_reachable: true } as const;
+  await cluster.write({ action: 'update', kind: 'node', object: { ...node, status } });
+  for (const [line, answers] of [
+    ['volume restore data', ['n']],
+    ['volume use --empty data', ['y', 'n']],
+  ] as const) {
+    assert.equal((await swarm(line, answer(...answers))).code, 1);
+    assert.match(questions.at(-1) ?? '', /db\.1 may still write to the volume data on h1/);
+    assert.deepEqual(cluster.records(), ['data on h1 for db']);
+  }
+  assert.equal((await swarm('volume restore data', answer('y'))).code, 0);
+  assert.deepEqual(cluster.records(), ['data on h2 for db; split on h1']);
 });

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339, HOUR } from '../../../lib/clock.js';
+import { runInSlices } from '../../../lib/slices.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { buildHealthReport } from '../../../model/health/report.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
 import { ON_LOSS_LABEL, MULTI_WRITER_LABEL } from '../../../model/labels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { NodeStatusInput } from '../../../proto/gen/swarm/v1/NodeStatus.js';
-import { makeNode } from '../../../proto/objects.js';
+import { makeNode, makeTask } from '../../../proto/objects.js';
 import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
 import { VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
@@ -51,6 +55,12 @@ function setDown(cluster: VolumeCluster, id: string, fields: NodeStatusInput = {
 const stall = (cluster: VolumeCluster, id = 'h1'): Promise<void> => setDown(cluster, id, { host_reachable: true });
 const removeNode = (cluster: VolumeCluster, id: string): Promise<void> =>
   cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get(id)! });
+
+async function readStatus({ view, clock }: VolumeCluster): Promise<string> {
+  const context = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
+  const { troubles } = await runInSlices(buildHealthReport(context), clock);
+  return troubles.flatMap(({ problems, advice }) => [...problems.map(({ text }) => text), advice]).join('\n');
+}
 
 test('shared storage: while its host answers, a sole writer stays, under any settings', async () => {
   for (const service of [POSTGRES, SQLITE]) {
@@ -108,6 +118,7 @@ test('shared storage: the removal of the node ends the wait, and needs consent w
   await setDown(cluster, 'h1');
   assert.doesNotThrow(check({ accept_data_risk: false }));
   assert.match(cluster.task('db').status.err, /"swarm node rm h1"/);
+  assert.match(await readStatus(cluster), /db\.1 may still write[^]*no container runs there.*"swarm node rm h1"/);
   await removeNode(cluster, 'h1');
   assert.equal(cluster.shown('db'), 'running on h2');
 });
@@ -150,6 +161,7 @@ test('shared storage: a prepared successor waits for a task that has not confirm
   await cluster.deploy('db', run('notes:2', onNfs('/data'), ['node.id==h2']));
   await cluster.settle(HOUR);
   assert.equal(cluster.shown('db'), 'ready on h2');
+  assert.match(await readStatus(cluster), /db\.1 may still write .* on node h1\nRestart swarmd or the engine/);
   await stall(cluster);
   assert.equal(cluster.shown('db'), 'ready on h2');
   await setDown(cluster, 'h1');
@@ -188,6 +200,29 @@ test('shared storage: the server of a node that has left gets the time to stop',
   assert.equal(cluster.shown('db'), 'ready on h2');
   await cluster.settle(HOUR);
   assert.equal(cluster.shown('db'), 'running on h2');
+});
+
+test('shared storage: status reports two servers on different hosts, also if one node is down', async () => {
+  const cluster = await start(POSTGRES);
+  await stall(cluster);
+  await cluster.clock.advance(HOUR);
+  const first = cluster.task('db');
+  const second = makeTask({ ...first, id: 'second', created_at: '', node_id: 'h2', status: { state: 'running' } });
+  await cluster.change({ action: 'create', kind: 'task', object: second });
+  assert.match(await readStatus(cluster), /db\.1 on h2 and db\.1 on h1 both run on the volume nas/);
+});
+
+test('host folder: removing the node with its only copy needs consent, under the new defaults', async () => {
+  const cluster = await VolumeCluster.start('wait', 3);
+  await cluster.deploy('db', run('notes:1', { type: 'bind', source: '/srv/notes', target: '/data' }));
+  const check = (id: string, request: object) => () =>
+    checkRemovalConsent(cluster.view, cluster.view.nodes.get(id)!, { ref: id, force: true, ...request });
+  await setDefaults(cluster, '0.22');
+  assert.doesNotThrow(check('h1', { force: false }));
+  await setDefaults(cluster, '0.23');
+  assert.throws(check('h1', { accept_data_risk: false }), { message: /h1 has the only copy of \/srv\/notes\./ });
+  assert.doesNotThrow(check('h1', {}), "Docker's clients have only --force");
+  assert.doesNotThrow(check('h2', { accept_data_risk: false }));
 });
 
 test('host folder: a node that returns gets the next server only after its old one has stopped', async () => {
