@@ -129,6 +129,20 @@ test('directories: a network file system is one directory for all nodes, and a l
   }
 });
 
+test('directories: a server keeps a network file system between its tasks, also from a server on another node', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h1:/mnt/db', 'h2:/mnt/db'], { shared: true });
+  await report(c, 'h2', { service: 'b', path: '/mnt/db' });
+  await c.settle(1000);
+  await c.deploy('a', server('/mnt/db', on('h1')));
+  await report(c, 'h1', { service: 'a', path: '/mnt/db' });
+  await c.deploy('b', server('/mnt/db', on('h2')));
+  await crash(c, 'a');
+  await c.settle(60_000);
+  assert.deepEqual([c.shown('a'), c.shown('b')], ['running on h1', 'pending: directory_in_use']);
+});
+
 test('directories: a copy of an unknown program runs, until its node has found the files of a database', async () => {
   const { cluster: c } = await Hosts.start();
   await setDefaults(c, '0.23');

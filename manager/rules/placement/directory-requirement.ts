@@ -90,6 +90,7 @@ export class DirectoryRequirement implements PlacementRequirement {
   readonly #mayConflict: boolean;
   #volumeHolders: DirectoryHolder[] | undefined;
   #remoteTasks: Task[] | undefined;
+  #remoteWriters: { holder: DirectoryHolder; other: Node }[] | undefined;
   #awaited: { writer: SharedWriter | undefined } | undefined;
 
   constructor(task: Task, workload: Workload, view: StoreView) {
@@ -187,16 +188,16 @@ export class DirectoryRequirement implements PlacementRequirement {
 
   /**
    * Finds services that wrote to the directory last. A service keeps its directories between two of its tasks, and
-   * while it is stopped.
+   * while it is stopped. `nodes` all reach the directory, so the latest of their records decides.
    */
-  #findLastWriters(node: Node): DirectoryHolder[] {
-    const records = node.description?.write_records ?? [];
+  #findLastWriters(node: Node, nodes: readonly Node[] = [node]): DirectoryHolder[] {
+    const listRecords = ({ description }: Node): WriteRecord[] => description?.write_records ?? [];
     const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
       findLatestWrite(
-        records.filter((record) => record.service === name && isSameDirectory(record, named)),
+        nodes.flatMap(listRecords).filter((record) => record.service === name && isSameDirectory(record, named)),
         compareByTime,
       );
-    return [...new Set(records.map(({ service }) => service))].flatMap((name) => {
+    return [...new Set(listRecords(node).map(({ service }) => service))].flatMap((name) => {
       const service = name === this.#task.service_name ? undefined : this.#view.services.byName(name);
       if (!service) return [];
       return this.#compare(getServiceWorkload(service), node, false).filter(({ overlap }) => {
@@ -252,11 +253,19 @@ export class DirectoryRequirement implements PlacementRequirement {
         mayHaveContainer(task, view) &&
         this.#compareTask(task, view.nodes.get(task.node_id)).length > 0,
     );
-    return this.#remoteTasks.flatMap((task) => {
+    const nodes = [...view.nodes.values()];
+    this.#remoteWriters ??= nodes.flatMap((other) =>
+      this.#findLastWriters(other, nodes).map((holder) => ({ holder, other })),
+    );
+    const lastWriters = this.#remoteWriters.flatMap(({ holder, other }) =>
+      isSharedStorage(holder.overlap, [node], [other]) ? holder : [],
+    );
+    const running = this.#remoteTasks.flatMap((task) => {
       const otherNodes = task.node_id === node.id ? [] : [view.nodes.get(task.node_id) ?? []].flat();
       const holders = otherNodes.length > 0 ? this.#compareTask(task, otherNodes[0]) : [];
       return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], otherNodes));
     });
+    return [...running, ...lastWriters];
   }
 }
 
