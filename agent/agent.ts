@@ -48,12 +48,13 @@ export class Agent {
 
   constructor(options: AgentOptions) {
     const { nodeId, engine, findShortcomings, logHost, clock, log } = options;
+    const { signal } = this.#stopController;
     const tasks = this.#taskLookup;
     const onChange = (): void => this.sendDescription();
     const hostname = (): string => this.#engine.lastInfo?.hostname ?? nodeId;
     this.#options = options;
     this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
-    this.#engine = new EngineSubsystem(options, { onChange });
+    this.#engine = new EngineSubsystem(options, { onChange, signal });
     this.#session = new SessionSubsystem(options);
     this.#shortcomings = findShortcomings && new ShortcomingMonitor({ findShortcomings, onChange, clock, log });
     this.#logKeeper = logHost && new LogKeeper({ ...logHost, nodeId, hostname, engine, clock, log });
@@ -65,7 +66,7 @@ export class Agent {
       send: this.#session.send,
       onChange,
       onHostChange: () => this.#shortcomings?.recheck(),
-      signal: this.#stopController.signal,
+      signal,
     });
     this.#tunnels = this.#createTunnels();
     this.#data = new DataSubsystem(options, {
@@ -189,29 +190,26 @@ export class Agent {
   }
 
   #watchEngine(tasks: TaskSubsystem, signal: AbortSignal): Promise<void> {
-    return this.#engine.watch(
-      {
-        beforeUp: (info) => this.#data.open(info),
-        onReachable: (wasUpBefore) => {
-          // The engine may have fixed a shortcoming, or the shortcoming may have been that the engine was down.
-          if (wasUpBefore || this.#shortcomings?.lines.length) this.#shortcomings?.recheck();
-        },
-        onInfo: ({ imagesDir }) => {
-          void this.#images.watch(imagesDir, signal);
-          this.sendDescription();
-        },
-        onUp: (_, containers) => {
-          tasks.worker.handleEngineUp(containers);
-          this.#logKeeper?.handleEngineUp();
-        },
-        onEvent: (event) => tasks.worker.handleEngineEvent(event),
-        onStopping: ({ withHost }) => (withHost ? this.#announceStop('shutdown') : this.#announceEngineStop(tasks)),
-        onDown: () => {
-          if (!signal.aborted) this.#session.client.setDescription(undefined); // if aborted, the agent is just stopping
-        },
+    return this.#engine.watch({
+      beforeUp: (info) => this.#data.open(info),
+      onReachable: (wasUpBefore) => {
+        // The engine may have fixed a shortcoming, or the shortcoming may have been that the engine was down.
+        if (wasUpBefore || this.#shortcomings?.lines.length) this.#shortcomings?.recheck();
       },
-      signal,
-    );
+      onInfo: ({ imagesDir }) => {
+        void this.#images.watch(imagesDir, signal);
+        this.sendDescription();
+      },
+      onUp: (_, containers) => {
+        tasks.worker.handleEngineUp(containers);
+        this.#logKeeper?.handleEngineUp();
+      },
+      onEvent: (event) => tasks.worker.handleEngineEvent(event),
+      onStopping: ({ withHost }) => (withHost ? this.#announceStop('shutdown') : this.#announceEngineStop(tasks)),
+      onDown: () => {
+        if (!signal.aborted) this.#session.client.setDescription(undefined); // if aborted, the agent is just stopping
+      },
+    });
   }
 
   async #sampleUsage({ worker }: TaskSubsystem, signal: AbortSignal): Promise<void> {

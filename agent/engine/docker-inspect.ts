@@ -29,6 +29,7 @@ export interface EngineInfoResponse extends EngineStorage {
   Labels: string[] | null;
   Plugins: Record<string, string[] | null> | null;
   SecurityOptions?: string[] | null;
+  Swarm?: { NodeID?: string };
   LiveRestoreEnabled?: boolean;
   DefaultRuntime?: string;
   IndexServerAddress?: string;
@@ -80,6 +81,7 @@ export function toEngineInfo(response: EngineInfoResponse, apiVersion: string): 
     apiVersion,
     selinux: (response.SecurityOptions ?? []).includes('name=selinux'),
     liveRestore: response.LiveRestoreEnabled === true,
+    dockerSwarmNodeId: response.Swarm?.NodeID ?? '',
     defaultRuntime: response.DefaultRuntime ?? 'runc',
     firewall: response.FirewallBackend?.Driver ?? 'iptables',
     rootDir: response.DockerRootDir ?? '',

@@ -31,6 +31,8 @@ export interface EngineInfo {
   selinux: boolean;
   /** Whether containers keep running while the engine is stopped. */
   liveRestore: boolean;
+  /** The engine's node id in a Docker Swarm, or "" if it is not in swarm mode. */
+  dockerSwarmNodeId: string;
   /** Name of the runtime for containers that ask for none. */
   defaultRuntime: string;
   /**

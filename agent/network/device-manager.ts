@@ -6,12 +6,13 @@
  * running containers is not removed: the engine refuses, and the removal is retried. But if the bridge of a network is
  * gone, its containers reach nothing, and are disconnected.
  */
-import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { usesTunnel, getWireguardPort } from '../../model/network/encryption.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { Engine, EngineInfo, EngineNetworkDetails, EngineNetworkConfig } from '../engine/engine.js';
 import type { FaultTracker } from '../faults.js';
+import { explainBlockingNetworks } from '../former-swarm/blocked-networks.js';
 import { runForOutput, type CommandRunner } from './commands.js';
 import { safeLine } from '../../host/network/safe-line.js';
 import { MtuErrorRelay } from './mtu-errors.js';
@@ -215,7 +216,7 @@ export class DeviceManager {
       if (signal?.aborted) return;
       const name = networkNames.get(id) ?? id;
       await this.#runAndRecordFailure(state, { id, name }, async () => {
-        await this.#setUpNetwork(steps, networks);
+        await this.#setUpNetwork(steps, networks, plan.removeNetworks);
         const words = steps.ip.flatMap((line) => line.split(' '));
         for (const word of words) if (parseDeviceVni(word) !== undefined) state.replaced.add(word);
         this.#options.log.info({ network: name, isNew: steps.network !== undefined }, 'created or repaired a network');
@@ -231,24 +232,40 @@ export class DeviceManager {
   async #setUpNetwork(
     { evict, remove, clear, network, ip, sysctls }: NetworkSetupSteps,
     networks: readonly EngineNetworkDetails[],
+    unneededIds: readonly string[],
   ): Promise<void> {
     await this.#disconnectContainers(evict, networks);
     for (const id of remove) await this.#removeNetwork(id, networks);
     if (clear.length > 0) await this.#runIpBatch(clear);
-    if (network) await this.#createEngineNetwork(network, networks);
+    if (network) await this.#createEngineNetwork(network, networks, unneededIds);
     if (ip.length > 0) await this.#runIpBatch(ip);
     if (sysctls.length > 0) await this.#setSysctls(sysctls);
   }
   /** Throws NETWORK_HIDDEN if the new network conflicts with one that the engine does not list. */
-  async #createEngineNetwork(config: EngineNetworkConfig, networks: readonly EngineNetworkDetails[]): Promise<void> {
+  async #createEngineNetwork(
+    config: EngineNetworkConfig,
+    networks: readonly EngineNetworkDetails[],
+    unneededIds: readonly string[],
+  ): Promise<void> {
     try {
       await this.#options.engine.createNetwork(config);
     } catch (error) {
       const conflictingId = NETWORK_CONFLICT_PATTERN.exec(getErrorMessage(error))?.[1];
-      if (conflictingId === undefined || networks.some(({ id }) => id === conflictingId)) throw error;
+      if (conflictingId === undefined || networks.some(({ id }) => id === conflictingId))
+        throw await this.#withBlockers(
+          error,
+          networks.filter(({ id }) => unneededIds.includes(id)),
+        );
       const { rootDir } = await this.getEngineInfo();
       throw swarmError('NETWORK_HIDDEN', { file: `${rootDir}/network/files/local-kv.db` }, { cause: error });
     }
+  }
+  /** Adds to the engine's refusal what keeps a former swarm's networks in use, if anything does. */
+  async #withBlockers(error: unknown, unneeded: readonly EngineNetworkDetails[]): Promise<unknown> {
+    if (!hasCode(error, 'ENGINE_REFUSED')) return error;
+    const blockers = await explainBlockingNetworks(this.#options.engine, this.#options.nodeId, unneeded);
+    if (blockers === '') return error;
+    return swarmError('NETWORK_BLOCKED', { refusal: getErrorMessage(error), blockers }, { cause: error });
   }
   async #disconnectContainers(ids: readonly string[], networks: readonly EngineNetworkDetails[]): Promise<void> {
     const { engine, log } = this.#options;

@@ -1,10 +1,11 @@
-/** Follows the container engine: whether it is up, its latest info, and whether containerd responds. */
+/** Follows the container engine: whether it is up, its latest info, and the faults that it has. */
 import { must } from '../../lib/assert.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { KnownNodeFault } from '../../model/node/faults.js';
 import type { EngineInfo } from '../engine/engine.js';
 import { RuntimeMonitor } from '../engine/runtime-monitor.js';
 import { watchEngine, type EngineWatchOptions } from '../engine/watch.js';
+import { FormerSwarmMonitor } from '../former-swarm/monitor.js';
 import type { AgentOptions } from '../options.js';
 
 const ENGINE_BACKOFF = { first: 200, most: 5_000 };
@@ -20,11 +21,16 @@ export interface EngineHandlers extends Pick<EngineWatchOptions, 'onInfo' | 'onE
 export class EngineSubsystem {
   readonly runtime: RuntimeMonitor;
   readonly #options: AgentOptions;
+  readonly #signal: AbortSignal;
+  readonly #formerSwarm: FormerSwarmMonitor;
   #info: EngineInfo | undefined;
   #isUp = false;
 
-  constructor(options: AgentOptions, { onChange }: { onChange: () => void }) {
-    const { engine, clock, log } = options;
+  /** `signal` is aborted when the agent stops. */
+  constructor(options: AgentOptions, { onChange, signal }: { onChange: () => void; signal: AbortSignal }) {
+    const { engine, nodeId, clock, log } = options;
+    this.#signal = signal;
+    this.#formerSwarm = new FormerSwarmMonitor({ engine, nodeId, onChange, clock, log }, signal);
     this.#options = options;
     this.runtime = new RuntimeMonitor({ engine, clock, log, onChange });
   }
@@ -40,11 +46,11 @@ export class EngineSubsystem {
     return must(this.#info, 'facts of the engine, which has to be up before a task is prepared');
   }
   get faults(): readonly KnownNodeFault[] {
-    return this.runtime.faults;
+    return [...this.runtime.faults, ...this.#formerSwarm.faults];
   }
 
-  /** Runs until `signal` is aborted. */
-  watch({ onReachable, ...handlers }: EngineHandlers, signal: AbortSignal): Promise<void> {
+  /** Runs until the agent stops. */
+  watch({ onReachable, ...handlers }: EngineHandlers): Promise<void> {
     const { engine, nodeId, clock, random, log } = this.#options;
     const onInfo = (info: EngineInfo): void => {
       this.#info = info;
@@ -55,6 +61,7 @@ export class EngineSubsystem {
       onReachable(this.#info !== undefined);
       onInfo(info);
       handlers.onUp(info, containers);
+      this.#formerSwarm.handleEngineUp();
     };
     const onDown = (): void => {
       this.#isUp = false;
@@ -62,7 +69,10 @@ export class EngineSubsystem {
     };
     const backoff = new Backoff({ ...ENGINE_BACKOFF, random });
     const { runtime } = this;
-    return watchEngine({ engine, nodeId, clock, backoff, log, runtime, ...handlers, onInfo, onUp, onDown }, signal);
+    return watchEngine(
+      { engine, nodeId, clock, backoff, log, runtime, ...handlers, onInfo, onUp, onDown },
+      this.#signal,
+    );
   }
 
   /** Whether containers survive a stop of the engine. False if the engine does not say. */

@@ -94,6 +94,7 @@ export class FakeEngine implements Engine {
     apiVersion: '1.41',
     selinux: false,
     liveRestore: false,
+    dockerSwarmNodeId: '',
     defaultRuntime: 'runc',
     firewall: 'iptables',
     rootDir: '/nonexistent',

@@ -286,6 +286,19 @@ test('node rm --force warns of containers that keep running, on a node that was 
   assert.deepEqual(await fake.swarm(['node', 'rm', 'n2']), { code: 0, out: 'n2\n', err: '' });
 });
 
+test('node rm --force does not advise "swarm leave" on a host that is another node now', async () => {
+  const status = { state: 'ready', addr: '10.0.0.7' } as const;
+  const description = { hostname: 'host-7', data_path_addr: status.addr };
+  const faults = [{ code: 'former_swarm', text: '1 container', advice: 'Run "docker rm a"' }];
+  fake.nodes.set('old', makeNode({ id: 'old', created_at: '2026-01-01T00:00:00Z', status, description }));
+  const successor = { id: 'new', created_at: '2026-01-02T00:00:00Z', status, description: { ...description, faults } };
+  fake.nodes.set('new', makeNode(successor));
+  assert.match((await fake.swarm(['node', 'rm', '--force', 'new'])).err, /run "swarm leave" on that node/);
+  fake.nodes.set('new', makeNode(successor));
+  const { err } = await fake.swarm(['node', 'rm', '--force', 'old']);
+  assert.equal(err, 'Warning: its host is node host-7 now, and still has 1 container. Run "docker rm a".\n');
+});
+
 test('without a daemon the error says what to do; for an unknown command it suggests the right one', async () => {
   const gone = await fake.swarm(['--host', 'unix:///nowhere/swarm.sock', 'service', 'ls']);
   assert.equal(gone.code, 1);

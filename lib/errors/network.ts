@@ -4,6 +4,7 @@ import { defineError } from './row.js';
 export const networkErrors = {
   NETWORK_MISSING: defineError('this node does not know network {id} yet', 'FAILED_PRECONDITION', { retryable: true }),
   NETWORK_UNUSABLE: defineError('this node cannot create network {name}: {detail}', 'FAILED_PRECONDITION'),
+  NETWORK_BLOCKED: defineError('{refusal}. {blockers}', 'FAILED_PRECONDITION'),
   NETWORK_HIDDEN: defineError(
     'Docker Engine stopped while it created this network. Now it refuses the network, though it does not list it. To clear this, stop the engine, delete {file}, and start the engine. This also deletes the networks that you made with "docker network create"',
     'FAILED_PRECONDITION',

@@ -114,6 +114,25 @@ test('health: a task that stays on a node that is down is not said to be gone wh
   }
 });
 
+test('health: a node whose address another node has taken is to be removed, after its containers', async () => {
+  const world = await AlertWorld.start();
+  const addr = '10.0.0.7';
+  await world.setNode('n1', { status: { state: 'down', addr, down_since: formatRfc3339(world.clock.now()) } });
+  const faults = [{ code: 'former_swarm', text: '1 container', detail: '', advice: 'Run "docker rm a"' }];
+  await world.setNode('n2', {
+    status: { state: 'ready', addr },
+    description: { hostname: 'n2', data_path_addr: addr, faults },
+  });
+  await world.settle();
+  assert.deepEqual(
+    (await healthOf(world)).troubles.map(({ advice }) => advice),
+    [
+      'Its address now belongs to node n2 (n2). Unless a host has only changed its address, remove the old containers that still run there, then use "swarm node rm n1"',
+      'Run "docker rm a"',
+    ],
+  );
+});
+
 test('health: tasks without a place or their data, full nodes, managers and backups', async () => {
   const world = await AlertWorld.start();
   await world.addService('big', shop('big', 'app:1'));

@@ -48,7 +48,7 @@ const NETWORK_BREAKING_CODES = ['route_diverted', 'firewall_refused'];
  * problems that would explain it.
  */
 const FAULT_CAUSES: Record<string, readonly string[]> = {
-  network_failed: START_BLOCKING_CODES,
+  network_failed: [...START_BLOCKING_CODES, 'former_swarm'],
   daemon_failing: ['manager_unreachable', 'disk_exhausted'],
 };
 

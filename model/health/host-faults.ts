@@ -1,7 +1,7 @@
 /**
  * The health rules (the checks behind alerts and `swarm status`) for "faults": lasting problems that nodes report about
- * themselves. The node knows the cause and the remedy, so it supplies most of the text. The fault code `degraded` only
- * means that an optional feature is missing.
+ * themselves. The node knows the cause and the remedy, so it supplies most of the text. The fault code `degraded` is for
+ * what breaks nothing, such as a missing optional feature.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -19,6 +19,7 @@ const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> =
   network_failed: (node) => `node ${node} cannot set up its networks`,
   daemon_failing: (node) => `a part of swarmd keeps failing on node ${node}`,
   host_check_failed: (node) => `node ${node} fails a host check`,
+  former_swarm: (node) => `containers of a former swarm still run on node ${node}`,
 };
 const NOTES_MAX = 5;
 

@@ -8,6 +8,8 @@ import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Task } from '../../proto/types.js';
+import { indexAddressOwners } from '../node/address-owner.js';
+import { listNodeFaults } from '../node/faults.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import { isMajoritySilent, isSuspect } from '../node/suspicion.js';
 import { getNodeReason } from '../reasons.js';
@@ -58,6 +60,9 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
     return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
   const listed = nodes.slice(0, LISTED_NODES_MAX);
   const names = listed.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
+  const newOwners = nodes.map(indexAddressOwners(view.nodes.values())).filter((node) => node !== undefined);
+  if (newOwners.length > 0 && newOwners.length === nodes.length)
+    return adviseOnReplacedNodes(listed, newOwners, steps, names);
   const removal = listed.some(({ manager_status }) => manager_status)
     ? `use "swarm node rm --force ${names}", and then add or promote a manager`
     : `use "swarm node rm ${names}"`;
@@ -67,6 +72,22 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
       : 'Check its host, its swarmd and its network. If it is';
   const records = listed.map((node) => adviseOnStaleDnsRecords(node, view)).join('');
   return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
+}
+
+/** `names` are the arguments of `node rm`. The old tasks may still run, so they must stop before others replace them. */
+function adviseOnReplacedNodes(
+  nodes: readonly Node[],
+  newOwners: readonly Node[],
+  steps: readonly string[],
+  names: string,
+): string {
+  const subject = nodes.length > 1 ? 'Their addresses now belong to the nodes' : 'Its address now belongs to node';
+  const owners = formatShortList(newOwners.map((node) => `${getNodeName(node)} (${node.id})`));
+  const hasOldContainers = newOwners.some((node) => listNodeFaults(node, 'former_swarm').length > 0);
+  const force = nodes.some(({ manager_status }) => manager_status) ? '--force ' : '';
+  const cleanup = hasOldContainers ? ['remove the old containers that still run there'] : [];
+  const allSteps = [...cleanup, ...steps, `use "swarm node rm ${force}${names}"`];
+  return `${subject} ${owners}. Unless a host has only changed its address, ${allSteps.join(', then ')}`;
 }
 
 /**

@@ -109,6 +109,7 @@ const NODE_RULES = [
     waits: 20,
     find: createFaultRule('host_check_failed'),
   },
+  { code: 'former_swarm', topic: 'leftovers', severity: 'warning', waits: 4, find: createFaultRule('former_swarm') },
   { code: 'node_copied', topic: 'clone', severity: 'warning', waits: 4, find: findClonedNode },
   { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: findBrokenPaths },
   { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: findUnreachableNode },

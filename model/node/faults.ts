@@ -17,6 +17,7 @@ export const FAULT_CODES = [
   'network_failed',
   'daemon_failing',
   'host_check_failed',
+  'former_swarm',
   'degraded',
 ] as const;
 export type FaultCode = (typeof FAULT_CODES)[number];

@@ -30,6 +30,7 @@ import { KeyFile } from '../keys/key-file.js';
 import { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
 import { prepareStateDirectory } from '../state/directory.js';
+import { listFormerSwarmWarnings } from './former-swarm.js';
 import type { HostMembership } from './membership.js';
 import { createNodeState } from './new-state.js';
 
@@ -49,6 +50,7 @@ export async function initSwarm(membership: HostMembership, request: InitRequest
     manager_join_token,
     advertise_addr: member.state.advertiseAddr,
     unlock_key: cluster.unlock_key.length > 0 ? formatUnlockKey(cluster.unlock_key) : '',
+    warnings: await listFormerSwarmWarnings(membership.dependencies, member.identity.current.nodeId),
   };
 }
 

@@ -21,6 +21,7 @@ import { requestInitialIdentity, withNodeCa } from '../identity/join.js';
 import { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
 import { prepareStateDirectory } from '../state/directory.js';
+import { listFormerSwarmWarnings } from './former-swarm.js';
 import type { HostMembership } from './membership.js';
 import { createNodeState } from './new-state.js';
 
@@ -41,7 +42,8 @@ export async function joinSwarm(membership: HostMembership, request: JoinRequest
     await waitUntilJoined(member);
   }
   const { nodeId, role } = member.identity.current;
-  return { node_id: nodeId, role, known_already: existingMember !== undefined };
+  const warnings = await listFormerSwarmWarnings(membership.dependencies, nodeId);
+  return { node_id: nodeId, role, known_already: existingMember !== undefined, warnings };
 }
 
 /**

@@ -18,6 +18,7 @@ import { listOtherManagers } from '../address/known-managers.js';
 import { KeyFile } from '../keys/key-file.js';
 import { toLogDamagedError, toRestoreError } from '../state/damage.js';
 import { hasLostNodeFile, getRaftFolder, saveNodeState, setStateAside } from '../state/directory.js';
+import { listFormerSwarmWarnings } from './former-swarm.js';
 import { INIT_WAIT_MS } from './init.js';
 import type { HostMembership } from './membership.js';
 import { buildSoleManagerState, rebuildAsSoleManager, recreateNodeState, restoreCluster } from './rebuild-state.js';
@@ -79,7 +80,9 @@ export async function restoreSwarm(
     const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), setDamagedStateAside);
     await membership.resumeOrExit(options.unlock_key === '' ? undefined : parseUnlockKey(options.unlock_key));
     await assertManagerRunning(membership);
-    return { ...restored, warnings: await listVolumeWarnings(membership) };
+    const { nodeId } = must(membership.member, 'the member that was resumed').identity.current;
+    const leftoverWarnings = await listFormerSwarmWarnings(dependencies, nodeId);
+    return { ...restored, warnings: [...(await listVolumeWarnings(membership)), ...leftoverWarnings] };
   } catch (error) {
     throw toRestoreError(error, setAsideFolder);
   }

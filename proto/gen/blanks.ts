@@ -520,7 +520,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "InitRequest": () => ({ default_addr_pool: [], listen_addr: "", advertise_addr: "", data_path_addr: "", data_path_port: 0, availability: "active", spec: null, force_new_cluster: false, default_addr_pool_mask_length: 0, ipv6: false }),
   "InitResponse": () => ({ former_managers: [], warnings: [], node_id: "", worker_join_token: "", manager_join_token: "", advertise_addr: "", unlock_key: "" }),
   "JoinRequest": () => ({ remote_addr: "", token: "", listen_addr: "", advertise_addr: "", data_path_addr: "", availability: "active" }),
-  "JoinResponse": () => ({ node_id: "", role: "worker", known_already: false }),
+  "JoinResponse": () => ({ warnings: [], node_id: "", role: "worker", known_already: false }),
   "LeaveRequest": () => ({ force: false }),
   "LeaveResponse": () => ({ warnings: [], notice: "" }),
   "UnlockRequest": () => ({ unlock_key: "" }),

@@ -3,6 +3,9 @@
  * them.
  */
 import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
+import { collectItems } from '../../../lib/listing.js';
+import { indexAddressOwners } from '../../../model/node/address-owner.js';
+import { listNodeFaults } from '../../../model/node/faults.js';
 import { listRemovedNodeFolderWarnings } from '../../../model/warnings/data-left.js';
 import { listNodeRemovalWarnings, listRescueAdvice } from '../../../model/warnings/node-removal.js';
 import { fetchVolumeContext } from '../../../model/warnings/volume-context.js';
@@ -28,14 +31,15 @@ export const addCommand: AddCommand = (command, app) => {
         const code = await runForEach(app, refs, async (ref) => {
           const node = await app.cluster.getNode({ ref });
           const { warnings, rescue } = await collectDataWarnings(app, node);
+          const newOwner = await fetchNewAddressOwner(app, node);
           await removeWithConsent(app, ref, force, yes).catch((error: unknown) => {
-            isAnyNodeUp ||= hasCode(error, 'NODE_NOT_DOWN');
+            isAnyNodeUp ||= hasCode(error, 'NODE_NOT_DOWN') && !newOwner;
             if (hasCode(error, 'NODE_NOT_DOWN') || hasCode(error, 'NODE_IS_MANAGER'))
               forceWarnings.push(...warnings, ...rescue);
             throw error;
           });
           app.io.out(`${ref}\n`);
-          warn(node.status.state === 'ready' ? [formatStillRunningWarning(getNodeName(node)), ...warnings] : warnings);
+          warn([...listRunningContainerWarnings(node, newOwner), ...warnings]);
         });
         warn(forceWarnings);
         if (isAnyNodeUp) app.io.err('Run "swarm leave" on the node first. If you cannot, use --force.\n');
@@ -67,6 +71,22 @@ async function collectDataWarnings(app: App, node: Node): Promise<{ warnings: st
   return { warnings, rescue: listRescueAdvice(node, volumeContext) };
 }
 
-/** The managers reject the agent of a removed node, but the agent does not stop its containers. */
-const formatStillRunningWarning = (name: string): string =>
-  `node ${name} is still running, and so are its containers. To stop them, run "swarm leave" on that node.`;
+async function fetchNewAddressOwner(app: App, node: Node): Promise<Node | undefined> {
+  const { nodes } = await app.cluster.listNodes({ filters: {} });
+  return indexAddressOwners(await collectItems(nodes))(node);
+}
+
+/**
+ * The managers reject the agent of a removed node, but the agent does not stop its containers. On a host that is another
+ * node now, `swarm leave` would remove the wrong ones.
+ */
+function listRunningContainerWarnings(node: Node, newOwner: Node | undefined): string[] {
+  if (newOwner)
+    return listNodeFaults(newOwner, 'former_swarm').map(
+      ({ text, advice }) => `its host is node ${getNodeName(newOwner)} now, and still has ${text}. ${advice}.`,
+    );
+  if (node.status.state !== 'ready') return [];
+  return [
+    `node ${getNodeName(node)} is still running, and so are its containers. To stop them, run "swarm leave" on that node.`,
+  ];
+}

@@ -42,7 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
         ...toAddressFields(options),
       };
       await startDaemonIfNeeded(app, 'join', options);
-      const { node_id, role, known_already } = await callUnary(app.local, 'Join', request, {
+      const { node_id, role, known_already, warnings } = await callUnary(app.local, 'Join', request, {
         timeoutMs: JOIN_TIMEOUT_MS,
       });
       app.io.out(
@@ -51,6 +51,7 @@ export const addCommand: AddCommand = (command, app) => {
               (role === 'worker' ? `To make it a manager, run "swarm node promote ${node_id}" on a manager.\n` : '')
           : `This node joined a swarm as a ${role}.\n`,
       );
+      for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
     }),
   );
 };

@@ -56,4 +56,55 @@ test('damage: the only manager recovers from lost files and a damaged log, and i
       ),
     );
   });
+
+  await chapter(
+    'the containers of a forgotten swarm are named, and the command that status gives removes them',
+    async () => {
+      const createDatabase = async (): Promise<void> => {
+        await cluster.on('h2', 'network', 'create', '-d', 'overlay', 'back');
+        const options = ['--detach', '--name', 'db', '--network', 'back', '--stop-grace-period', '1s'];
+        const program = ['busybox', 'sh', '-c', 'echo start >> /data/log; sleep 100000'];
+        await cluster.on('h2', 'service', 'create', ...options, '--mount', 'src=data,dst=/data', ...program);
+      };
+      const readLog = async (): Promise<string> => (await cluster.tryOn('h2', 'exec', 'db', 'cat', '/data/log')).stdout;
+      await createDatabase();
+      await until('the database runs', async () => (await readLog()) === 'start\n');
+      await lab.kill('h2', 'swarmd');
+      await lab.must('h2', ['sh', '-c', `rm -r ${STATE}/*`]);
+      await lab.startSwarmd('h2');
+      const { stderr } = await cluster.tryOn('h2', 'init', '--advertise-addr', cluster.address('h2'));
+      assert.match(
+        stderr,
+        /a former swarm has left 2 containers \(2 running: db\.1\.\w+, web\.\S+\) and the network back\./,
+      );
+      const command = /run "(docker [^"]+)"/.exec(stderr)?.[1] ?? assert.fail(stderr);
+      await createDatabase();
+      await until('the error of the task names the command', async () =>
+        (await cluster.on('h2', 'service', 'ps', '--no-trunc', 'db')).includes(command),
+      );
+      const { stdout: status } = await cluster.tryOn('h2', 'status');
+      assert.ok(
+        status.includes('containers of a former swarm still run on node h2') && status.includes(command),
+        status,
+      );
+      await lab.must('h2', ['sh', '-c', command]);
+      await until('the database runs again, on its data', async () => (await readLog()) === 'start\nstart\n');
+      await until(
+        'status no longer names them',
+        async () => !(await cluster.tryOn('h2', 'status')).stdout.includes('former swarm'),
+      );
+    },
+  );
+
+  await chapter('a host that has joined again does not answer for its old node', async () => {
+    const oldId = (await cluster.on('h1', 'node', 'inspect', '--format', '{{.ID}}', 'h2')).trim();
+    const token = (await cluster.on('h1', 'join-token', '-q', 'worker')).trim();
+    assert.match((await cluster.tryOn('h1', 'status')).stdout, /Its host answers/);
+    await cluster.on('h2', 'leave', '--force');
+    await cluster.on('h2', 'join', '--token', token, `${cluster.address('h1')}:2377`);
+    await until('status says to remove the old node', async () => {
+      const { stdout } = await cluster.tryOn('h1', 'status');
+      return !stdout.includes('Its host answers') && stdout.includes(`"swarm node rm ${oldId}"`);
+    });
+  });
 });

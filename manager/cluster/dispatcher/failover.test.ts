@@ -243,6 +243,27 @@ test('fail-over: a new leader notices when the host of a node that is down stops
   assert.deepEqual([status().state, status().host_reachable], ['down', false]);
 });
 
+for (const when of ['before', 'after'] as const) {
+  test(`fail-over: a new node does not answer for the old node at its address, joined ${when} that is down`, async () => {
+    const { clock, store, probes, join, keepAlive } = await cluster({
+      action: 'create',
+      kind: 'cluster',
+      object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }),
+    });
+    const status = () => must(store.view.nodes.get('n1'), 'n1').status;
+    await keepAlive('n2');
+    probes.set('10.0.0.1:2377', 'closed');
+    (await join('n1')).session.onClose();
+    await clock.advance(when === 'before' ? 100 : 20_000);
+    assert.equal(status().host_reachable, when === 'after');
+    const { addr } = status();
+    const object = makeNode({ id: 'new', status: { state: 'ready', addr }, description: { data_path_addr: addr } });
+    await store.update(() => [{ action: 'create', kind: 'node', object }]);
+    await clock.advance(when === 'before' ? 20_000 : 500);
+    assert.deepEqual([status().state, status().host_reachable], ['down', false]);
+  });
+}
+
 test('fail-over: a node whose hello takes the manager long does not count as silent', async () => {
   const { clock, store, raft, sessions, stateOf } = await cluster(newNode('n3', 'ready'));
   let confirm = (): void => undefined;

@@ -6,6 +6,7 @@
  * `down_after` setting, and the rate limit allows it (eviction-limiter.ts).
  */
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { indexAddressOwners } from '../../../model/node/address-owner.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { computeSlowdown } from '../sessions/timing.js';
@@ -166,6 +167,7 @@ export class FailureDetector {
     const timeouts = computeTimeouts(view, period(), delay());
     const slowdown = computeSlowdown(delay());
     const probeInterval = period() * slowdown;
+    const findNewOwner = indexAddressOwners(view.nodes.values());
     const failed: [Node, SilentNode][] = [];
     for (const [id, silent] of this.#nodes) {
       const node = view.nodes.get(id);
@@ -176,8 +178,11 @@ export class FailureDetector {
       silent.countedAt = now;
       silent.duration += Math.min(elapsed, TICK + delay());
       silent.weightedDuration += Math.min(elapsed / slowdown, TICK);
-      if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
-      if (silent.isEvicted) this.#checkHost(id, silent);
+      // Another node at this address would answer the probes in the place of this one.
+      const isReplaced = !silent.isConnected && findNewOwner(node) !== undefined;
+      if (isReplaced) silent.evidence.state = 'gone';
+      else if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
+      if (silent.isEvicted) this.#checkHost(id, silent, isReplaced ? 0 : OUTAGE_MAX);
       else if (this.#checkFailure(id, silent, timeouts, slowdown)) failed.push([node, silent]);
       else if (silent.duration >= getSuspicionTime(toSilence(silent), timeouts)) this.#suspect(id, silent);
     }
@@ -245,9 +250,9 @@ export class FailureDetector {
     silent.suspicion = reason;
     this.#options.onSuspect(nodeId, reason);
   }
-  #checkHost(nodeId: string, silent: SilentNode): void {
+  #checkHost(nodeId: string, silent: SilentNode, outageMax: Millis): void {
     silent.hostLostAt = isHostUp(silent.evidence.state) ? undefined : (silent.hostLostAt ?? this.#now);
-    if (this.#now - (silent.hostLostAt ?? Infinity) < OUTAGE_MAX) return;
+    if (this.#now - (silent.hostLostAt ?? Infinity) < outageMax) return;
     this.#nodes.delete(nodeId);
     this.#options.onHostGone(nodeId);
   }

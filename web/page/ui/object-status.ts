@@ -31,6 +31,7 @@ export const RULE_LABELS: Record<string, string> = {
   network_failed: 'Network failed',
   daemon_failing: 'Daemon fails',
   host_check_failed: 'Check failed',
+  former_swarm: 'Old containers',
   node_copied: 'Cloned',
   path_broken: 'Path broken',
   disk_exhausted: 'Disk full',

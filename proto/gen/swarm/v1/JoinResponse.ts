@@ -6,10 +6,12 @@ export interface JoinResponseInput {
   'node_id'?: (string);
   'role'?: (_swarm_v1_NodeSpec_RoleInput);
   'known_already'?: (boolean);
+  'warnings'?: (string)[];
 }
 
 export interface JoinResponse {
   'node_id': (string);
   'role': (_swarm_v1_NodeSpec_Role);
   'known_already': (boolean);
+  'warnings': (string)[];
 }
