@@ -35,11 +35,6 @@ const matchDependency =
   };
 
 export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
-  'tmpfs-volume-on-two-nodes': {
-    description: 'Services that share a volume with "type: tmpfs" run on different nodes, and share nothing',
-    matches: (violation) =>
-      violation.rule === 'separated volume' && violation.directories.every((each) => each.includes(':tmpfs/')),
-  },
   'conversion-without-hold': {
     description: 'A conversion of folders pauses services without holding their requests, whatever its forecast says',
     matches: (violation, history) =>

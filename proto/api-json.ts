@@ -128,6 +128,7 @@ const NEVER_SHOWN = new Set([
   'extra_start_time',
   'start_overrun',
   'checks_ports',
+  'shares_tmpfs',
   'awaits_port',
   'quick_checks',
   'unconfirmed',

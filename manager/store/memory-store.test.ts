@@ -279,6 +279,7 @@ test('an update of a task can change each field that may change, to any value an
     follows: 't9',
     extra_start_time: 7,
     checks_ports: true,
+    shares_tmpfs: true,
     quick_checks: 'from_start',
     owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],

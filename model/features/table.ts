@@ -359,6 +359,8 @@ export const WRITE_EVIDENCE_LEVEL = 22;
 export const REPLACEMENTS_LEVEL = 20;
 /** From this level on, the status of a node that is down says whether its host answers. */
 export const HOST_REACHABLE_LEVEL = 19;
+/** From this level on, a task says that the other users of its tmpfs volumes may be moved to its node. */
+export const TMPFS_GROUPS_LEVEL = 22;
 /**
  * From this level on, a specification says whether its update order (start-first or stop-first) was chosen by the user,
  * or is a default.

@@ -9,6 +9,7 @@ import { listDirectoryMounts } from '../directories/directory.js';
 import { hasSameDirectories } from '../directories/write-records.js';
 import { fetchForecastOrEmpty } from '../service/forecast.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
+import { listTmpfsVolumes } from '../volume/tmpfs.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 /**
@@ -19,11 +20,12 @@ export async function listDataDirectoryWarnings(
   { services, forecast }: ProposedChanges,
   access: WarningRuleAccess,
 ): Promise<string[]> {
-  const changed = services.filter(
-    ({ spec, before }) =>
-      listDirectoryMounts(buildFirstSlotTask(spec)).length > 0 &&
-      !(before && isSameMessage(listMounts(spec), listMounts(before)) && hasSameDirectories(spec, before)),
-  );
+  const changed = services.filter(({ spec, before }) => {
+    const task = buildFirstSlotTask(spec);
+    if (listTmpfsVolumes(task).length > 0) return true; // new constraints may separate the volume's users
+    if (listDirectoryMounts(task).length === 0) return false;
+    return !(before && isSameMessage(listMounts(spec), listMounts(before)) && hasSameDirectories(spec, before));
+  });
   const { dataProblems } =
     forecast ??
     (await fetchForecastOrEmpty(

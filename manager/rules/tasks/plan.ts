@@ -246,6 +246,9 @@ export class ReconcilePlan implements ReconcileContext {
   giveUpMove(task: Task, move_failure: string): void {
     this.#update(task, { move_failure });
   }
+  requestRelocation(task: Task, relocation: NonNullable<Task['relocation']>): void {
+    this.#update(task, { relocation });
+  }
   /** Cancels the request to move the task to another node. */
   cancelRelocation(task: Task): void {
     this.#update(task, { relocation: null });

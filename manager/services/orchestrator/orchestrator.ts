@@ -21,6 +21,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { listTmpfsPeers } from '../../rules/placement/tmpfs-group.js';
 import type { ReconcileContext, ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
@@ -115,6 +116,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       /** The service whose network namespace this one joins. */
       const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
       if (owner) this.enqueue(owner.id);
+      for (const peer of listTmpfsPeers(object, this.options.store.view)) this.enqueue(peer.id);
       if (action === 'remove') this.#globalServices.delete(object.id);
     },
     task: (event) => {

@@ -7,6 +7,7 @@
  * - slot-version.ts: which version a slot runs while an update waits or is paused
  * - relocate.ts: moves to other nodes
  * - pods.ts: services that share a network namespace
+ * - tmpfs-moves.ts: services that share a tmpfs volume
  * - canary.ts: canaries, which are tasks of a new version that run beside those of the old ("stable") version
  * - update.ts, update-progress.ts and update-status.ts: rolling updates
  * - prepare-ahead.ts: the next batch of an update
@@ -37,6 +38,7 @@ import { relocateService } from './relocate.js';
 import { carryOverTasks, endScheduledRun, applySchedule, isBetweenRuns } from './job-schedule.js';
 import { stopTask } from './slot.js';
 import { reconcileStopped } from './stopped.js';
+import { requestTmpfsMove } from './tmpfs-moves.js';
 import { countTurnsTaken } from './update-progress.js';
 import { setUpdateStartTime, forgetPreviousSpec, reconcileUpdate } from './update.js';
 import { clearEndedWaits } from './voluntary-stop.js';
@@ -119,6 +121,7 @@ function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
   // continues here.
   if (plan.changes.length > 0) return;
   if (hasCanaries) return reconcileCanaries(plan, service, slots);
+  if (requestTmpfsMove(plan, service)) return;
   relocateService(plan, service, slots, () => countTurnsTaken(plan, service, slots));
   if (plan.changes.length > 0 || plan.waits) return;
   const wasDeferred = isUpdateDeferred(service);

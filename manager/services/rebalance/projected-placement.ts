@@ -6,6 +6,7 @@ import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { NodeInfo } from '../../rules/placement/node-info.js';
+import { listTmpfsPeers } from '../../rules/placement/tmpfs-group.js';
 import { isInPod } from '../../rules/tasks/pods.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
@@ -45,6 +46,7 @@ export class ProjectedPlacement {
    */
   listMovableTasks(service: Service): Map<string, Task[]> {
     if (isInPod(service, this.view)) return new Map(); // tasks that share its network namespace would stop too
+    if (listTmpfsPeers(service, this.view).length > 0) return new Map();
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isDesiredToRun(task) || !isRunningAndReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isSchedulable(task.node_id) || isTaskOutdated(task, service, this.view)) return false;

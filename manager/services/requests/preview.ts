@@ -29,6 +29,7 @@ import { findPortConflict } from '../../store/ports.js';
 import { findRouteConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
 import { simulateChanges } from '../scheduler/preview.js';
+import { listTmpfsWarnings } from './tmpfs-warnings.js';
 
 /**
  * Predicts the effect of service specifications, and rejects them if applying them would fail. However, secrets,
@@ -106,7 +107,7 @@ export function* previewServiceChanges(
   return {
     services,
     downtimes,
-    data_problems,
+    data_problems: [...data_problems, ...listTmpfsWarnings(view, { ...request, specs })],
     ingress_addresses_missing: yield* countMissingIngressAddresses(view, specs, services),
   };
 }

@@ -8,18 +8,22 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
+import { TMPFS_GROUPS_LEVEL } from '../../../model/features/table.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { needsAddresses } from '../../../model/network/needs.js';
 import { findIsolatedNodes } from '../../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { findDirectoryRequirement } from '../../rules/placement/directory-requirement.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { findOlderDataError, getDataSwitchFields } from '../../rules/placement/older-data-requirement.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
+import { listTmpfsPreferences } from '../../rules/placement/tmpfs-group.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
 import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
 import { hasUncheckedPaths, findHostPathPlacement } from '../../rules/volumes/host-path-placement.js';
@@ -146,11 +150,11 @@ class SchedulingPass {
     return this.decisions.length >= this.#decisionsMax;
   }
 
-  /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
+  /** Assigns tasks to the node with their data or their tmpfs group, if they fit there. This comes before any ranking. */
   *placeOnDataNodes(group: PendingTaskGroup): PausableWork {
     const { sample } = group;
     if (this.#isAwaitingHostPathChecks(sample)) return;
-    const preferred = findHostPathPlacement(sample, this.#draft)?.listPreferredNodeSets() ?? [];
+    const preferred = this.#listNodePreferences(sample);
     if (listLocalVolumes(sample.spec).length + preferred.length === 0) return;
     const requirements = this.#getRequirements(sample);
     yield* forEachInSteps(group.listTasks(), (task) => {
@@ -159,8 +163,19 @@ class SchedulingPass {
         return;
       const isEligible = (info: NodeInfo): boolean =>
         placement.allows(info.id) && placement.suitsAllServices(info.node) && this.#fits(task, requirements, info);
-      preferred.some((ids) => this.#chooseOne(task, requirements, (info) => ids.has(info.id) && isEligible(info)));
+      preferred.some((prefers) =>
+        this.#chooseOne(task, requirements, (info) => prefers(info.node) && isEligible(info)),
+      );
     });
+  }
+
+  /** Best first. Host paths have data, so a tmpfs group only chooses among the nodes that they prefer equally. */
+  #listNodePreferences(task: Task): ((node: Node) => boolean)[] {
+    const byTmpfs = listTmpfsPreferences(task, this.#draft);
+    const byPaths = (findHostPathPlacement(task, this.#draft)?.listPreferredNodeSets() ?? []).flatMap((ids) =>
+      [...byTmpfs, () => true].map((prefers) => (node: Node) => ids.has(node.id) && prefers(node)),
+    );
+    return [...byPaths, ...byTmpfs];
   }
 
   *place(group: PendingTaskGroup): PausableWork {
@@ -420,6 +435,7 @@ class SchedulingPass {
       assigned_generic_resources,
       expects_image,
       ...getDataSwitchFields(task, info.node, this.#draft),
+      shares_tmpfs: listTmpfsVolumes(task).length > 0 && getClusterLevel(this.#state.view) >= TMPFS_GROUPS_LEVEL,
       ...expected,
       status,
     };

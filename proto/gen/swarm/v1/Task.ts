@@ -129,6 +129,7 @@ export interface TaskInput {
   'prepared_ahead'?: (boolean);
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
+  'shares_tmpfs'?: (boolean);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -178,4 +179,5 @@ export interface Task {
   'prepared_ahead': (boolean);
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
+  'shares_tmpfs': (boolean);
 }
