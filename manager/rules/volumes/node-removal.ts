@@ -24,7 +24,9 @@ export function checkRemovalConsent(view: StoreView, node: Node, request: Remove
   const isStrict = cluster !== undefined && hasDefault(cluster, 'node_removal_asks');
   if (isAccepted || (force && !isStrict)) return;
   const [first, ...others] = [...describeWriters(view, node), ...(isStrict ? describeFolders(view, node) : [])];
-  if (first !== undefined) throw swarmError('NODE_HAS_DATA', { why: [first, ...others.map(capitalize)].join('. ') });
+  if (first === undefined) return;
+  const hint = request.accept_data_risk === undefined ? ['To remove the node anyway, use --force'] : [];
+  throw swarmError('NODE_HAS_DATA', { why: [first, ...others.map(capitalize), ...hint].join('. ') });
 }
 
 function describeWriters(view: StoreView, node: Node): string[] {
