@@ -55,7 +55,8 @@ test('former swarm: the fault becomes a note when the containers stop, and ends 
   const published: string[][] = [];
   const onChange = (): void => void published.push(monitor.faults.map(({ code, text }) => `${code}: ${text}`));
   const monitor = new FormerSwarmMonitor({ engine, nodeId: 'self', onChange, clock, log: silentLog }, stop.signal);
-  monitor.handleEngineUp();
+  await monitor.open();
+  assert.equal(published.length, 1);
   await clock.advance(20_000);
   await Promise.all([engine.stopContainer(id, 0), clock.advance(5_000)]);
   await engine.removeContainer(id);

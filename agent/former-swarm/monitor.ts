@@ -4,6 +4,7 @@ import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { resolvesWithin } from '../../lib/timeout.js';
 import type { KnownNodeFault } from '../../model/node/faults.js';
 import type { Engine } from '../engine/engine.js';
 import { adviseOnLeftovers, describeLeftovers, findLeftovers, type FormerSwarmLeftovers } from './leftovers.js';
@@ -11,6 +12,8 @@ import { adviseOnLeftovers, describeLeftovers, findLeftovers, type FormerSwarmLe
 /** Short while they run, because the user waits for the problem to end. */
 const RUNNING_INTERVAL: Millis = 5_000;
 const STOPPED_INTERVAL: Millis = 60_000;
+/** A container that hangs must not keep the node from its session. */
+const FIRST_CHECK_WAIT: Millis = 2_000;
 
 interface FormerSwarmMonitorOptions {
   engine: Engine;
@@ -35,8 +38,12 @@ export class FormerSwarmMonitor {
     return this.#faults;
   }
 
-  handleEngineUp(): void {
-    this.#worker.start('idle').wake();
+  /**
+   * Call this before the node describes itself, each time the engine comes up. The managers read the absence of the
+   * fault as proof that the earlier node's tasks have stopped.
+   */
+  async open(): Promise<void> {
+    await resolvesWithin(this.#options.clock, FIRST_CHECK_WAIT, this.#worker.start('idle').wakeAndWait());
   }
 
   async #check(): Promise<NextRun> {

@@ -61,7 +61,9 @@ export class EngineSubsystem {
       onReachable(this.#info !== undefined);
       onInfo(info);
       handlers.onUp(info, containers);
-      this.#formerSwarm.handleEngineUp();
+    };
+    const beforeUp = async (info: EngineInfo): Promise<void> => {
+      await Promise.all([handlers.beforeUp(info), this.#formerSwarm.open()]);
     };
     const onDown = (): void => {
       this.#isUp = false;
@@ -70,7 +72,7 @@ export class EngineSubsystem {
     const backoff = new Backoff({ ...ENGINE_BACKOFF, random });
     const { runtime } = this;
     return watchEngine(
-      { engine, nodeId, clock, backoff, log, runtime, ...handlers, onInfo, onUp, onDown },
+      { engine, nodeId, clock, backoff, log, runtime, ...handlers, beforeUp, onInfo, onUp, onDown },
       this.#signal,
     );
   }

@@ -117,7 +117,9 @@ test('health: a task that stays on a node that is down is not said to be gone wh
 test('health: a node whose address another node has taken is to be removed, after its containers', async () => {
   const world = await AlertWorld.start();
   const addr = '10.0.0.7';
-  await world.setNode('n1', { status: { state: 'down', addr, down_since: formatRfc3339(world.clock.now()) } });
+  await world.setNode('n1', {
+    status: { state: 'down', host_reachable: true, addr, down_since: formatRfc3339(world.clock.now()) },
+  });
   const faults = [{ code: 'former_swarm', text: '1 container', detail: '', advice: 'Run "docker rm a"' }];
   await world.setNode('n2', {
     status: { state: 'ready', addr },

@@ -8,8 +8,7 @@ import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Task } from '../../proto/types.js';
-import { indexAddressOwners } from '../node/address-owner.js';
-import { listNodeFaults } from '../node/faults.js';
+import { indexAddressOwners, runsFormerContainers } from '../node/address-owner.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import { isMajoritySilent, isSuspect } from '../node/suspicion.js';
 import { getNodeReason } from '../reasons.js';
@@ -56,13 +55,13 @@ export function findNodeDown(node: Node, context: HealthContext): HealthFinding 
 
 /** Returns advice about nodes that are down. `steps` is what the user must do before removing them. */
 export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[], { view }: HealthContext): string {
-  if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
-    return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
   const listed = nodes.slice(0, LISTED_NODES_MAX);
   const names = listed.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
   const newOwners = nodes.map(indexAddressOwners(view.nodes.values())).filter((node) => node !== undefined);
   if (newOwners.length > 0 && newOwners.length === nodes.length)
     return adviseOnReplacedNodes(listed, newOwners, steps, names);
+  if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
+    return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
   const removal = listed.some(({ manager_status }) => manager_status)
     ? `use "swarm node rm --force ${names}", and then add or promote a manager`
     : `use "swarm node rm ${names}"`;
@@ -83,9 +82,8 @@ function adviseOnReplacedNodes(
 ): string {
   const subject = nodes.length > 1 ? 'Their addresses now belong to the nodes' : 'Its address now belongs to node';
   const owners = formatShortList(newOwners.map((node) => `${getNodeName(node)} (${node.id})`));
-  const hasOldContainers = newOwners.some((node) => listNodeFaults(node, 'former_swarm').length > 0);
   const force = nodes.some(({ manager_status }) => manager_status) ? '--force ' : '';
-  const cleanup = hasOldContainers ? ['remove the old containers that still run there'] : [];
+  const cleanup = newOwners.some(runsFormerContainers) ? ['remove the old containers that still run there'] : [];
   const allSteps = [...cleanup, ...steps, `use "swarm node rm ${force}${names}"`];
   return `${subject} ${owners}. Unless a host has only changed its address, ${allSteps.join(', then ')}`;
 }

@@ -7,6 +7,7 @@ import { parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';
 import { isBehindNat } from '../network/encryption.js';
 import { isLoopback } from '../network/reach.js';
+import { listNodeFaults } from './faults.js';
 
 export type FindNewOwner = (node: Node) => Node | undefined;
 
@@ -19,6 +20,9 @@ export function indexAddressOwners(nodes: Iterable<Node>): FindNewOwner {
       ? undefined
       : byAddress.get(node.status.addr)?.find((other) => other.id !== node.id && isSuperseded(node, other));
 }
+
+/** Whether the node reports that containers of an earlier node still run on its host. */
+export const runsFormerContainers = (node: Node): boolean => listNodeFaults(node, 'former_swarm').length > 0;
 
 /** Several nodes can share a loopback address, or that of a router. */
 const ownsAddress = (node: Node): boolean =>

@@ -264,6 +264,28 @@ for (const when of ['before', 'after'] as const) {
   });
 }
 
+test('fail-over: the host of an old node counts as up while the new node there reports its containers', async () => {
+  const { clock, store, probes, join, keepAlive } = await cluster({
+    action: 'create',
+    kind: 'cluster',
+    object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }),
+  });
+  const status = () => must(store.view.nodes.get('n1'), 'n1').status;
+  await keepAlive('n2');
+  probes.set('10.0.0.1:2377', 'closed');
+  (await join('n1')).session.onClose();
+  await clock.advance(100);
+  const { addr } = status();
+  const createNewNode = (faults: { code: string }[]): Node =>
+    makeNode({ id: 'new', status: { state: 'ready', addr }, description: { data_path_addr: addr, faults } });
+  await store.update(() => [{ action: 'create', kind: 'node', object: createNewNode([{ code: 'former_swarm' }]) }]);
+  await clock.advance(60_000);
+  assert.deepEqual([status().state, status().host_reachable], ['down', true]);
+  await changeNode(store, 'new', { description: createNewNode([]).description });
+  await clock.advance(500);
+  assert.equal(status().host_reachable, false);
+});
+
 test('fail-over: a node whose hello takes the manager long does not count as silent', async () => {
   const { clock, store, raft, sessions, stateOf } = await cluster(newNode('n3', 'ready'));
   let confirm = (): void => undefined;

@@ -6,7 +6,7 @@
  * `down_after` setting, and the rate limit allows it (eviction-limiter.ts).
  */
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
-import { indexAddressOwners } from '../../../model/node/address-owner.js';
+import { indexAddressOwners, runsFormerContainers } from '../../../model/node/address-owner.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { computeSlowdown } from '../sessions/timing.js';
@@ -178,8 +178,10 @@ export class FailureDetector {
       silent.countedAt = now;
       silent.duration += Math.min(elapsed, TICK + delay());
       silent.weightedDuration += Math.min(elapsed / slowdown, TICK);
-      // Another node at this address would answer the probes in the place of this one.
-      const isReplaced = !silent.isConnected && findNewOwner(node) !== undefined;
+      // Another node at this address would answer the probes in the place of this one. That is right only while the
+      // old containers run there, since they may still write.
+      const newOwner = silent.isConnected ? undefined : findNewOwner(node);
+      const isReplaced = newOwner !== undefined && !runsFormerContainers(newOwner);
       if (isReplaced) silent.evidence.state = 'gone';
       else if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
       if (silent.isEvicted) this.#checkHost(id, silent, isReplaced ? 0 : OUTAGE_MAX);
