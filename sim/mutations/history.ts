@@ -31,7 +31,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     isPromising: (plan) =>
       plan.project.services.some(({ id, hasCustomImage }) => id === 'db' && hasCustomImage) &&
       draws(plan, 'service create'),
-    seed: 148,
+    seed: 140,
   },
   {
     title: "starts a second stack's server on the folder of the first",
@@ -74,8 +74,9 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'returns to the original of a converted folder after a restore of the managers',
     file: 'agent/directories/write-recorder.ts',
-    find: "if (mount.changeSource !== 'status')",
-    replace: 'if (!mount.record.is_project_folder)',
+    find: 'task.run ? [] : listWritableMounts(task)',
+    replace:
+      'task.run ? [] : listWritableMounts(task).filter((each) => !buildWriteRecord(task, each).is_project_folder)',
     rule: 'lost numbers',
     isPromising: (plan) => hasStorage(plan, 'existing project folder') && draws(plan, 'stack deploy', 'leave'),
     seed: 2432,
