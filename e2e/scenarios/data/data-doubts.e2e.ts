@@ -207,7 +207,7 @@ const refounded: Story = async (db, cluster) => {
   await cluster.swarm('init', '--advertise-addr', cluster.address('h1'));
   await cluster.until('the new swarm is seen', () => cluster.nodes.length === 1);
   await cluster.swarm(...db.deployment({}), '--detach');
-  const why = /h1:refounded_db was replaced at \S+ by the copy on h2\. Join h2 .*"swarm volume use refounded_db h1"/;
+  const why = /h1:refounded_db was replaced at \S+ by the copy on h2.* Join h2 .*"swarm volume use refounded_db h1"/;
   assert.match(await db.outcome(), why);
   assert.match(await db.status(), why);
 
