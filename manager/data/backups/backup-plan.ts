@@ -108,12 +108,12 @@ function explainDoubtfulData(view: StoreView, volume: Volume): string | undefine
   if (!isNodeUp(view, node_id)) return `its node ${formatNodeName(view, node_id)} is not ready`;
   if (missing !== 'present')
     return `its data is missing on ${formatNodeName(view, node_id)}. "swarm status" says what to do`;
-  // A "split" copy may have data that the true copy lacks. That matters here if tasks have run on both (`forked`), or
-  // if the managers had to pick one of several copies (`guessed`). With the other causes, the true copy certainly
-  // continues the data that was backed up.
+  // A "split" copy may have data that the true copy lacks. That matters here if tasks have run on both (`forked`), if
+  // the managers had to pick one of several copies (`guessed`), or if tasks have gone on without the copy's successor.
+  // Otherwise the true copy certainly continues the data that was backed up.
   const split = copies.find(
-    ({ state, cause, since }) =>
-      state === 'split' && ['forked', 'guessed'].includes(cause) && since > status.last_good_at,
+    ({ state, cause, since, successor }) =>
+      state === 'split' && (['forked', 'guessed'].includes(cause) || successor !== null) && since > status.last_good_at,
   );
   if (!split || status.last_good_at === '') return undefined;
   const ref = formatStoredVolumeRef(view, volume);
