@@ -134,6 +134,7 @@ test('backup: data that may not be the true one is refused, with the reason', as
   const world = await BackupWorld.withDatabase();
   await world.backUp();
   const since = formatRfc3339(world.cluster.clock.now());
+  world.nodes.data.set('h2:data', 'other rows');
   for (const why of [{ cause: 'forked' }, { cause: 'found', successor: { node: 'h9' } }] as const) {
     await world.cluster.putVolume({ copies: [{ node_id: 'h2', state: 'split', since, ...why }] });
     await assert.rejects(world.backUp(), /it was split after its last backup, and h2 may have the better data/);
