@@ -179,7 +179,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'overlooks writes to a copy that was replaced',
     file: ANSWER,
-    find: 'modified > until',
+    find: 'modified > getSettledTime(copy)',
     replace: 'false',
     rules: LEDGER,
     seed: 574,

@@ -14,12 +14,11 @@ import { isDeclaredShared } from '../../../model/host-paths/binds.js';
 import { getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
-import { isAtLeast } from '../../../model/task/state.js';
+import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { Node, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeLevel } from '../objects/levels.js';
-import { mayHaveContainer } from '../tasks/task.js';
 
 /** Cached per node object, because every placement and every write of a specification reads the records. */
 const indexCache = new WeakMap<Node, WriteIndex>();
@@ -107,20 +106,14 @@ export function listWritesOfUsers(view: StoreView, mounts: readonly TrackedMount
 export function inferWrites(view: StoreView, service: Service): NodeWriteRecord[] {
   return [...view.tasks.byService(service.id)].flatMap((task) => {
     const node = view.nodes.get(task.node_id);
-    return node ? listWritableMounts(task).flatMap((mount) => inferWrite(view, service, task, node, mount) ?? []) : [];
+    return node ? listWritableMounts(task).flatMap((mount) => inferWrite(service, task, node, mount) ?? []) : [];
   });
 }
 
-function inferWrite(
-  view: StoreView,
-  { spec }: Service,
-  task: Task,
-  node: Node,
-  mount: TrackedMount,
-): NodeWriteRecord | undefined {
+function inferWrite({ spec }: Service, task: Task, node: Node, mount: TrackedMount): NodeWriteRecord | undefined {
   if (isReproducibleVolume(task, spec, mount.volume) && !task.status.written_volumes.includes(mount.volume))
     return undefined;
-  const in_use = mayHaveContainer(task, view);
+  const in_use = !isTerminal(task.status.state) && node.status.state === 'ready';
   const hasRun = task.running_since !== '';
   const record = {
     ...buildWriteRecord(task, mount),

@@ -85,6 +85,18 @@ test('directories: a successor under another name waits without an error until t
   assert.equal(c.shown('postgres'), 'running on h2');
 });
 
+test('directories: so does any program whose service takes the place of a removed one', async () => {
+  const { cluster: c } = await Hosts.start();
+  await c.deploy('git', server('files', { image: 'built/git' }));
+  c.stops = () => false;
+  await c.remove('git');
+  await c.deploy('gitea', server('files', { image: 'built/gitea' }));
+  assert.deepEqual([c.shown('gitea'), c.task('gitea').status.err], ['pending', '']);
+  c.stops = () => true;
+  await c.settle();
+  assert.equal(c.shown('gitea'), 'running on h1');
+});
+
 test('directories: a server waits until the node of another one has said where its folder leads', async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;

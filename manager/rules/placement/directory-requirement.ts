@@ -178,11 +178,16 @@ export class DirectoryRequirement implements PlacementRequirement {
     const isSameSlot =
       other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot);
     if (isSameSlot && !(isLeaving && desired_state === 'running')) return [];
-    return this.#compare(getWorkload(other, this.#view), node, isLeaving);
+    const workload = getWorkload(other, this.#view);
+    // The task may be that of a removed service under a new name. This wait ends by itself, so it needs no fact.
+    const mayBeFormer = !this.#view.services.get(other.service_id) && workload.stack === this.#workload.stack;
+    return this.#compare(workload, node, isLeaving, mayBeFormer);
   }
-  #compare(workload: Workload, node: Node | undefined, isLeaving: boolean): DirectoryHolder[] {
+  #compare(workload: Workload, node: Node | undefined, isLeaving: boolean, mayBeFormer = false): DirectoryHolder[] {
+    const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
+      own.mayConflict && own.isSoleTask && other.mayConflict;
     return findMountOverlaps(this.#workload, workload, node)
-      .filter((overlap) => isConflict(overlap, this.#view.cluster()))
+      .filter((overlap) => isConflict(overlap, this.#view.cluster()) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));
   }
 

@@ -287,7 +287,7 @@ test('a service is removed after the tasks of its dependents have stopped, or af
   assert.deepEqual([world.images, world.history[1]], [['other:1'], '2 deployed succeeded']);
 });
 
-test('a rename needs the removal of the former service, and waits until that has stopped', async () => {
+test('a rename needs the removal of the former service', async () => {
   const world = await DeployWorld.start();
   const data: ServiceSpecInput = {
     task_template: { container_spec: { mounts: [{ type: 'bind', source: '/srv/git', target: '/data' }] } },
@@ -295,11 +295,7 @@ test('a rename needs the removal of the former service, and waits until that has
   await world.deploy([shop('git', 'gitea:1', data)]);
   const renamed = [shop('gitea', 'gitea:2', data)];
   await assert.rejects(world.begin(renamed), { code: 'VOLUME_HAS_SERVER', message: /deploy with --prune/ });
-  world.stops = () => false;
   await world.begin(renamed, { remove_services: ['git'] });
-  await world.pass(1000);
-  assert.deepEqual(world.images, []);
-  world.stops = () => true;
   await world.finish();
   assert.deepEqual(world.images, ['gitea:2']);
 });

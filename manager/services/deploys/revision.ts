@@ -4,7 +4,6 @@
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { findRenames } from '../../../model/directories/renames.js';
 import { computePortWaits, type ServiceSpecChange } from '../../../model/stack/port-order.js';
 import { makeStackRevision } from '../../../proto/objects.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
@@ -60,13 +59,6 @@ export function buildRevisionContent(
   // For each service, its `port_givers`: the other services that give up a published port to it, but keep that port
   // while their own update may be rolled back. A rollback is never rolled back, so its steps have no such services.
   const givers = computePortWaits(cause === 'deployed' ? changed : []);
-  // A renamed service starts on its data only once the task with the former name has stopped.
-  const renames = findRenames(
-    liveServices.map(({ spec }) => spec),
-    changed.map(({ spec }) => spec),
-  ).filter(({ isExclusive, mount }) => isExclusive && mount.isSoleTask);
-  const listFormerIds = (name: string): string[] =>
-    removed.filter(({ spec }) => renames.some(({ from, to }) => from === spec && to.name === name)).map(({ id }) => id);
   const changes = changed.map(
     ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): RevisionStep => ({
       ...stepDefaults,
@@ -75,7 +67,6 @@ export function buildRevisionContent(
       keeps_replicas,
       forces,
       run_skipped,
-      dependents: listFormerIds(name),
       port_givers: givers.get(name) ?? [],
     }),
   );

@@ -98,8 +98,8 @@ function takeFittingGroups(revision: StackRevision, groups: readonly StoreChange
 }
 
 /**
- * Returns until when a step waits for removed services to stop, or undefined if it need not wait. They may need the
- * step's service for a clean shutdown, as in `docker compose down`, or still write to its data.
+ * Returns until when a removal waits for the service's dependents to stop, or undefined if it need not wait. They may
+ * need the service for a clean shutdown, as in `docker compose down`.
  */
 function findDependentsDeadline(
   { view, now }: StoreMoment,

@@ -19,7 +19,6 @@ import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { computeRecordWait } from '../../rules/directories/handover.js';
 import { findOlderDataError } from '../../rules/placement/older-data-requirement.js';
 import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
@@ -53,6 +52,7 @@ import {
   findVolumeStopReason,
   explainStrandedByVolume,
 } from '../../rules/volumes/slot-volumes.js';
+import { computeRecordWait } from '../../rules/volumes/record-wait.js';
 import { startsBesideOld, updatesStartFirst } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';

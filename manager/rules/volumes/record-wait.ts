@@ -7,8 +7,8 @@ import { limits } from '../../../lib/limits.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { computeWaitEnd } from '../tasks/wait.js';
-import { isRecordOpen } from './node-writes.js';
-import { findLeftDirectory } from './older-data.js';
+import { isRecordOpen } from '../directories/node-writes.js';
+import { findLeftDirectory } from '../directories/older-data.js';
 
 /** Returns when to look again, or undefined if the task need not wait for the one that it follows. */
 export function computeRecordWait(task: Task, service: Service, view: StoreView, now: Millis): Millis | undefined {
