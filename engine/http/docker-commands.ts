@@ -22,7 +22,7 @@ const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   'node ls': '',
   'node promote': 'detach',
   'node ps': '',
-  'node rm': '',
+  'node rm': 'yes',
   'node update': 'detach deadline down-after force move-volumes wait',
   'service create': `${EXTRA_SERVICE_FLAGS} depends-on timeout`,
   'service inspect': 'show-passwords',

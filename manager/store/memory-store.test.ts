@@ -289,6 +289,7 @@ test('an update of a task can change each field that may change, to any value an
     awaited_member: { name: 'db.2', service: 'db', state: 'not_ready', since: '2026-01-01T00:00:04Z' },
     expects_image: true,
     data_epoch: 7,
+    data_switch: { former_name: 'pg', given_up: [{ directory: 'volume old', unless_ready: true }] },
     oom_killed_at: '2026-01-01T00:00:04Z',
     canary: true,
     prepared_ahead: true,

@@ -193,6 +193,7 @@ test('volume backups: the state is not "ok" while the data is in doubt', async (
   const world = await BackupWorld.withDatabase();
   const swarm = await commandsFor(t, world);
   await world.backUp();
+  world.nodes.data.set('h2:data', 'other rows');
   await world.cluster.putVolume({ copies: [{ node_id: 'h2', state: 'split', cause: 'lost' }] });
   const { out, err } = await swarm('volume backups');
   assert.match(out, /^data .* never +split$/m);

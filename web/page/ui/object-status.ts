@@ -67,6 +67,7 @@ export const RULE_LABELS: Record<string, string> = {
   deploy_faulty: 'Faulty release',
   deploy_half_aborted: 'Partly rolled back',
   deploy_rolled_back: 'Rolled back',
+  restore_unfinished: 'Restore failed',
   volume_unanswered: 'Waits for nodes',
   volume_replaced: 'Latest data missing',
   volume_missing: 'Data missing',
