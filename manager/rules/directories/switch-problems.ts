@@ -100,7 +100,8 @@ function hasKnownData(view: StoreView, mount: TrackedMount, left: NodeWriteRecor
 /** Whether the mount is the volume into which a deploy copies the folder. */
 function isConversion({ spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean {
   const project = spec.task_template.container_spec.project_mounts.find(({ volume }) => volume === mount.volume);
-  if (!project || !isHostFolder(left) || !left.path.endsWith(cleanPath(posix.join(project.path, mount.path)))) return false;
+  if (!project || !isHostFolder(left) || !left.path.endsWith(cleanPath(posix.join(project.path, mount.path))))
+    return false;
   return isSameLocation({ ...left, data_folder: mount.data_folder }, left);
 }
 
