@@ -62,5 +62,6 @@ export function isStopRequested(command: CommandRecord, service: string): boolea
   if (['service stop', 'service rm'].includes(verb)) return args.includes(service);
   if (verb === 'service scale') return args.includes(`${service}=0`);
   if (verb === 'service rollback') return args.includes(service) && /replicas: \d+ -> 0$/m.test(getOutput(command));
-  return new RegExp(`^(Removing|-) service ${service}\\b`, 'm').test(getOutput(command));
+  const removal = `^((Removing|-) service ${service}\\b|Rolling back stack ${stack}: removing its services)`;
+  return new RegExp(removal, 'm').test(getOutput(command));
 }

@@ -40,7 +40,9 @@ function listOverlaps(history: History): Pair[] {
 function isUnrecognizable(history: History, [first, second]: Pair): boolean {
   if (first.host === second.host) return false;
   const moment = { start: second.start, end: second.start };
-  const isCutOff = hasFault(history, first.host, { ...moment, start: first.start }, ['cut']);
+  const isCutOff =
+    hasFault(history, first.host, { ...moment, start: first.start }, ['cut']) ||
+    hasFault(history, second.host, moment, ['cut']);
   return [first, second].some(({ host }) => isAbsent(history, host, moment)) || (isCutOff && !isPostgres(first));
 }
 
