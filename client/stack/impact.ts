@@ -1,5 +1,5 @@
 import { swarmError } from '../../lib/errors.js';
-import { checkRenamesPruned } from '../../model/directories/renames.js';
+import { checkRenamesPruned, warnAboutUnprunedRenames } from '../../model/directories/renames.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getNodeName } from '../../model/node/name.js';
 import { ensureRoutesSupported } from '../../model/route/available.js';
@@ -46,12 +46,11 @@ export async function predictPlanImpact(
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );
-  checkRenamesPruned(
-    existing
-      .map(({ spec }) => spec)
-      .filter(({ name, labels }) => labels[STACK_LABEL] === plan.stack && !removed.includes(name)),
-    services.map(({ spec }) => spec),
-  );
+  const kept = existing
+    .map(({ spec }) => spec)
+    .filter(({ name, labels }) => labels[STACK_LABEL] === plan.stack && !removed.includes(name));
+  const deployed = services.map(({ spec }) => spec);
+  checkRenamesPruned(kept, deployed);
   /** Refuse a plan that would run a second database server on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
@@ -74,6 +73,7 @@ export async function predictPlanImpact(
     warnings: [
       ...olderData.map((text) => `${text}. That takes --accept-older-data`),
       ...listPlanWarnings(plan, existing),
+      ...warnAboutUnprunedRenames(kept, deployed),
       ...warnings.map(({ text }) => text),
       ...backups.warnings,
     ],

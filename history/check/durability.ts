@@ -3,9 +3,21 @@ import type { Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
-import type { CallRecord, History, Site } from '../history.js';
+import type { CallRecord, History, Interval, Site } from '../history.js';
 import { listConsents, type Consent } from './consents.js';
-import { AFTERMATH, describeRun, findData, formatTime, getLife, hasFault, isAbsent, listSiteRuns } from './facts.js';
+import {
+  AFTERMATH,
+  describeRun,
+  findData,
+  formatCommand,
+  formatTime,
+  getLife,
+  hasFault,
+  isAbsent,
+  isRefused,
+  listSiteRuns,
+  overlaps,
+} from './facts.js';
 import { findUnrecognizableSharing } from './servers.js';
 import type { Violation } from './violation.js';
 
@@ -39,7 +51,10 @@ export function checkDurability(history: History, site: Site): Violation[] {
   const reads = answers.filter(({ numbers }) => numbers !== undefined);
   const switches = listConsents(history, site).map((consent) => ({ consent, at: findSwitchTime(consent, reads) }));
   const losses = findMisses(answers, (miss) => isStaleRead(history, switches, miss)).filter(
-    (miss) => !switches.some((each) => isAccepted(history, each, miss)) && !isUnknowable(history, site, miss),
+    (miss) =>
+      !switches.some((each) => isAccepted(history, each, miss)) &&
+      !isUnknowable(history, site, miss) &&
+      !isRedirected(history, site, miss),
   );
   const damaged = answers.filter(({ damage }) => damage).slice(0, 1);
   return [
@@ -123,6 +138,24 @@ function isUnknowable(history: History, site: Site, { read, write }: Miss): bool
   const directory = findData(reader)?.directory;
   const hasCopy = history.runs.some((run) => run.start < founding.start && findData(run)?.directory === directory);
   return !hasCopy && wasOutside(writer);
+}
+
+/** A rollback of the site alone may make it call another database that the operator has left running. */
+function isRedirected(history: History, site: Site, { read, write }: Miss): boolean {
+  const [reader, writer] = [read.run, write.run];
+  if (!reader || !writer || reader.service === writer.service) return false;
+  const services = listSiteRuns(history, site, 'SITE').map(({ service }) => service);
+  const isRunning = ({ service }: ContainerRun, during: Interval): boolean =>
+    history.runs.some((run) => run.service === service && overlaps(getLife(run), during));
+  const rollback = history.commands.findLast(
+    (command) =>
+      command.start < read.end &&
+      formatCommand(command).startsWith('service rollback ') &&
+      !isRefused(command) &&
+      services.some((service) => command.args.includes(service)),
+  );
+  const areSeparate = findData(reader)?.directory !== findData(writer)?.directory;
+  return rollback !== undefined && areSeparate && [reader, writer].every((run) => isRunning(run, rollback));
 }
 
 /** Reports each pair of a server that has confirmed numbers and a server that lacks them, once. */

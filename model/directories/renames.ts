@@ -1,6 +1,7 @@
 /** Finds the services that a deploy renames. Only a deploy can tell, since it knows both the old file and the new one. */
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { areOverlapping, formatDirectory, isHostFolder } from './directory.js';
@@ -8,6 +9,7 @@ import { hasBuiltImage, hasDefaultCommand, haveSameCommand, haveSameImage } from
 import { isDatabasePath } from './servers.js';
 import { adviseOnSharing, toWorkload, type Workload, type WorkloadMount } from './sharing.js';
 import { holdsData } from './state.js';
+import { formatLocation, isSameLocation, listWritableMounts, type TrackedMount } from './write-records.js';
 
 export interface ServiceRename {
   from: ServiceSpec;
@@ -63,6 +65,25 @@ export function continuesService(from: ServiceSpec, to: ServiceSpec): boolean {
     matchRename(former, added) !== undefined ||
     (hasSameTarget && haveSameImage(former.workload.container, added.workload.container))
   );
+}
+
+/**
+ * Warns of a service that gets a new folder, device or data folder with its new name, while the former one stays.
+ * model/warnings/renamed-volumes.ts does so for local volumes, and the managers if the former one is removed.
+ */
+export function warnAboutUnprunedRenames(kept: readonly ServiceSpec[], deployed: readonly ServiceSpec[]): string[] {
+  const listMounts = (spec: ServiceSpec): TrackedMount[] => listWritableMounts(buildFirstSlotTask(spec));
+  return listMissing(deployed, kept).flatMap((to) => {
+    const from = listMissing(kept, deployed).find((spec) => continuesService(spec, to));
+    if (!from) return [];
+    return listMounts(to).flatMap((mount) => {
+      const old = listMounts(from).find(({ target }) => target === mount.target);
+      const isLocalVolume = (spec: ServiceSpec, { source }: TrackedMount): boolean =>
+        listLocalVolumes(spec.task_template).includes(source);
+      if (!old || isSameLocation(old, mount) || (isLocalVolume(from, old) && isLocalVolume(to, mount))) return [];
+      return `${to.name}: its new ${formatLocation(mount)} at ${mount.target} starts empty, unless you have filled it. ${from.name}, which this deploy lacks, keeps its data in the ${formatLocation(old)}`;
+    });
+  });
 }
 
 const listMissing = (specs: readonly ServiceSpec[], others: readonly ServiceSpec[]): ServiceSpec[] =>

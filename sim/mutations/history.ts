@@ -84,8 +84,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'rolls back across a renamed volume without asking',
     file: 'manager/rules/directories/older-data.ts',
-    find: 'stored && hasSameDirectories(stored.spec, spec)',
-    replace: 'stored && (hasSameDirectories(stored.spec, spec) || !listSpecMounts(spec).some(isHostFolder))',
+    find: '!isSwitch(change)',
+    replace: '!isSwitch(change) || (change.stored && !listSpecMounts(change.spec).some(isHostFolder))',
     rule: 'lost numbers',
     isPromising: (plan) =>
       hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && draws(plan, 'stack rollback'),

@@ -1,7 +1,7 @@
 /** Reads from a deploy which service a new one continues, so that its write records follow a rename. Pure. */
 import { continuesService } from '../../../model/directories/renames.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import type { ServiceSpec } from '../../../proto/types.js';
+import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -10,6 +10,10 @@ export interface ProposedServices {
   specs: readonly ServiceSpec[];
   remove_services: readonly string[];
 }
+
+/** A deploy has a step for each service of its file. Its revision also has the services that it did not prune. */
+const listFileServices = ({ services, steps }: StackRevision): readonly ServiceSpec[] =>
+  steps.length === 0 ? services : services.filter(({ name }) => steps.some(({ service }) => service === name));
 
 export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
   if (names.length === 0) return view;
@@ -28,7 +32,7 @@ export function findFormerName(
   { specs, remove_services }: ProposedServices,
 ): string {
   if (spec.task_template.container_spec.mounts.length === 0) return '';
-  const files = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').map(({ services }) => services);
+  const files = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').map(listFileServices);
   const hasService = (file: readonly ServiceSpec[], name: string): boolean => file.some((each) => each.name === name);
   const filesWithSpec = [specs, ...files.filter((file) => hasService(file, spec.name))];
   const isFormer = (other: ServiceSpec): boolean =>

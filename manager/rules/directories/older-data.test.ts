@@ -154,6 +154,19 @@ test('older data: a service that a release has added is no successor, but a rena
   assert.deepEqual(shop.listRefused([web, site]), []);
 });
 
+test('older data: after a rename without a removal, only the removal of the later service is refused', async () => {
+  const shop = await Shop.start();
+  const [db, postgres] = [app('db', 'first'), app('postgres', 'second')];
+  for (const spec of [db, postgres]) {
+    await shop.addFile(spec);
+    await shop.run(spec, 'served');
+  }
+  assert.deepEqual(
+    [shop.listRefused([db], ['postgres']), shop.listRefused([postgres], ['db'])],
+    [['user', 'rollback'], []],
+  );
+});
+
 test('older data: the nodes remember a rename for managers that have lost it', async () => {
   const shop = await Shop.start();
   await shop.run(app('db', 'first'), 'served');

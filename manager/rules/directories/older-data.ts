@@ -46,7 +46,7 @@ export interface ServiceChange {
   /** Undefined for a new service. */
   stored: Service | undefined;
   spec: ServiceSpec;
-  /** The service that a new one continues. */
+  /** The service that this one continues, if the change shows that. */
   formerName?: string | undefined;
 }
 
@@ -111,14 +111,17 @@ export function describeUnacceptedData(olderData: OlderDataMount, { name, labels
   return `${describeOlderData(olderData)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
 }
 
+export const isSwitch = ({ stored, spec, formerName }: ServiceChange): boolean =>
+  !stored || Boolean(formerName) || !hasSameDirectories(stored.spec, spec);
+
 /** Returns the older data to which the change would switch, if the evidence is enough to stop `actor`. */
 export function findSwitchToOlderData(
   view: StoreView,
   change: ServiceChange,
   actor: SwitchActor = 'user',
 ): OlderDataMount[] {
-  const { stored, spec } = change;
-  if (stored && hasSameDirectories(stored.spec, spec)) return [];
+  if (!isSwitch(change)) return [];
+  const { stored } = change;
   const isNew = (finding: OlderDataMount): boolean =>
     !stored || !isStillMounted(stored, finding) || listUnaccepted([finding], stored).length > 0;
   return listFirstPerMount(findInSpec(view, change).filter((each) => isEnoughToStop(actor, each) && isNew(each)));
@@ -163,7 +166,9 @@ export function resolveChanges(
   const view = withoutServices(before, proposed.remove_services);
   const changes = proposed.specs.map((spec) => {
     const stored = view.services.byName(spec.name);
-    return { stored, spec, formerName: stored ? undefined : findFormerName(view, spec, proposed) };
+    const name = !stored || proposed.remove_services.length > 0 ? findFormerName(view, spec, proposed) : '';
+    // After a rename without --prune, both services exist until a deploy or a rollback removes one.
+    return { stored, spec, formerName: !stored || proposed.remove_services.includes(name) ? name : undefined };
   });
   return { view, changes };
 }

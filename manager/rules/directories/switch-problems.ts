@@ -14,7 +14,6 @@ import {
   compareByTime,
   findLatestWrite,
   formatLocation,
-  hasSameDirectories,
   isSameLocation,
   isWritten,
   listTrackedMounts,
@@ -24,12 +23,14 @@ import { cleanPath, getHostPathState, hasContent } from '../../../model/host-pat
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import {
   describeUnacceptedData,
   findSwitchToOlderData,
   findUnacceptedData,
+  isSwitch,
   listChangeWrites,
   listSpecMounts,
   needsConsent,
@@ -50,7 +51,7 @@ const toWarning = (text: string): DataProblem => ({ kind: 'warning', text });
 
 function findServiceProblems({ view, now }: ViewAtTime, change: ServiceChange): DataProblem[] {
   const { stored, spec } = change;
-  if (stored && hasSameDirectories(stored.spec, spec))
+  if (stored && !isSwitch(change))
     return findUnacceptedData(view, stored).map((olderData) => toWarning(describeUnacceptedData(olderData, spec)));
   const switches = findSwitchToOlderData(view, change);
   const currentMounts = stored ? listSpecMounts(stored.spec) : [];
@@ -106,11 +107,10 @@ function isConversion({ spec }: ServiceChange, mount: TrackedMount, left: NodeWr
 }
 
 /** model/warnings/renamed-volumes.ts reports these, with advice on how to keep the volume. */
-const isRenamedVolume = ({ stored, spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean =>
-  mount.volume !== left.volume &&
-  arePathsNested(mount.target, left.target) &&
-  listLocalVolumes(spec.task_template).includes(mount.source) &&
-  stored !== undefined &&
-  listSpecMounts(stored.spec).some(
-    (current) => isSameLocation(current, left) && listLocalVolumes(stored.spec.task_template).includes(current.source),
-  );
+function isRenamedVolume({ stored, spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean {
+  const isLocal = ({ task_template }: ServiceSpec, { source }: TrackedMount): boolean =>
+    listLocalVolumes(task_template).includes(source);
+  if (mount.volume === left.volume || !arePathsNested(mount.target, left.target) || !isLocal(spec, mount)) return false;
+  if (!stored) return left.service !== spec.name && left.target === mount.target && !isHostFolder(left) && !left.device;
+  return listSpecMounts(stored.spec).some((current) => isSameLocation(current, left) && isLocal(stored.spec, current));
+}
