@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmod, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -7,9 +8,18 @@ import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { SimClock } from '../../lib/clock.js';
 import { FileProbe } from './directory-probe.js';
 
-const START = 2_000_000;
+/** Returns a time between the birth of all files so far and that of any later one, by the file system's clock. */
+async function waitForNextFileTime(folder: string): Promise<number> {
+  const readTime = async (): Promise<number> => {
+    await chmod(folder, 0o700);
+    return (await stat(folder)).ctimeMs;
+  };
+  const since = Math.ceil(await readTime()) + 1;
+  while ((await readTime()) <= since + 1);
+  return since;
+}
 
-/** The folder's name has characters that a shell would interpret. Its files are from before `START`. */
+/** The folder's name has characters that a shell would interpret. `since` is after its files were made. */
 async function setUp(t: TestContext, files: string[], volume: Partial<EngineVolume> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'probe $(x) *-'));
   t.after(() => rmSync(folder, { recursive: true }));
@@ -19,13 +29,20 @@ async function setUp(t: TestContext, files: string[], volume: Partial<EngineVolu
   }
   for (const file of files)
     for (let path = join(folder, file); path !== tmpdir(); path = dirname(path)) utimesSync(path, 1, 1);
+  const since = await waitForNextFileTime(folder);
   const clock = new SimClock();
+  await clock.advance(Math.max(0, since - clock.now()));
   const findVolume = (name: string) =>
     Promise.resolve(name === 'data' ? ({ Driver: 'local', Mountpoint: folder, ...volume } as EngineVolume) : undefined);
   const probe = new FileProbe({ findVolume, seesEngineFiles: () => Promise.resolve(true), clock });
-  const inspect = (location: object = {}, since = START) =>
-    probe.inspect({ volume: 'data', path: '/', device: '', data_folder: '', ...location }, since);
+  const inspect = (location: object = {}, time = since) =>
+    probe.inspect({ volume: 'data', path: '/', device: '', data_folder: '', ...location }, time);
   return { folder, inspect };
+}
+
+function addWithOldTimes(folder: string, name: string): void {
+  writeFileSync(join(folder, name), 'text');
+  for (const path of [join(folder, name), folder]) utimesSync(path, 1, 1);
 }
 
 test('directory probe: a changed, new or deleted file is a change, and a new mode is none', async (t) => {
@@ -34,6 +51,7 @@ test('directory probe: a changed, new or deleted file is a change, and a new mod
     [(folder) => writeFileSync(join(folder, 'css/site.css'), 'other'), true],
     [(folder) => writeFileSync(join(folder, 'css/empty'), ''), true],
     [(folder) => rmSync(join(folder, 'css/site.css')), true],
+    [(folder) => addWithOldTimes(folder, 'copied'), true],
   ];
   for (const [change, mayHaveChanged] of changes) {
     const { folder, inspect } = await setUp(t, ['css/site.css']);

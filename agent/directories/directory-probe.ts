@@ -38,7 +38,8 @@ const DATABASE_FILES: Readonly<Record<string, string>> = {
 /**
  * Prints the real path, the file of a database, and whether a file has changed, each before a zero byte. Only the usual
  * data folders count: a database somewhere below a mount says nothing about the program that mounts it. The time of a
- * folder shows new and deleted files. A `chown`, as in many entrypoints, changes no such time.
+ * folder shows new and deleted files, and the time of birth those that were copied with their old times. A `chown`, as in
+ * many entrypoints, changes neither.
  */
 const SCRIPT = String.raw`
 top=$1 data=$2 since=$3
@@ -50,7 +51,10 @@ for folder in "$top$data" "$top/data" "$top/pgdata" "$top/data/pgdata" "$top"/[0
   for file; do [ -f "$folder/$file" ] && found=$file; done
 done
 printf '%s\0' "$found"
-[ -n "$since" ] && changed=$(find -H "$top" -newermt "@$since" -print -quit) && printf '%s\0' "${'$'}{changed:+changed}"`;
+[ -n "$since" ] && changed=$(find -H "$top" -newermt "@$since" -print -quit) || exit
+[ -n "$changed" ] || changed=$(find -H "$top" -type f -newerct "@$since" -exec stat -c %.3W {} + |
+  awk -v since="$since" '$1 > since { print "born"; exit }')
+printf '%s\0' "${'$'}{changed:+changed}"`;
 
 interface FileProbeOptions {
   findVolume: (name: string) => Promise<EngineVolume | undefined>;

@@ -1,4 +1,5 @@
 /** Finds the mounts that would give a service older data than it last wrote, and says how certain that is. */
+import { groupBy } from '../../lib/group-by.js';
 import type { DataSwitch, Service, WriteRecord } from '../../proto/types.js';
 import type { MountingTask } from '../volume/names.js';
 import { arePathsNested, isHostFolder } from './directory.js';
@@ -23,6 +24,8 @@ export interface NodeWriteRecord extends WriteRecord {
   isExpendable?: boolean;
   /** It is a folder of a host that the service's constraints exclude. */
   isOutOfReach?: boolean;
+  /** It is of another service, which only resembles this one. */
+  isGuessed?: boolean;
   /** A task is starting on the directory, so it may be written before the node says so. */
   isStarting?: boolean;
 }
@@ -75,11 +78,15 @@ const rankEvidence = ({ evidence }: Pick<Finding, 'evidence'>): number => EVIDEN
 /** Returns every pair of a mount and a directory that has followed it. For each mount, the strongest comes first. */
 export function findOlderData(task: MountingTask, { own, others = [], hasUsed }: ServiceWrites): OlderDataMount[] {
   const mounts = listTrackedMounts(task);
+  const othersByService = [...groupBy(others, ({ service }) => service).values()];
   const findForMount = (mount: TrackedMount): Finding[] => {
     const older = findLastUse(own, mount);
     const left = listLeftRecords(mount, mounts, own);
-    const foreign = others.filter((record) => isSameLocation(record, mount));
-    const followed = foreign.flatMap((record) => followOtherService(record, older, mount, mounts, others));
+    const foreign = findLatestWrite(
+      others.filter((record) => isWritten(record) && isSameLocation(record, mount)),
+      compareByTime,
+    );
+    const followed = othersByService.flatMap((records) => followOtherService(records, older, mount, mounts));
     if (!older)
       return [...left.flatMap((newer) => judgeFirstUse(newer, foreign, hasUsed?.(mount, newer))), ...followed];
     const judge = (records: NodeWriteRecord[]): Finding[] => records.flatMap((newer) => judgeReturn(older, newer));
@@ -102,7 +109,7 @@ export const findLastUse = (records: readonly NodeWriteRecord[], mount: TrackedM
     compareByStart,
   );
 
-const isMounted = (record: NodeWriteRecord, mounts: readonly TrackedMount[]): boolean =>
+export const isMounted = (record: NodeWriteRecord, mounts: readonly TrackedMount[]): boolean =>
   !record.isOutOfReach && mounts.some((mount) => containsLocation(mount, record));
 
 /** Returns the records of the directories whose place the mount takes. */
@@ -132,34 +139,43 @@ export const listUnmatchedRecords = (
 /** Compares two records of a service by their epochs, which do not depend on the nodes' clocks. */
 function judgeReturn(older: NodeWriteRecord, newer: NodeWriteRecord): Finding[] {
   const leftAt = getStartEpoch(older);
-  const hasOutlasted =
-    newer.service === older.service ? older.in_use && !newer.in_use : compareByTime(older, newer) > 0;
+  // A node before 0.23.0 cannot say whether a task that has failed beside the old one has written anything.
+  const isFailedAttempt = newer.start_epoch === 0 && older.in_use && !newer.in_use;
+  const hasOutlasted = newer.service === older.service ? isFailedAttempt : compareByTime(older, newer) > 0;
   if (getStartEpoch(newer) <= leftAt || hasOutlasted) return [];
-  if (newer.epoch > leftAt) return [{ older, newer, evidence: 'served' }];
-  if (getChangeEpoch(newer) > leftAt) return [{ older, newer, evidence: 'changed' }];
-  return [{ older, newer, evidence: newer.isStarting && isWritten(older) ? 'guessed' : 'unwritten' }];
+  return [
+    {
+      older,
+      newer,
+      evidence: weighWrites(newer, leftAt) ?? (newer.isStarting && isWritten(older) ? 'guessed' : 'unwritten'),
+    },
+  ];
+}
+
+/** Returns undefined if no file has changed after the epoch. */
+function weighWrites(record: NodeWriteRecord, epoch: number): WriteEvidence | undefined {
+  if (getChangeEpoch(record) <= epoch) return undefined;
+  if (record.isGuessed) return 'guessed';
+  return record.epoch > epoch ? 'served' : 'changed';
 }
 
 /** A directory that another service has filled after the last switch is a copy of the newer data, not older data. */
-function judgeFirstUse(newer: NodeWriteRecord, foreign: readonly NodeWriteRecord[], hasUsed = false): Finding[] {
+function judgeFirstUse(newer: NodeWriteRecord, older: NodeWriteRecord | undefined, hasUsed = false): Finding[] {
   if (!isWritten(newer)) return [];
-  const older = findLatestWrite(foreign.filter(isWritten), compareByTime);
-  if (hasUsed) return [{ older: undefined, newer, evidence: newer.epoch > 0 ? 'served' : 'changed' }];
+  if (hasUsed) return [{ older: undefined, newer, evidence: weighWrites(newer, 0) ?? 'changed' }];
   const isEarlier = older && (compareByTime(older, newer) < 0 || getStartEpoch(older) < getStartEpoch(newer));
   return isEarlier ? [{ older, newer, evidence: 'guessed' }] : [];
 }
 
 /** A service that has left the directory for another may be this one, renamed without a deploy that shows it. */
 function followOtherService(
-  record: NodeWriteRecord,
+  records: readonly NodeWriteRecord[],
   ownUse: NodeWriteRecord | undefined,
   mount: TrackedMount,
   mounts: readonly TrackedMount[],
-  others: readonly NodeWriteRecord[],
 ): Finding[] {
-  if (ownUse && compareByTime(ownUse, record) >= 0) return [];
-  const records = others.filter(({ service }) => service === record.service);
-  if (record !== findLastUse(records, mount)) return [];
+  const record = findLastUse(records, mount);
+  if (!record || (ownUse && compareByTime(ownUse, record) >= 0)) return [];
   return listLeftRecords(mount, mounts, records)
     .flatMap((newer) => judgeReturn(record, newer))
     .flatMap((finding) => (finding.evidence === 'unwritten' ? [] : { ...finding, evidence: 'guessed' }));

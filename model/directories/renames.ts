@@ -1,6 +1,7 @@
 /** Finds the services that a deploy renames. Only a deploy can tell, since it knows both the old file and the new one. */
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { withAllRoutes } from '../route/service-routes.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
@@ -57,15 +58,27 @@ export function checkRenamesPruned(kept: readonly ServiceSpec[], deployed: reado
   throw swarmError('VOLUME_HAS_SERVER', { conflict: sentences.join('. ') });
 }
 
-/** Whether `to` may continue `from` under another name, also if its data mount has got another source. */
-export function continuesService(from: ServiceSpec, to: ServiceSpec): boolean {
+/**
+ * Returns how certain it is that `to` continues `from` under another name, also if its data mount has got another source.
+ * The same image and target alone are a guess, since two caches or workers may look alike.
+ */
+export function matchSuccessor(from: ServiceSpec, to: ServiceSpec): 'fact' | 'guess' | undefined {
   const [former, added] = [toDataUser(from), toDataUser(to)];
-  const hasSameTarget = added.dataMounts.some(({ target }) => former.dataMounts.some((old) => old.target === target));
-  return (
-    matchRename(former, added) !== undefined ||
-    (hasSameTarget && haveSameImage(former.workload.container, added.workload.container))
-  );
+  if (matchRename(former, added)) return 'fact';
+  const mount = added.dataMounts.find(({ target }) => former.dataMounts.some((old) => old.target === target));
+  if (!mount || !haveSameImage(former.workload.container, added.workload.container)) return undefined;
+  const isDatabase =
+    isDatabasePath(mount.target) || (mount.dataPath !== undefined && !added.workload.server?.kind.mayBeCache);
+  const takesVisitors = listAddresses(to).some((address) => listAddresses(from).includes(address));
+  return isDatabase || takesVisitors ? 'fact' : 'guess';
 }
+
+const listAddresses = (spec: ServiceSpec): string[] => [
+  ...withAllRoutes(spec).routes.map(({ host, path }) => host + path),
+  ...(spec.endpoint_spec?.ports ?? []).flatMap(({ published_port: port, protocol }) =>
+    port > 0 ? `${port}/${protocol}` : [],
+  ),
+];
 
 /**
  * Warns of a service that gets a new folder, device or data folder with its new name, while the former one stays.
@@ -74,7 +87,7 @@ export function continuesService(from: ServiceSpec, to: ServiceSpec): boolean {
 export function warnAboutUnprunedRenames(kept: readonly ServiceSpec[], deployed: readonly ServiceSpec[]): string[] {
   const listMounts = (spec: ServiceSpec): TrackedMount[] => listWritableMounts(buildFirstSlotTask(spec));
   return listMissing(deployed, kept).flatMap((to) => {
-    const from = listMissing(kept, deployed).find((spec) => continuesService(spec, to));
+    const from = listMissing(kept, deployed).find((spec) => matchSuccessor(spec, to));
     if (!from) return [];
     return listMounts(to).flatMap((mount) => {
       const old = listMounts(from).find(({ target }) => target === mount.target);

@@ -1,5 +1,5 @@
 /** Reads from a deploy which service a new one continues, so that its write records follow a rename. Pure. */
-import { continuesService } from '../../../model/directories/renames.js';
+import { matchSuccessor } from '../../../model/directories/renames.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { createStoreDraft } from '../../store/draft.js';
@@ -22,22 +22,33 @@ export function withoutServices(view: StoreView, names: readonly string[]): Stor
   return draft;
 }
 
+export interface FormerName {
+  name: string;
+  isGuess: boolean;
+}
+
 /**
- * Returns the name of the service of an earlier file that the new one continues, and that is gone after the deploy, or
- * "". Two services of one file are never a rename.
+ * Finds the service of an earlier file that this one continues, and that is gone after the deploy. Two services of one
+ * file are never a rename.
  */
 export function findFormerName(
   view: StoreView,
   spec: ServiceSpec,
   { specs, remove_services }: ProposedServices,
-): string {
-  if (spec.task_template.container_spec.mounts.length === 0) return '';
+): FormerName | undefined {
+  if (spec.task_template.container_spec.mounts.length === 0) return undefined;
   const files = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').map(listFileServices);
   const hasService = (file: readonly ServiceSpec[], name: string): boolean => file.some((each) => each.name === name);
   const filesWithSpec = [specs, ...files.filter((file) => hasService(file, spec.name))];
-  const isFormer = (other: ServiceSpec): boolean =>
-    (remove_services.includes(other.name) || !view.services.byName(other.name)) &&
-    !filesWithSpec.some((file) => hasService(file, other.name)) &&
-    continuesService(other, spec);
-  return files.flat().findLast(isFormer)?.name ?? '';
+  const isGone = ({ name }: ServiceSpec): boolean =>
+    (remove_services.includes(name) || !view.services.byName(name)) &&
+    !filesWithSpec.some((file) => hasService(file, name));
+  const matches = files
+    .flat()
+    .filter(isGone)
+    .flatMap((other) => {
+      const certainty = matchSuccessor(other, spec);
+      return certainty ? { name: other.name, isGuess: certainty === 'guess' } : [];
+    });
+  return matches.findLast(({ isGuess }) => !isGuess) ?? matches.at(-1);
 }

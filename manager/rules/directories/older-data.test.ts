@@ -1,17 +1,19 @@
 /** The scheduler, the orchestrator and the plans together. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { checkNoNewerWrites } from '../../../agent/directories/start-guard.js';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
-import { makeNode, makeStackRevision } from '../../../proto/objects.js';
+import { makeNode, makeStackRevision, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 import { buildServiceCreation, buildServiceUpdate } from '../specs/service-writes.js';
-import { checkNoOlderData, mayRollBackTo } from './older-data.js';
+import type { FormerName } from './former-name.js';
+import { checkNoOlderData, hasDataToAccept, mayRollBackTo, withDataSwitch } from './older-data.js';
 import { findSwitchProblems } from './switch-problems.js';
 
 function app(name: string, source: string, { image = 'app:1', constraints = [], ...more }: SpecOverrides = {}) {
@@ -19,6 +21,8 @@ function app(name: string, source: string, { image = 'app:1', constraints = [], 
   const task_template = { container_spec: { image, mounts }, placement: { constraints } };
   return specOf(name, { labels: { [STACK_LABEL]: 'shop' }, ...more, task_template });
 }
+
+const ON_PORT = { endpoint_spec: { ports: [{ target_port: 80, published_port: 80, publish_mode: 'host' as const }] } };
 
 type Evidence = 'unwritten' | 'changed' | 'served';
 
@@ -43,7 +47,7 @@ class Shop {
     return { view: this.cluster.view, now: this.cluster.clock.now() };
   }
 
-  async write(spec: ServiceSpec, options: { acceptsOlderData?: boolean; formerName?: string } = {}): Promise<void> {
+  async write(spec: ServiceSpec, options: { acceptsOlderData?: boolean; former?: FormerName } = {}): Promise<void> {
     const stored = this.cluster.view.services.byName(spec.name);
     await this.cluster.change(
       ...(stored
@@ -53,7 +57,7 @@ class Shop {
   }
   /** Runs the service, and has its node report that. */
   async run(spec: ServiceSpec, evidence: Evidence, formerName?: string): Promise<void> {
-    await this.write(spec, formerName ? { formerName } : {});
+    await this.write(spec, formerName ? { former: { name: formerName, isGuess: false } } : {});
     await this.cluster.settle(60_000);
     const { node_id, data_epoch, data_switch } = this.cluster.task(spec.name);
     const { source } = spec.task_template.container_spec.mounts[0]!;
@@ -117,6 +121,44 @@ test('older data: a volume that nobody has written holds nothing, and one that w
   assert.ok(mayRollBackTo(other.cluster.view, other.cluster.view.services.byName('web')!, app('web', 'first')));
 });
 
+test('older data: a node accepts the rollback from a release that has failed there, while others kept the old volume', async () => {
+  const shop = await Shop.start();
+  const { cluster } = shop;
+  const replicas = { mode: { replicated: { replicas: 2 } } };
+  await shop.run(app('web', 'first', replicas), 'served');
+  await shop.write(app('web', 'second', replicas));
+  const { data_epoch } = cluster.view.services.byName('web')!;
+  const record = { service: 'web', target: '/data', path: '/', last_write: formatRfc3339(cluster.clock.now()) };
+  const write_records = [
+    { ...record, volume: 'first', start_epoch: 1, change_epoch: 1, epoch: 1 },
+    { ...record, volume: 'second', start_epoch: data_epoch, change_epoch: data_epoch },
+  ];
+  const node = makeNode({
+    ...cluster.view.nodes.get('h3'),
+    description: { feature_level: FEATURE_LEVEL, write_records },
+  });
+  await cluster.change({ action: 'update', kind: 'node', object: node });
+  const stored = cluster.view.services.byName('web')!;
+  const next = withDataSwitch(
+    shop.moment,
+    stored,
+    { ...stored, spec: app('web', 'first', replicas) },
+    { isAutomatic: true },
+  );
+  const task = makeTask({
+    service_name: 'web',
+    spec: next.spec.task_template,
+    data_epoch: next.data_epoch,
+    data_switch: next.data_switch,
+  });
+  checkNoNewerWrites(task, node.description!.write_records);
+  const unnamed = { ...next, data_switch: { former_name: '', given_up: [] } };
+  assert.throws(() =>
+    checkNoNewerWrites({ ...task, data_switch: unnamed.data_switch }, node.description!.write_records),
+  );
+  assert.deepEqual([hasDataToAccept(cluster.view, next), hasDataToAccept(cluster.view, unnamed)], [false, true]);
+});
+
 test('older data: the next task waits for the last record of the old one, and is held if that shows a write', async () => {
   for (const evidence of ['unwritten', 'served'] as const) {
     const shop = await Shop.start();
@@ -136,7 +178,7 @@ test('older data: the next task waits for the last record of the old one, and is
   }
 });
 
-test('older data: a service that a release has added is no successor, but a renamed one is', async () => {
+test('older data: a service that a release has added is no successor, and one that resembles another holds no rollback', async () => {
   const shop = await Shop.start();
   const [web, worker] = [app('web', 'files'), app('worker', 'cache')];
   await shop.addFile(web);
@@ -147,10 +189,11 @@ test('older data: a service that a release has added is no successor, but a rena
   await shop.report('files', { in_use: false });
   assert.deepEqual(shop.listRefused([web], ['worker']), []);
 
-  const site = app('site', 'uploads');
+  const site = app('site', 'uploads', ON_PORT);
   await shop.addFile(site);
   await shop.run(site, 'served');
-  assert.deepEqual(shop.listRefused([web], ['site', 'worker']), ['user', 'rollback']);
+  assert.deepEqual(shop.listRefused([web], ['site', 'worker']), ['user']);
+  assert.deepEqual(shop.listRefused([app('web', 'files', ON_PORT)], ['site', 'worker']), ['user', 'rollback']);
   assert.deepEqual(shop.listRefused([web, site]), []);
 });
 
@@ -161,10 +204,7 @@ test('older data: after a rename without a removal, only the removal of the late
     await shop.addFile(spec);
     await shop.run(spec, 'served');
   }
-  assert.deepEqual(
-    [shop.listRefused([db], ['postgres']), shop.listRefused([postgres], ['db'])],
-    [['user', 'rollback'], []],
-  );
+  assert.deepEqual([shop.listRefused([db], ['postgres']), shop.listRefused([postgres], ['db'])], [['user'], []]);
 });
 
 test('older data: the nodes remember a rename for managers that have lost it', async () => {

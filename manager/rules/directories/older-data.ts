@@ -1,6 +1,7 @@
 /** Decides whether a change of a service, or its next task, may switch to older data, and stores the consent. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { hasDefault } from '../../../model/defaults.js';
@@ -11,6 +12,7 @@ import {
   isConvertedOriginal,
   isEnoughToStop,
   isGivenUp,
+  isMounted,
   listFirstPerMount,
   listUnaccepted,
   type NodeWriteRecord,
@@ -21,6 +23,7 @@ import {
   formatLocation,
   hasSameDirectories,
   isSameLocation,
+  isWritten,
   listWritableMounts,
   type TrackedMount,
 } from '../../../model/directories/write-records.js';
@@ -29,11 +32,11 @@ import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { findConvertedOriginals } from './conversions.js';
-import { findFormerName, withoutServices, type ProposedServices } from './former-name.js';
+import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
 import { findHighestEpoch, inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
 
 export interface ViewAtTime {
@@ -47,20 +50,25 @@ export interface ServiceChange {
   stored: Service | undefined;
   spec: ServiceSpec;
   /** The service that this one continues, if the change shows that. */
-  formerName?: string | undefined;
+  former?: FormerName | undefined;
 }
 
 export const listSpecMounts = (spec: ServiceSpec): TrackedMount[] => listWritableMounts(buildFirstSlotTask(spec));
 
-const getFormerName = ({ stored, formerName }: ServiceChange): string =>
-  formerName ?? stored?.data_switch?.former_name ?? '';
+const getFormerName = ({ stored, former }: ServiceChange): string =>
+  former && !former.isGuess ? former.name : (stored?.data_switch?.former_name ?? '');
 
-export const listChangeWrites = (view: StoreView, change: ServiceChange): NodeWriteRecord[] => [
-  ...listOwnWrites(view, change.spec, getFormerName(change)),
-  ...(change.stored && change.stored.spec !== change.spec
-    ? listUnreportedWrites(view, change.stored, change.spec)
-    : []),
-];
+export function listChangeWrites(view: StoreView, change: ServiceChange): NodeWriteRecord[] {
+  const { stored, spec, former } = change;
+  const own = listOwnWrites(view, spec, getFormerName(change));
+  const isNew = ({ service }: NodeWriteRecord): boolean => !own.some((record) => record.service === service);
+  const guessed = former?.isGuess ? listOwnWrites(view, spec, former.name).filter(isNew) : [];
+  return [
+    ...own,
+    ...guessed.map((record) => ({ ...record, isGuessed: true })),
+    ...(stored && stored.spec !== spec ? listUnreportedWrites(view, stored, spec) : []),
+  ];
+}
 
 function listUnreportedWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWriteRecord[] {
   const mounts = listSpecMounts(next);
@@ -73,7 +81,10 @@ function findInSpec(view: StoreView, change: ServiceChange): OlderDataMount[] {
   const mounts = listSpecMounts(spec);
   if (mounts.length === 0) return [];
   const own = listChangeWrites(view, change);
-  const others = listWritesOfUsers(view, mounts).filter(({ service }) => !own.some((each) => each.service === service));
+  // The records of other services give only guesses, which matter only to a change.
+  const names = new Set(own.map(({ service }) => service));
+  const others =
+    stored?.spec === spec ? [] : listWritesOfUsers(view, mounts).filter(({ service }) => !names.has(service));
   const hasUsed = (mount: TrackedMount, newer: NodeWriteRecord): boolean =>
     !isSameLocation({ ...mount, data_folder: '' }, newer) && wasUsed(view, spec.name, mount, newer);
   const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), { own, others, hasUsed });
@@ -111,8 +122,8 @@ export function describeUnacceptedData(olderData: OlderDataMount, { name, labels
   return `${describeOlderData(olderData)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
 }
 
-export const isSwitch = ({ stored, spec, formerName }: ServiceChange): boolean =>
-  !stored || Boolean(formerName) || !hasSameDirectories(stored.spec, spec);
+export const isSwitch = ({ stored, spec, former }: ServiceChange): boolean =>
+  !stored || former !== undefined || !hasSameDirectories(stored.spec, spec);
 
 /** Returns the older data to which the change would switch, if the evidence is enough to stop `actor`. */
 export function findSwitchToOlderData(
@@ -123,7 +134,9 @@ export function findSwitchToOlderData(
   if (!isSwitch(change)) return [];
   const { stored } = change;
   const isNew = (finding: OlderDataMount): boolean =>
-    !stored || !isStillMounted(stored, finding) || listUnaccepted([finding], stored).length > 0;
+    !stored ||
+    !isStillMounted(stored, finding) ||
+    (isEnoughToStop('task', finding) ? !isGivenUp(finding, stored) : finding.newer.isGuessed === true);
   return listFirstPerMount(findInSpec(view, change).filter((each) => isEnoughToStop(actor, each) && isNew(each)));
 }
 
@@ -166,9 +179,13 @@ export function resolveChanges(
   const view = withoutServices(before, proposed.remove_services);
   const changes = proposed.specs.map((spec) => {
     const stored = view.services.byName(spec.name);
-    const name = !stored || proposed.remove_services.length > 0 ? findFormerName(view, spec, proposed) : '';
+    const former = !stored || proposed.remove_services.length > 0 ? findFormerName(view, spec, proposed) : undefined;
     // After a rename without --prune, both services exist until a deploy or a rollback removes one.
-    return { stored, spec, formerName: !stored || proposed.remove_services.includes(name) ? name : undefined };
+    return {
+      stored,
+      spec,
+      former: !stored || proposed.remove_services.includes(former?.name ?? '') ? former : undefined,
+    };
   });
   return { view, changes };
 }
@@ -196,7 +213,7 @@ export interface SwitchOrigin {
   acceptsOlderData?: boolean | undefined;
   /** The leader rolls back without a user's request. */
   isAutomatic?: boolean | undefined;
-  formerName?: string | undefined;
+  former?: FormerName | undefined;
 }
 
 /** Returns `next` with a new data epoch and switch, if its directories change or it gets consent. Throws OLDER_DATA. */
@@ -204,24 +221,61 @@ export function withDataSwitch(
   viewAtTime: ViewAtTime,
   stored: Service | undefined,
   next: Service,
-  { acceptsOlderData = false, isAutomatic = false, formerName }: SwitchOrigin,
+  origin: SwitchOrigin,
 ): Service {
-  const { now } = viewAtTime;
+  const { acceptsOlderData = false, isAutomatic = false, former } = origin;
   // A deploy may create a service before it has removed the former one.
-  const view = withoutServices(viewAtTime.view, formerName ? [formerName] : []);
-  const change = { stored, spec: next.spec, formerName };
-  if (!acceptsOlderData) throwIfRefused(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), now);
+  const view = withoutServices(viewAtTime.view, former ? [former.name] : []);
+  const change = { stored, spec: next.spec, former };
+  if (!acceptsOlderData) throwIfRefused(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), viewAtTime.now);
   const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : listSpecMounts(next.spec).length > 0;
-  if (!isChanged && !(acceptsOlderData && findUnacceptedData(view, next).length > 0)) return next;
+  if (!isChanged && !(acceptsOlderData && hasDataToAccept(view, next))) return next;
 
   const data_epoch = computeNextEpoch(viewAtTime, stored, acceptsOlderData);
   if (getClusterLevel(view) < WRITE_EVIDENCE_LEVEL) return { ...next, data_epoch };
-  const entries = findInSpec(view, change).flatMap((finding) => {
-    const isAccepted = acceptsOlderData || !needsConsent(view, finding) || (stored && isStillGivenUp(stored, finding));
-    return isAccepted || isAutomatic ? { directory: formatLocation(finding.newer), unless_ready: !isAccepted } : [];
-  });
-  const given_up = [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
-  return { ...next, data_epoch, data_switch: { former_name: getFormerName(change), given_up } };
+  const data_switch = { former_name: getFormerName(change), given_up: listGivenUp(view, change, origin) };
+  return { ...next, data_epoch, data_switch };
+}
+
+/** Each node checks a start with its own records alone, and so may find what the records of all nodes do not show. */
+export function hasDataToAccept(view: StoreView, stored: Service): boolean {
+  const task = buildFirstSlotTask(stored.spec, stored.id);
+  const byNode = groupBy(listOwnWrites(view, stored.spec, ''), ({ node }) => node);
+  return (
+    findUnacceptedData(view, stored).length > 0 ||
+    [...byNode.values()].some((own) => listUnaccepted(findOlderData(task, { own }), stored).length > 0)
+  );
+}
+
+/**
+ * Returns all directories with data that the service no longer has at their targets. That leaves out those which it may
+ * only leave because nothing was written there, or, in an automatic rollback, because no task there was ready.
+ */
+function listGivenUp(
+  view: StoreView,
+  change: ServiceChange,
+  { acceptsOlderData, isAutomatic }: SwitchOrigin,
+): DataSwitch['given_up'] {
+  const { stored, spec } = change;
+  const isAccepted = (finding: OlderDataMount): boolean =>
+    Boolean(acceptsOlderData) ||
+    !needsConsent(view, finding) ||
+    (stored !== undefined && isStillGivenUp(stored, finding));
+  const open = new Set(
+    findInSpec(view, change).flatMap((each) => (isAccepted(each) ? [] : formatLocation(each.newer))),
+  );
+  const mounts = listSpecMounts(spec);
+  const left = listChangeWrites(view, change).filter(
+    (record) =>
+      (isWritten(record) || record.in_use) &&
+      !isMounted(
+        record,
+        mounts.filter(({ target }) => target === record.target),
+      ),
+  );
+  return [...new Set(left.map(formatLocation))].flatMap((directory) =>
+    open.has(directory) && !isAutomatic ? [] : { directory, unless_ready: open.has(directory) },
+  );
 }
 
 const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>

@@ -15,7 +15,7 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import { makeService, makeServiceSpec, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange } from '../../store/types.js';
-import { findUnacceptedData } from '../directories/older-data.js';
+import { hasDataToAccept } from '../directories/older-data.js';
 import { CLEARED_VERSION_HISTORY } from '../objects/versions.js';
 import type { StoreMoment } from '../tasks/plan.js';
 import { checkAgainstStored, withStoredIds } from '../validate/against-stored.js';
@@ -54,7 +54,7 @@ export function buildServiceCreation(
   storeAtTime: StoreMoment,
   id: string,
   spec: ServiceSpec,
-  options: RestoreOptions & Pick<ChangeOrigin, 'formerName'> & { isStopped?: boolean },
+  options: RestoreOptions & Pick<ChangeOrigin, 'former'> & { isStopped?: boolean },
 ): StoreChange[] {
   const { view } = storeAtTime;
   checkCapabilityNames(spec.task_template.container_spec);
@@ -88,7 +88,7 @@ export function buildServiceUpdate(
   const change = computeUpdate(storeAtTime, stored, withStoredIds(storeAtTime.view, spec));
   const origin = { ...options, cause: 'updated' } as const;
   if (change) return buildWrites(storeAtTime, stored, { ...change, ...(options.skipsRun && SKIPPED_RUN) }, origin);
-  const acceptsPendingData = options.acceptsOlderData && findUnacceptedData(storeAtTime.view, stored).length > 0;
+  const acceptsPendingData = options.acceptsOlderData && hasDataToAccept(storeAtTime.view, stored);
   return acceptsPendingData ? buildRevisionedWrites(storeAtTime, stored, stored, origin) : [];
 }
 

@@ -162,7 +162,7 @@ function planServiceWrites(
     const remove_services = revision.steps.flatMap(({ service, removes }) => (removes ? service : []));
     return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {
       ...restoreOptions,
-      formerName: findFormerName(view, spec, { specs: revision.services, remove_services }),
+      former: findFormerName(view, spec, { specs: revision.services, remove_services }),
       isStopped: step.stopped,
     });
   }

@@ -4,10 +4,10 @@
  * node, so two tasks never move toward each other. Pure.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { classifyStorage } from '../../../model/directories/storage.js';
 import { listHostBinds, mustFollowData } from '../../../model/host-paths/binds.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import type { Service, Task } from '../../../proto/types.js';
+import type { Mount, Service, Task } from '../../../proto/types.js';
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { findTmpfsGroup, type TmpfsGroup, type TmpfsMember } from '../../rules/placement/tmpfs-group.js';
@@ -62,9 +62,10 @@ function canMove({ service, tasks, current, next }: TmpfsMember, nodeId: string,
 }
 
 function mayLeaveDataBehind(task: Task, { spec }: Service, view: StoreView): boolean {
-  const localVolumes = listLocalVolumes(task.spec);
+  const mayStayOnNode = (mount: Mount): boolean =>
+    !mount.read_only && ['volume', 'driver'].includes(classifyStorage(mount).kind);
   return (
-    task.spec.container_spec.mounts.some(({ source, read_only }) => !read_only && localVolumes.includes(source)) ||
+    task.spec.container_spec.mounts.some(mayStayOnNode) ||
     listHostBinds(task).some((bind) => bind.writes && mustFollowData(spec, bind, task)) ||
     runsKnownServer(task, view)
   );
