@@ -35,7 +35,7 @@ test('storage: all spellings of an export are one file system, without the other
   const exported = { kind: 'shared', fileSystem: 'nfs:10.0.0.5', path: '/srv/pg' };
   assert.deepEqual(classifyStorage(mountVolume({ type: 'nfs', o: 'addr=10.0.0.5,rw', device: ':/srv/pg' })), exported);
   assert.deepEqual(classifyStorage(mountVolume({ type: 'nfs4', device: '10.0.0.5:/srv/pg' })), exported);
-  const share = mountVolume({ type: 'smb3', o: 'addr=nas,password=secret', device: '//nas/pg' });
+  const share = mountVolume({ type: 'smb3', o: 'addr=nas,password=secret', device: '//ann:secret@nas/pg' });
   assert.deepEqual(classifyStorage(share), { kind: 'shared', fileSystem: 'cifs:nas', path: '//nas/pg' });
   assert.equal(findHostFolder(share), undefined);
 });

@@ -39,12 +39,14 @@ function classifyAsWritten({ type, source, volume_options }: Mount): MountStorag
     return { kind: 'folder', path: device };
   if (fileSystem === 'tmpfs') return { kind: 'memory', name: source };
   if (device === '' || !NETWORK_TYPES.test(fileSystem)) return { kind: 'driver', name: source };
-  const pathIndex = device.indexOf(':/') + 1;
+  // Messages name the export, so it must not have a login.
+  const location = device.replace(/^(\/\/)?[^/]*@/, '$1');
+  const pathIndex = location.indexOf(':/') + 1;
   const address = flags.find((flag) => flag.startsWith('addr='))?.slice('addr='.length);
-  const server = address ?? device.slice(0, Math.max(pathIndex - 1, 0));
+  const server = address ?? location.slice(0, Math.max(pathIndex - 1, 0));
   // One export is the same files under each version of its protocol.
   const protocol = fileSystem.replace(/^nfs4$/, 'nfs').replace(/^smb3$/, 'cifs');
-  return { kind: 'shared', fileSystem: `${protocol}:${server}`, path: device.slice(pathIndex) };
+  return { kind: 'shared', fileSystem: `${protocol}:${server}`, path: location.slice(pathIndex) };
 }
 
 /** Returns the path of a mount that leads to a folder of the host, or undefined. */

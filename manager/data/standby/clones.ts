@@ -46,10 +46,12 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
  * the previous check. Only a standby that streams again shows that none were lost.
  */
 export function withStreamingProof(view: StoreView, volume: Volume, isStreaming: boolean): Volume {
-  const { id, followed_task, unproven } = getStandbyStatus(volume);
+  const { id, followed_task, unproven, last_clone } = getStandbyStatus(volume);
   const task = findPrimaryTask(view, volume);
   if (!task) return volume;
-  const others = unproven.filter((other) => other !== id);
+  // A standby that was replaced before the restart never streams again, and its successor may lack its commits.
+  const replaced = last_clone && task.id !== followed_task ? [last_clone.id] : [];
+  const others = [...new Set([...unproven, ...replaced])].filter((other) => other !== id);
   if (isStreaming || id === '') return withStandby(volume, { followed_task: task.id, unproven: others });
   return task.id === followed_task ? volume : withStandby(volume, { unproven: [...others, id] });
 }

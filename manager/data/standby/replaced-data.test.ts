@@ -133,3 +133,19 @@ test('standby: recovered managers keep its volume if the data was replaced, or t
     assert.deepEqual([world.stateOf(clone), world.removed], since === 'nothing' ? [undefined, [clone]] : ['stale', []]);
   }
 });
+
+test('standby: a replaced one keeps its volume if the primary restarts before the next one has streamed', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, clone, standby, spare } = world;
+  await cluster.setSpec(spare, { availability: 'pause' });
+  await cluster.setSpec(standby, { availability: 'drain' });
+  await world.pass(MINUTE);
+  const task = cluster.task('db');
+  const status = { ...task.status, state: 'failed' } as const;
+  await cluster.change({ action: 'update', kind: 'task', object: { ...task, status } });
+  await world.pass(MINUTE);
+  await cluster.setSpec(spare, { availability: 'active' });
+  await world.pass(MINUTE);
+  assert.ok(isStandbyInSync(cluster.volume()));
+  assert.deepEqual([world.stateOf(clone), world.removed], ['stale', []]);
+});
