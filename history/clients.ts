@@ -5,6 +5,7 @@ import type { CallRecord, Site } from './history.js';
 
 /** Between two calls to a site. They do not wait for each other. */
 const INTERVAL: Millis = 400;
+const CHECK_TIMEOUT: Millis = 120_000;
 /** Of three calls, two add a number. */
 const READ_EVERY = 3;
 
@@ -76,19 +77,36 @@ export class Clients {
   /** Reads and checks each site through each node. */
   async audit(): Promise<void> {
     const pairs = this.#visited.flatMap((site) => this.#listNodes().map((host) => ({ site, host })));
-    for (const request of [READ, { type: 'check' } as const])
-      await Promise.all(pairs.map(({ site, host }) => this.#call(site, host, request)));
+    await Promise.all(pairs.map(({ site, host }) => this.#call(site, host, READ)));
+    await Promise.all(pairs.map(({ site, host }) => this.#check(site, host)));
   }
 
-  async #call({ name: site, address }: Site, host: string, request: SiteRequest): Promise<void> {
+  /** The check needs every member of a store, and an update that is still running stops them in turn. */
+  async #check(site: Site, host: string): Promise<void> {
+    const { clock } = this.#backend;
+    const deadline = clock.now() + CHECK_TIMEOUT;
+    let call = await this.#send(site, host, CHECK);
+    while (call.outcome !== 'ok' && clock.now() < deadline) {
+      await sleep(clock, 5 * INTERVAL);
+      call = await this.#send(site, host, CHECK);
+    }
+    this.calls.push(call);
+  }
+
+  async #call(site: Site, host: string, request: SiteRequest): Promise<void> {
+    const call = await this.#send(site, host, request);
+    this.calls.push(call);
+    const key = `${site.name} ${host}`;
+    if (call.start >= (this.#latest.get(key)?.start ?? 0)) this.#latest.set(key, call);
+  }
+
+  async #send({ name: site, address }: Site, host: string, request: SiteRequest): Promise<CallRecord> {
     const { clock } = this.#backend;
     const start = clock.now();
     const response = await this.#backend.send(host, address, request);
-    const call = { ...response, site, host, request, start, end: clock.now() };
-    this.calls.push(call);
-    const key = `${site} ${host}`;
-    if (start >= (this.#latest.get(key)?.start ?? 0)) this.#latest.set(key, call);
+    return { ...response, site, host, request, start, end: clock.now() };
   }
 }
 
 const READ: SiteRequest = { type: 'read' };
+const CHECK: SiteRequest = { type: 'check' };
