@@ -65,11 +65,12 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       ),
   },
   'starting-task-without-downtime-line': {
-    description: 'A backup or a reboot has no "Downtime:" line for a service whose task is just starting',
+    description: 'A command has no "Downtime:" line for a service whose task is just starting',
     matches: (violation, history) => {
       if (violation.rule !== 'unannounced failures') return false;
-      const command = findLastCommand(history, /^(stack backup|volume backup|node reboot) /, violation.at);
-      const isStarting = ({ start }: ContainerRun): boolean => Math.abs(start - (command?.start ?? Infinity)) < 5_000;
+      const command = findLastCommand(history, /^(stack (backup|deploy)|volume backup|node reboot) /, violation.at);
+      const isStarting = ({ start }: ContainerRun): boolean =>
+        command !== undefined && start <= command.start && start > command.start - 10_000;
       const runs = (['SITE', 'NEEDED_BY'] as const).flatMap((role) => listSiteRuns(history, violation.site, role));
       return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === command);
     },

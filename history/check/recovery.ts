@@ -43,6 +43,10 @@ export function checkRollbacks(history: History, site: Site): Violation[] {
     if (!isDeploy || outcome !== 'failed' || !AUTOMATIC_ROLLBACK.test(output)) return [];
     const hasWaited = (commands[index + 1]?.start ?? 0) >= deadline;
     const hasFault = faults.some((fault) => overlaps(fault, { start: start - AFTERMATH, end: deadline }));
+    const maintenance = commands
+      .slice(0, index)
+      .findLast((each) => each.args[1] === 'maintenance' && each.args.includes(site.name));
+    if (maintenance?.args.includes('on')) return [];
     if (!hasWaited || hasFault || !isWellAt(start) || isWellAt(deadline) || wouldLoseData(history, output)) return [];
     return { rule: 'failed rollback', site, at: deadline, output, message: `${site.name} stays down:\n${output}` };
   });

@@ -28,6 +28,10 @@ export const releaseErrors = {
     '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
     'FAILED_PRECONDITION',
   ),
+  ROLLBACK_NEEDS_CONSENT: defineError(
+    '{changes}. To go back without the later writes, use "swarm stack rollback --accept-older-data {stack} {revision}"',
+    'FAILED_PRECONDITION',
+  ),
   VARIABLE_UNSET: defineError(
     'stack {stack} would lose values that it currently uses, so nothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". To empty a variable, set it to "". The values:{losses}',
     'FAILED_PRECONDITION',

@@ -1,6 +1,7 @@
 /** Finds the mounts that would give a service older data than it last wrote, and says how certain that is. */
 import { groupBy } from '../../lib/group-by.js';
 import type { DataSwitch, Service, WriteRecord } from '../../proto/types.js';
+import { cleanPath } from '../host-paths/entries.js';
 import type { MountingTask } from '../volume/names.js';
 import { arePathsNested, isHostFolder } from './directory.js';
 import { holdsData } from './state.js';
@@ -80,7 +81,8 @@ export function findOlderData(task: MountingTask, { own, others = [], hasUsed }:
   const mounts = listTrackedMounts(task);
   const othersByService = [...groupBy(others, ({ service }) => service).values()];
   const findForMount = (mount: TrackedMount): Finding[] => {
-    const older = findLastUse(own, mount);
+    const originals = own.filter((record) => isOriginal(task, mount, record));
+    const older = findLastUse(own, mount) ?? findLatestWrite(originals, compareByStart);
     const left = listLeftRecords(mount, mounts, own);
     const foreign = findLatestWrite(
       others.filter((record) => isWritten(record) && isSameLocation(record, mount)),
@@ -108,6 +110,17 @@ export const findLastUse = (records: readonly NodeWriteRecord[], mount: TrackedM
     records.filter((record) => !record.isOutOfReach && isSameLocation(record, mount)),
     compareByStart,
   );
+
+/** Whether the record is of the host folder that a deploy copies into the mount's project volume. */
+export function isOriginal({ spec }: MountingTask, mount: TrackedMount, record: WriteRecord): boolean {
+  const project = spec.container_spec.project_mounts.find(({ volume }) => volume !== '' && volume === mount.volume);
+  return (
+    project !== undefined &&
+    isHostFolder(record) &&
+    record.path.endsWith(cleanPath(`${project.path}/${mount.path}`)) &&
+    isSameLocation({ ...record, data_folder: mount.data_folder }, record)
+  );
+}
 
 export const isMounted = (record: NodeWriteRecord, mounts: readonly TrackedMount[]): boolean =>
   !record.isOutOfReach && mounts.some((mount) => containsLocation(mount, record));

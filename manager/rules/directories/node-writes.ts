@@ -4,6 +4,7 @@ import { formatDirectory, isHostFolder, resolveDevice } from '../../../model/dir
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
 import {
   buildWriteRecord,
+  getChangeEpoch,
   getStartEpoch,
   isSameLocation,
   listWritableMounts,
@@ -15,6 +16,7 @@ import { getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/en
 import { getNodeName } from '../../../model/node/name.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { Node, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -44,7 +46,8 @@ function getIndex(node: Node): WriteIndex {
     const isExpendable =
       state !== undefined && (state.content === 'file' || (isMissingOrEmpty(state) && !record.in_use));
     const in_use = record.in_use && node.status.state === 'ready';
-    return { ...record, in_use, isExpendable, node: getNodeName(node) };
+    const last_write = record.in_use && !in_use ? node.status.down_since || record.last_write : record.last_write;
+    return { ...record, in_use, last_write, isExpendable, node: getNodeName(node) };
   });
   const index = {
     byDirectory: groupBy(writes, (record) => formatDirectory(resolveDevice(record))),
@@ -84,14 +87,35 @@ export function listOwnWrites(view: StoreView, spec: ServiceSpec, formerName: st
   const names = listNames(view, spec.name, formerName);
   const isSingle = (spec.mode.replicated?.replicas ?? Infinity) <= 1;
   const allowed = isSingle && spec.task_template.placement ? listAllowedNodes(spec, { nodes }) : nodes;
+  const stored = view.services.byName(spec.name);
+  const current = stored && stored.spec !== spec ? listWritableMounts(buildFirstSlotTask(stored.spec)) : [];
   return nodes.flatMap((node) =>
-    lookUp(node, 'byService', names).map((record) => {
-      const real = resolveDevice(record);
+    lookUp(node, 'byService', names).map((indexed) => {
+      const real = resolveDevice(indexed);
+      // The node may have found the present folder empty only before the task's first write.
+      const isRefuted =
+        indexed.isExpendable &&
+        indexed.change_epoch > 0 &&
+        isMissingOrEmpty(getHostPathState(node, real.path)) &&
+        current.some((mount) => isSameLocation(mount, indexed));
+      const record = isRefuted ? { ...indexed, isExpendable: false } : indexed;
       const isLocalFolder =
         isHostFolder(real) && !getHostPathState(node, real.path).shared && !isDeclaredShared(spec, real.path);
       return isLocalFolder && !allowed.includes(node) ? { ...record, isOutOfReach: true } : record;
     }),
   );
+}
+
+/** Returns the one of the nodes on which the service has last changed a file in the host folder. */
+export function findLastWriterNode(nodes: readonly Node[], service: string, path: string): Node | undefined {
+  const getEpoch = (node: Node): number =>
+    Math.max(
+      0,
+      ...lookUp(node, 'byDirectory', [formatDirectory({ volume: '', path })]).map((record) =>
+        record.service === service ? getChangeEpoch(record) : 0,
+      ),
+    );
+  return nodes.filter((node) => getEpoch(node) > 0).sort((a, b) => getEpoch(b) - getEpoch(a))[0];
 }
 
 /** Returns all records of the services that have used one of the directories. */

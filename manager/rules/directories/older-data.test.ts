@@ -13,7 +13,7 @@ import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 import { buildServiceCreation, buildServiceUpdate } from '../specs/service-writes.js';
 import type { FormerName } from './former-name.js';
-import { checkNoOlderData, hasDataToAccept, mayRollBackTo, withDataSwitch } from './older-data.js';
+import { explainRefusals, hasDataToAccept, mayRollBackTo, withDataSwitch } from './older-data.js';
 import { findSwitchProblems } from './switch-problems.js';
 
 function app(name: string, source: string, { image = 'app:1', constraints = [], ...more }: SpecOverrides = {}) {
@@ -88,15 +88,9 @@ class Shop {
 
   /** Returns whom the change is refused to. */
   listRefused(specs: ServiceSpec[], remove_services: string[] = []): string[] {
-    return (['user', 'rollback'] as const).filter((actor) => {
-      try {
-        checkNoOlderData(this.moment, { specs, remove_services }, actor);
-        return false;
-      } catch (error) {
-        assert.equal((error as { code?: string }).code, 'OLDER_DATA');
-        return true;
-      }
-    });
+    return (['user', 'rollback'] as const).filter((actor) =>
+      explainRefusals(this.moment, { specs, remove_services }, actor),
+    );
   }
   plan(spec: ServiceSpec): string {
     return runToCompletion(findSwitchProblems(this.moment, { specs: [spec], remove_services: [] }))
@@ -238,4 +232,36 @@ test('older data: a plan says that a new folder starts empty', async () => {
     shop.plan(app('db', '/srv/new')),
     /its new folder \/srv\/new at \/data starts empty.* folder \/srv\/db on h1$/,
   );
+});
+
+test('older data: a folder that was empty when its task started counts, and so does a task on a node that is down', async () => {
+  const shop = await Shop.start();
+  shop.hosts.put('files', ['h1:/srv/first']);
+  shop.hosts.put('empty', ['h1:/srv/second']);
+  await shop.run(app('web', '/srv/first'), 'served');
+  await shop.run(app('web', '/srv/second'), 'served');
+  await shop.report('/srv/second', { in_use: false });
+  assert.deepEqual(shop.listRefused([app('web', '/srv/first')]), ['user', 'rollback']);
+
+  const other = await Shop.start();
+  await other.run(app('db', 'first'), 'served');
+  await other.cluster.remove('db');
+  await other.run(app('postgres', 'second'), 'served', 'db');
+  await other.report('first', { in_use: false });
+  await other.cluster.setDown(other.cluster.task('postgres').node_id);
+  assert.deepEqual(other.listRefused([app('db', 'first')], ['postgres']), ['user', 'rollback']);
+});
+
+test('older data: a version that resumes a paused switch has a later epoch than the tasks that went on meanwhile', async () => {
+  const shop = await Shop.start();
+  const { cluster } = shop;
+  await shop.run(app('web', 'first'), 'served');
+  cluster.ends = ({ spec }) => (spec.container_spec.image === 'app:broken' ? 'failed' : undefined);
+  await shop.write(app('web', 'second', { image: 'app:broken' }));
+  await cluster.settle(60_000);
+  const earlier = cluster.task('web');
+  assert.equal(earlier.spec.container_spec.mounts[0]?.source, 'first');
+  await shop.report('first', { start_epoch: earlier.data_epoch }, 'served');
+  await shop.run(app('web', 'second'), 'served');
+  assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user', 'rollback']);
 });

@@ -32,6 +32,7 @@ import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
@@ -190,22 +191,25 @@ export function resolveChanges(
   return { view, changes };
 }
 
-/** Throws OLDER_DATA if one of the specifications needs a user's consent. */
-export function checkNoOlderData(
+/** Says which of the specifications need a user's consent, and why. Returns "" if none does. */
+export function explainRefusals(
   { view: before, now }: ViewAtTime,
   proposed: ProposedServices,
   actor: SwitchActor,
-): void {
+): string {
   const { view, changes } = resolveChanges(before, proposed);
-  throwIfRefused(
+  return formatRefusals(
     changes.flatMap((change) => listRefusals(view, change, actor)),
     now,
   );
 }
 
-function throwIfRefused(refusals: readonly OlderDataMount[], now: Millis): void {
-  if (refusals.length > 0)
-    throw swarmError('OLDER_DATA', { changes: refusals.map((each) => explainOlderData(each, now)).join('. ') });
+const formatRefusals = (refusals: readonly OlderDataMount[], now: Millis): string =>
+  refusals.map((each) => explainOlderData(each, now)).join('. ');
+
+/** Throws OLDER_DATA unless `changes` is "". */
+export function checkNoRefusals(changes: string): void {
+  if (changes !== '') throw swarmError('OLDER_DATA', { changes });
 }
 
 export interface SwitchOrigin {
@@ -227,14 +231,29 @@ export function withDataSwitch(
   // A deploy may create a service before it has removed the former one.
   const view = withoutServices(viewAtTime.view, former ? [former.name] : []);
   const change = { stored, spec: next.spec, former };
-  if (!acceptsOlderData) throwIfRefused(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), viewAtTime.now);
-  const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : listSpecMounts(next.spec).length > 0;
+  if (!acceptsOlderData)
+    checkNoRefusals(formatRefusals(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), viewAtTime.now));
+  const isChanged = stored
+    ? !hasSameDirectories(stored.spec, next.spec) || resumesSwitch(view, stored, next.spec)
+    : listSpecMounts(next.spec).length > 0;
   if (!isChanged && !(acceptsOlderData && hasDataToAccept(view, next))) return next;
 
   const data_epoch = computeNextEpoch(viewAtTime, stored, acceptsOlderData);
   if (getClusterLevel(view) < WRITE_EVIDENCE_LEVEL) return { ...next, data_epoch };
   const data_switch = { former_name: getFormerName(change), given_up: listGivenUp(view, change, origin) };
   return { ...next, data_epoch, data_switch };
+}
+
+/** In a paused update, tasks of the earlier version get the current epoch. Those of the next version must follow them. */
+function resumesSwitch(view: StoreView, stored: Service, { task_template }: ServiceSpec): boolean {
+  if (task_template.container_spec.mounts.length === 0 || isSameMessage(task_template, stored.spec.task_template))
+    return false;
+  return [...view.tasks.byService(stored.id)].some(
+    ({ data_epoch, spec }) =>
+      data_epoch > 0 &&
+      data_epoch >= stored.data_epoch &&
+      !hasSameDirectories(stored.spec, { ...stored.spec, task_template: spec }),
+  );
 }
 
 /** Each node checks a start with its own records alone, and so may find what the records of all nodes do not show. */

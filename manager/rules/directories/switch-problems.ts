@@ -1,10 +1,10 @@
 /** Tells a plan which data its services would leave behind: for older data, or for a new directory. Pure. */
-import { posix } from 'node:path';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { arePathsNested, isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import { explainOlderData } from '../../../model/directories/older-data-text.js';
 import {
   findLastUse,
+  isOriginal,
   listLeftRecords,
   listUnmatchedRecords,
   type NodeWriteRecord,
@@ -19,7 +19,7 @@ import {
   listTrackedMounts,
   type TrackedMount,
 } from '../../../model/directories/write-records.js';
-import { cleanPath, getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
+import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
@@ -80,7 +80,7 @@ function warnAboutNewDirectory(view: StoreView, change: ServiceChange, mount: Tr
     (record) => current?.some((other) => isSameLocation(other, record)) ?? true,
   );
   const left = findLatestWrite([...dropped, ...listLeftRecords(mount, mounts, written)], compareByTime);
-  if (!left || findLastUse(written, mount) || isConversion(change, mount, left)) return [];
+  if (!left || findLastUse(written, mount) || isOriginal(task, mount, left)) return [];
   if (left.database === '' && !holdsData(task, mount.target, isHostFolder(mount) && isHostFolder(left))) return [];
   const hasData = hasKnownData(view, mount, left);
   if (!hasData && isRenamedVolume(change, mount, left)) return [];
@@ -96,14 +96,6 @@ function hasKnownData(view: StoreView, mount: TrackedMount, left: NodeWriteRecor
   return volume === ''
     ? [...view.nodes.values()].some((node) => hasContent(getHostPathState(node, path)))
     : [...view.volumes.byName(volume)].some(({ has_data }) => has_data);
-}
-
-/** Whether the mount is the volume into which a deploy copies the folder. */
-function isConversion({ spec }: ServiceChange, mount: TrackedMount, left: NodeWriteRecord): boolean {
-  const project = spec.task_template.container_spec.project_mounts.find(({ volume }) => volume === mount.volume);
-  if (!project || !isHostFolder(left) || !left.path.endsWith(cleanPath(posix.join(project.path, mount.path))))
-    return false;
-  return isSameLocation({ ...left, data_folder: mount.data_folder }, left);
 }
 
 /** model/warnings/renamed-volumes.ts reports these, with advice on how to keep the volume. */

@@ -25,6 +25,7 @@ import { listVolumeBindings } from '../../../model/volume/binding.js';
 import type { MountingTask } from '../../../model/volume/names.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { findLastWriterNode } from '../directories/node-writes.js';
 import { getNodeLevel } from '../objects/levels.js';
 import { listPathDataNodes, findCurrentNode, listPathSharers, type PathSharer } from './host-path-homes.js';
 
@@ -204,6 +205,7 @@ export class HostPathPlacement {
         'home',
         listWriterNodes(() => true),
       ) ??
+      toRequirement('home', [findLastWriterNode(listNodesWithData(), service.spec.name, path) ?? []].flat()) ??
       toRequirement('home', listNodesWithData().filter(isUsedByService)) ??
       toRequirement('home', listNodesWithData()) ??
       NO_DATA_NEEDED

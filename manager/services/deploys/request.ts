@@ -26,7 +26,7 @@ import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStack
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import { createConfinement } from '../../access/roles/confinement.js';
-import { checkNoOlderData } from '../../rules/directories/older-data.js';
+import { checkNoRefusals, explainRefusals } from '../../rules/directories/older-data.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { toValidatedSpec } from '../../rules/specs/service-writes.js';
@@ -156,10 +156,12 @@ export function acceptDeploy(
   checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
   if (!baseRevision.accept_older_data)
-    checkNoOlderData(
-      snapshot,
-      { specs: work.changed.map(({ spec }) => spec), remove_services: request.remove_services },
-      'user',
+    checkNoRefusals(
+      explainRefusals(
+        snapshot,
+        { specs: work.changed.map(({ spec }) => spec), remove_services: request.remove_services },
+        'user',
+      ),
     );
   const automaticRollbackTarget = rollback_on_failure
     ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])

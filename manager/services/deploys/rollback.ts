@@ -3,14 +3,14 @@
  * a stack, with a step for each service. A rollback is a new revision that `restores` the specifications of an earlier
  * one (the target). Pure.
  */
-import { SwarmError } from '../../../lib/errors.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { findRollbackTarget } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { getServiceMode } from '../../../model/service/mode.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { checkNoOlderData } from '../../rules/directories/older-data.js';
+import { explainRefusals } from '../../rules/directories/older-data.js';
 import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
@@ -57,11 +57,12 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
     deployed_values: findRestoredValues(history, target),
   });
   try {
-    checkNoOlderData(
+    const changes = explainRefusals(
       viewAndTime,
       { specs: targetSpecs, remove_services: removed.map(({ spec }) => spec.name) },
       'rollback',
     );
+    if (changes !== '') throw swarmError('ROLLBACK_NEEDS_CONSENT', { changes, stack, revision: target?.number ?? 0 });
     const content = buildRevisionContent({ removed, changed: sortForDeploy(changed) }, liveServices, 'rolled_back');
     // The rollback is attributed to the user of the failed deploy. So its services get the same `confinements`, which
     // restrict what that user's services may do.
