@@ -75,6 +75,17 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === command);
     },
   },
+  'empty-volume-without-node': {
+    description:
+      '"volume use --empty" announces a short downtime, although only the node with the stale copy suits the task',
+    matches: (violation, history) => {
+      if (violation.rule !== 'unannounced failures') return false;
+      const command = findLastCommand(history, /^volume use /, violation.at);
+      const hasStarted = ({ start }: ContainerRun): boolean => start > (command?.start ?? 0) && start < violation.at;
+      const runs = listSiteRuns(history, violation.site, 'NEEDED_BY');
+      return command?.args.includes('--empty') === true && runs.length > 0 && !runs.some(hasStarted);
+    },
+  },
   'held-requests-before-database': {
     description: 'After a backup, held requests reach a site whose database does not serve yet',
     matches: matchDependency(
