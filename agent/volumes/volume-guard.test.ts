@@ -55,6 +55,7 @@ const STEPS: readonly [request: string, before: Data, during: Data][] = [
   ['DELETE /volumes/copy', 'new', 'new'],
   ['DELETE /containers/holder3', 'new', 'new'],
   ['DELETE /images/i1', 'new', 'new'],
+  ['GET /volumes/db', 'new', 'new'],
 ];
 const FIRST_LOSS = STEPS.findIndex(([request]) => request === 'DELETE /volumes/db');
 
