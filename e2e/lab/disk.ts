@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unpacked } from '../images/debian.js';
-import { libraryFolders } from '../images/programs.js';
 import { inHost, type RunningHost } from './host.js';
 import { must, until } from './run.js';
 import { hostDir, labDir } from './state.js';
@@ -30,6 +29,8 @@ export const hasDisk = (lab: string, host: string): boolean => existsSync(getDis
 /** Returns the start of a command line for a program of a Debian package that is not installed. */
 async function findProgram(name: string, path: string): Promise<string[]> {
   const root = await unpacked([name]);
+  // Loaded only here, since it needs npm packages, and a lab without such disks runs without them.
+  const { libraryFolders } = await import('../images/programs.js');
   return ['env', `LD_LIBRARY_PATH=${libraryFolders(root).join(':')}`, join(root, path)];
 }
 const findXfsIo = (): Promise<string[]> => findProgram('xfsprogs', 'usr/sbin/xfs_io');

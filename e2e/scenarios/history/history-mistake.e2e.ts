@@ -5,7 +5,7 @@ import test from 'node:test';
 import { drawPlan } from '../../../history/plan.js';
 import { listUnknown, runSeed } from '../../../history/seed.js';
 import { createRealBackend } from '../../history/backend.js';
-import { hear } from '../../lab/patience.js';
+import { hear, patiently } from '../../lab/patience.js';
 
 const SEEDS = 8;
 const options = { only: ['volume move', 'power-loss'], trace: (line: string) => hear(() => [line]) };
@@ -21,7 +21,7 @@ test('history: finds a move that does not sync its files', async (t) => {
   for (let [seed, played] = [1, 0]; played < SEEDS; seed++) {
     if (!hasUploadsOnVolume(seed)) continue;
     played++;
-    const findings = listUnknown(await runSeed(backend, seed, options));
+    const findings = listUnknown(await patiently(`seed ${seed}`, runSeed(backend, seed, options)));
     const loss = findings.find(({ rule }) => rule === 'lost numbers' || rule === 'damaged database');
     if (loss) return t.diagnostic(`seed ${seed}, after ${played} seeds: ${loss.rule}: ${loss.message}`);
   }

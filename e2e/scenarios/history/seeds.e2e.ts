@@ -5,14 +5,17 @@ import test from 'node:test';
 import { renderFailure } from '../../../history/report.js';
 import { listUnknown, runSeed } from '../../../history/seed.js';
 import { withRealBackend } from '../../history/backend.js';
-import { hear } from '../../lab/patience.js';
+import { hear, patiently } from '../../lab/patience.js';
 
 /** They have two hosts and few tasks. Each moves a volume, and a host loses its power. */
 const SEEDS = [35, 246];
 
 for (const seed of SEEDS) {
   test(`history: seed ${seed} breaks no rule on real engines, but by a known failure`, async () => {
-    const result = await runSeed(withRealBackend, seed, { trace: (line) => hear(() => [line]) });
+    const result = await patiently(
+      `seed ${seed}`,
+      runSeed(withRealBackend, seed, { trace: (line) => hear(() => [line]) }),
+    );
     assert.deepEqual(listUnknown(result), [], renderFailure(result, { isReal: true }));
     assert.ok(result.counts['confirmed numbers'] && result.counts['faults'], JSON.stringify(result.counts));
   });
