@@ -64,17 +64,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
           start < violation.at && (outcome === 'unknown' || args.includes('--detach') || args.includes('drain')),
       ),
   },
-  'starting-task-without-downtime-line': {
-    description: 'A command has no "Downtime:" line for a service whose task is just starting',
-    matches: (violation, history) => {
-      if (violation.rule !== 'unannounced failures') return false;
-      const command = findLastCommand(history, /^(stack (backup|deploy)|volume backup|node reboot) /, violation.at);
-      const isStarting = ({ start }: ContainerRun): boolean =>
-        command !== undefined && start <= command.start && start > command.start - 10_000;
-      const runs = (['SITE', 'NEEDED_BY'] as const).flatMap((role) => listSiteRuns(history, violation.site, role));
-      return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === command);
-    },
-  },
   'empty-volume-without-node': {
     description:
       '"volume use --empty" announces a short downtime, although only the node with the stale copy suits the task',
@@ -95,6 +84,18 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   'downtime-of-dependency': {
     description: 'A "Downtime:" line names a service, but not the site that fails without it',
     matches: matchDependency(() => true),
+  },
+  // Last, since a task that has just started is common, and the first match names a violation.
+  'starting-task-without-downtime-line': {
+    description: 'A command has no "Downtime:" line for a service whose task is just starting',
+    matches: (violation, history) => {
+      if (violation.rule !== 'unannounced failures') return false;
+      const command = findLastCommand(history, /^(stack (backup|deploy)|volume backup|node reboot) /, violation.at);
+      const isStarting = ({ start }: ContainerRun): boolean =>
+        command !== undefined && start <= command.start && start > command.start - 10_000;
+      const runs = (['SITE', 'NEEDED_BY'] as const).flatMap((role) => listSiteRuns(history, violation.site, role));
+      return runs.some(isStarting) && violation.calls.every((call) => findCause(history, call) === command);
+    },
   },
 };
 

@@ -1,9 +1,6 @@
 /**
- * The placement requirement that protects data directories (volumes and host folders). It keeps a task from running a
- * second server (such as a second PostgreSQL) on the same directory.
- * A "workload" describes a task's program and mounts, and a mount's `dataPath` is set if a known server
- * keeps its data there. A node's "write records" say which services have run there with which writable directories.
- * Pure.
+ * The placement requirement that keeps a task off a directory while another server has it, or while an earlier writer
+ * may still write there. Pure.
  */
 import {
   isHostFolder,
