@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/node-description.proto
 
 import type { PluginDescriptionInput as _swarm_v1_PluginDescriptionInput, PluginDescription as _swarm_v1_PluginDescription } from '../../swarm/v1/PluginDescription.js';
 

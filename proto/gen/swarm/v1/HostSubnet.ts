@@ -1,7 +1,7 @@
-// Original file: proto/objects.proto
+// Original file: proto/node-description.proto
 
 
-// Original file: proto/objects.proto
+// Original file: proto/node-description.proto
 
 export const _swarm_v1_HostSubnet_Kind = {
   routed: 'routed',

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/node-description.proto
 
 import type { PlatformInput as _swarm_v1_PlatformInput, Platform as _swarm_v1_Platform } from '../../swarm/v1/Platform.js';
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from '../../swarm/v1/Resources.js';
