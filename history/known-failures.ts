@@ -35,24 +35,6 @@ const matchDependency =
   };
 
 export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
-  'conversion-without-hold': {
-    description: 'A conversion of folders pauses services without holding their requests, whatever its forecast says',
-    matches: (violation, history) =>
-      violation.rule === 'unannounced failures' &&
-      violation.calls.every(
-        (call) => call.status >= 500 && findCause(history, call)?.args.includes('--convert-folders'),
-      ),
-  },
-  'rollback-before-dependency': {
-    description: 'A rollback updates a service without waiting for a service that it creates again, and depends on',
-    matches: (violation, history) =>
-      violation.rule === 'unannounced failures' &&
-      violation.calls.every((call) => {
-        const command = findLastCommand(history, /^stack (rollback|deploy) /, call.end);
-        const isRollback = command && /back to revision|Rolling back stack/.test(getOutput(command));
-        return call.status === 500 && isRollback && /^(Creating|\+) service \w+_(my)?api/m.test(getOutput(command));
-      }),
-  },
   'deferred-update-without-downtime-line': {
     description:
       'An update or a drain that waits for a paused or drained node stops its task later, without a "Downtime:" line',
@@ -74,12 +56,6 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       const runs = listSiteRuns(history, violation.site, 'NEEDED_BY');
       return command?.args.includes('--empty') === true && runs.length > 0 && !runs.some(hasStarted);
     },
-  },
-  'held-requests-before-database': {
-    description: 'After a backup, held requests reach a site whose database does not serve yet',
-    matches: matchDependency(
-      (command, isSiteHeld) => isSiteHeld && /^(stack|volume) backup /.test(formatCommand(command)),
-    ),
   },
   'downtime-of-dependency': {
     description: 'A "Downtime:" line names a service, but not the site that fails without it',

@@ -130,6 +130,8 @@ const NEVER_SHOWN = new Set([
   'checks_ports',
   'shares_tmpfs',
   'awaits_port',
+  'reports_listener',
+  'listener',
   'quick_checks',
   'unconfirmed',
   'head_start',

@@ -30,18 +30,18 @@ import { computeWeights } from './weights.js';
  * cannot reach. `gaps` has, for each service without a serving task, the time at which that outage began. A record's
  * `key` is the id of its service or task.
  */
-type PlanRecords = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
+type PlanRecords = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps' | 'dependencyWaits'>;
 
 /** `certifiedHosts` are the hosts for which the proxy has a certificate. */
 export function computeProxyPlan(
-  { proxy, services, targets, avoided, gaps: outageStarts }: PlanRecords,
+  { proxy, services, targets, avoided, gaps, dependencyWaits }: PlanRecords,
   certifiedHosts: Pick<ReadonlySet<string>, 'has'>,
 ): ProxyPlan {
   const backends = new Map<string, ServerWeights>();
   const rules = new Map<string, BackendRules>();
   /**
-   * By backend: the time until which it queues ("holds") requests, because its service has no task. A route that has
-   * turned this off (`hold_off`) queues none.
+   * By backend: the time until which it queues ("holds") requests, because its service has no task or waits for
+   * another. A route that has turned this off (`hold_off`) queues none.
    */
   const queueDeadlines = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
@@ -72,8 +72,8 @@ export function computeProxyPlan(
         name,
         buildServers(preferReachable(targetsByService.get(key) ?? [], service, avoided), service, route),
       );
-    const outageStart = outageStarts.get(key);
-    if (outageStart !== undefined && !route.hold_off) queueDeadlines.set(name, outageStart + limits.route_hold_ms);
+    const starts = [gaps.get(key), dependencyWaits.get(key)].filter((start) => start !== undefined);
+    if (starts.length > 0 && !route.hold_off) queueDeadlines.set(name, Math.max(...starts) + limits.route_hold_ms);
     return name;
   };
 

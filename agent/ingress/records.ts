@@ -78,6 +78,8 @@ export class ProxyRecords {
   #sourceAddress = '';
   #version = 0;
   #gapStarts: ReadonlyMap<string, Millis> = new Map();
+  /** By the id of a service, and the name of one that it waits for. */
+  #waitStarts: ReadonlyMap<string, ReadonlyMap<string, Millis>> = new Map();
   readonly #clock: Pick<Clock, 'now'>;
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -102,6 +104,18 @@ export class ProxyRecords {
     if (!changed.includes(true)) return;
     this.#version++;
     this.#gapStarts = this.#computeGapStarts();
+    this.#waitStarts = this.#computeWaitStarts();
+  }
+
+  #computeWaitStarts(): Map<string, Map<string, Millis>> {
+    const now = Math.round(this.#clock.now());
+    const waiting = [...this.#servicesById.values()].filter(({ awaited_services }) => awaited_services.length > 0);
+    return new Map(
+      waiting.map(({ key, awaited_services: names }) => [
+        key,
+        new Map(names.map((name) => [name, this.#waitStarts.get(key)?.get(name) ?? now])),
+      ]),
+    );
   }
 
   /**
@@ -151,6 +165,10 @@ export class ProxyRecords {
    */
   get gaps(): ReadonlyMap<string, Millis> {
     return this.#gapStarts;
+  }
+  /** For each service that waits for services that it needs: when the latest of these waits began. */
+  get dependencyWaits(): ReadonlyMap<string, Millis> {
+    return new Map([...this.#waitStarts].map(([id, starts]) => [id, Math.max(...starts.values())]));
   }
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {

@@ -1,6 +1,6 @@
 /**
- * The HAProxy configuration that holds (pauses) requests while a service has no task. Such a period is a "hold". The
- * agent lists the backends that are on hold, with their deadlines, in the map HOLDS_FILE. Pure.
+ * The HAProxy configuration that holds (pauses) requests while a service has no task, or waits for one that it needs.
+ * Such a period is a "hold". The agent lists the backends that are on hold, with their deadlines, in the map HOLDS_FILE. Pure.
  *
  * HAProxy queues nothing in a backend without a server, and cannot pause a request that is already trying to reach a
  * dead server. So each backend has a backup server, the "waiting room", which leads back into the proxy. There a
@@ -66,6 +66,9 @@ export const buildHoldRules = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFa
   guardIfSupported([
     ...(failsFast ? [] : [`http-request set-retries ${RETRIES_WITH_SINGLE_TASK} if { nbsrv eq 1 }`]),
     `${formatWaitingRoomServer('be_name')} backup${isHeld ? '' : ' disabled'}`,
+    // The tasks stay enabled while they wait for another service, so they get requests again at the deadline, even
+    // without the agent.
+    `use-server ${WAITING_ROOM} if { var(txn.held_until) -m found } { date(0,ms),sub(txn.held_until) lt 0 }`,
   ]);
 
 /**
@@ -83,6 +86,7 @@ const DROP_FALSE_UPGRADE =
 export const SHARED_BACKEND_RULES = guardIfSupported([
   DROP_FALSE_UPGRADE,
   'acl has_waited var(txn.visits) -m found',
+  `http-request set-var(txn.held_until) be_name,map_str_int(${toContainerPath(HOLDS_FILE)})`,
   `http-request ${formatTextResponse(503, UNAVAILABLE_MESSAGE)} if has_waited { var(txn.refused) -m found }`,
   // The route's rules have already been applied to a request that has waited.
   'http-request disable-l7-retry if has_waited !METH_GET',
@@ -95,8 +99,8 @@ const FRONTEND_NAME = 'waiting';
 const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
 /**
- * The waiting room itself. It refuses a request, which then gets a 503, if too many requests wait or the deadline has
- * passed. Counter `sc0` counts the waiting requests of one backend, and `sc2` those of all backends. `is_old` is true
+ * The waiting room itself. It refuses a request, which then gets a 503, if too many requests wait or it arrives after
+ * the deadline, which means that its backend has no task. Counter `sc0` counts the waiting requests of one backend, and `sc2` those of all backends. `is_old` is true
  * in an HAProxy worker process that a reload has replaced. Such a process passes its requests to the waiting room of
  * the newest worker.
  */
@@ -121,14 +125,13 @@ const WAITING_ROOM_FRONTEND = [
   `acl is_too_much sc_conn_cur(0) gt ${limits.route_held_max}`,
   `acl is_too_much sc_conn_cur(2),sub(txn.released) gt ${limits.proxy_held_max}`,
   `acl is_too_much var(txn.visits) -m int gt ${VISITS_MAX}`,
-  'http-request set-var(txn.refused) bool(1) if is_too_much',
+  'http-request set-var(txn.refused) bool(1) if is_too_much || is_held !has_time !is_old',
   'http-request allow if is_refused',
   // HAProxy's rules have no loops, so the pause is repeated.
   ...Array<string>(limits.route_hold_ms / PAUSE_STEP).fill(
     `http-request pause ${PAUSE_STEP}ms if is_held has_time !is_old`,
   ),
   DROP_CANCELLED,
-  'http-request set-var(txn.refused) bool(1) if is_held !is_old',
   ...buildPacingRules('!is_refused !is_old'),
   DROP_CANCELLED,
   'http-request track-sc1 str(released)',

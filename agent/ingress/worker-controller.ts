@@ -9,6 +9,7 @@
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import { SingleFlight } from '../../lib/single-flight.js';
@@ -60,6 +61,8 @@ export class WorkerController implements HaproxyControl {
   #hasDiscardedOldCounts = false;
   #isStartingWorker = false;
   #failure = '';
+  /** The ids of the services whose open requests delay the stop of one that they need. */
+  #busyServiceIds: readonly string[] = [];
 
   constructor(options: WorkerControllerOptions) {
     const { records, folder, clock, signal } = options;
@@ -98,11 +101,11 @@ export class WorkerController implements HaproxyControl {
     await this.#mutex.run(() => Promise.resolve());
   }
 
-  /** Returns the ids of the removed tasks that a worker still uses. */
+  /** Returns the ids of the removed tasks that a worker still uses, and of the services that still need a dependency. */
   listDrainingTasks(): string[] {
     const { proxy, targets } = this.#options.records;
     const inUse = proxy ? this.#workers.all.flatMap((worker) => [...worker.listTasksInUse()]) : [];
-    return [...new Set(inUse.filter((taskId) => !targets.has(taskId)))].sort();
+    return [...new Set(inUse.filter((taskId) => !targets.has(taskId))), ...this.#busyServiceIds].sort();
   }
 
   collectStats(): Promise<void> {
@@ -174,6 +177,7 @@ export class WorkerController implements HaproxyControl {
     await this.#workers.forEach((worker) =>
       worker.drain(records, (connections) => this.#resetConnections(connections)),
     );
+    this.#busyServiceIds = await this.#findBusyServices();
     onReconciled();
     if (delay === undefined) return 'idle';
     const untilReload = (this.#configApplier.reloadAt ?? Infinity) - clock.monotonic();
@@ -182,6 +186,15 @@ export class WorkerController implements HaproxyControl {
     // Queued separately, so that callers who wait for this pass do not wait for the reload.
     void this.#mutex.run(() => this.#reload());
     return 0;
+  }
+
+  async #findBusyServices(): Promise<string[]> {
+    const { records, clock } = this.#options;
+    const busy = new Set<string>();
+    for (const [id, since] of records.dependencyWaits)
+      if (clock.now() < since + limits.route_dependency_drain_ms)
+        await this.#workers.forEach(async (worker) => void ((await worker.hasOpenRequests(id)) && busy.add(id)));
+    return [...busy];
   }
 
   async #resetConnections(connections: readonly TaskConnection[]): Promise<void> {

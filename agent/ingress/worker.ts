@@ -27,7 +27,7 @@ import { parseOutcomes, SHOW_OUTCOMES, subtractOutcomes, type BackendOutcomes } 
 import { HOLDS_FILE, toContainerPath, getRouteMapFile } from './paths.js';
 import type { WorkerCounts } from './request-counts.js';
 import { STREAMS_TABLE } from './settings-file.js';
-import { HANDED_OVER_VARIABLE, parseServerName, type WorkerSetup } from './setup.js';
+import { HANDED_OVER_VARIABLE, parseBackendName, parseServerName, type WorkerSetup } from './setup.js';
 import type { SendCommand } from './socket.js';
 import { WAITING_ROOM } from './waiting-room.js';
 import { WorkerCertificates } from './worker-certificates.js';
@@ -155,6 +155,18 @@ export class HaproxyWorker {
     // HAProxy refuses to delete a server that has connections.
     for (const [serverKey] of serversByAction.get('delete') ?? [])
       if ((await this.#runCommands([`del server ${serverKey}`])).length === 0) this.#closedServers.delete(serverKey);
+  }
+
+  /** Whether a backend that can hold requests has any open to the service's tasks, other than streams. */
+  async hasOpenRequests(serviceId: string): Promise<boolean> {
+    const { backends, holds } = this.#setup;
+    const own = holds ? [...backends.keys()].filter((name) => parseBackendName(name).serviceId === serviceId) : [];
+    const rows: StatsRow[] = [];
+    for (const backend of own) rows.push(...(await this.#readStats(backend, SERVER_ROWS)));
+    const busy = rows.filter(({ server, open }) => server !== WAITING_ROOM && open > 0);
+    if (busy.length === 0) return false;
+    const streams = parseStickTable(await this.#send(`show table ${STREAMS_TABLE}`));
+    return busy.some(({ backend, server = '', open }) => open > (streams?.get(formatServerPath(backend, server)) ?? 0));
   }
 
   /**

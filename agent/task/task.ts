@@ -21,10 +21,8 @@ import { WriteRecorder } from '../directories/write-recorder.js';
 import type { ContainerDetails, EngineEvent } from '../engine/engine.js';
 import { getTaskReason, type TaskReason } from '../../model/reasons.js';
 import { VolumeWriteWatcher } from '../project/write-watch.js';
-import { ReadinessChecker } from '../ready/checker.js';
-import { StartupHealthTracker } from '../ready/startup-health.js';
-import { RoutedPortWatcher } from '../ready/port-watch.js';
-import { QuickChecker, type QuickCheckerDeps, type QuickCheckStatus } from '../ready/quick-checks.js';
+import type { QuickCheckerDeps } from '../ready/quick-checks.js';
+import { TaskChecks, type TaskCheckStatus } from './checks.js';
 import {
   hasRemovablePolicy,
   isUncertain,
@@ -92,11 +90,7 @@ export class TaskRunner implements PodTask {
   readonly #wakeup: Wakeup;
   readonly #effects: TaskEffectExecutor;
   readonly #retries: RetryTracker;
-  readonly #readiness: ReadinessChecker;
-  readonly #ports: RoutedPortWatcher;
-  readonly #startupHealth: StartupHealthTracker;
-  /** Runs extra ("quick") health checks ahead of the engine's interval, so that a new task serves sooner. */
-  readonly #quickChecks: QuickChecker;
+  readonly #checks: TaskChecks;
   readonly #writeWatcher: VolumeWriteWatcher;
   readonly #writes: WriteRecorder | undefined;
   readonly #oomKills: OomKillTracker;
@@ -118,14 +112,12 @@ export class TaskRunner implements PodTask {
     this.#wakeup = new Wakeup(deps.clock);
     this.#effects = new TaskEffectExecutor(deps, this.#createEffectsHandle(), this.#wakeup);
     this.#retries = new RetryTracker(task.id, deps);
-    this.#readiness = new ReadinessChecker(deps, () => this.#wakeup.wake());
-    this.#ports = new RoutedPortWatcher(
+    this.#checks = new TaskChecks(
       deps,
       () => this.#task,
+      status,
       () => this.#wakeup.wake(),
     );
-    this.#startupHealth = new StartupHealthTracker(deps, status, () => this.#wakeup.wake());
-    this.#quickChecks = new QuickChecker(deps, status, () => this.#wakeup.wake());
     this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
     this.#writes = deps.journal && new WriteRecorder(deps.journal, deps.clock, task);
     this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
@@ -257,7 +249,7 @@ export class TaskRunner implements PodTask {
   }
   /** Adds fields to the current status, and schedules it to be sent again. */
   #amendStatus(
-    fields: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & QuickCheckStatus>,
+    fields: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & TaskCheckStatus>,
   ): void {
     const status = { ...this.#status, ...fields };
     if (isSameMessage(status, this.#status)) return;
@@ -323,21 +315,13 @@ export class TaskRunner implements PodTask {
       }
     }
   }
-  /** The checks run from the container's start until the task is about to end. */
   #reconcileChecks(): void {
     const container = getLastSeenContainer(this.#watch);
     const { state, withdrawn } = this.#status;
     if (this.#isRemovedOrHalted || this.#isShutdownDesired || withdrawn || isTerminal(state)) void this.#stopChecks();
     else if (container?.state === 'running') {
-      this.#startupHealth.observe(this.#task, container);
-      if (this.#startupHealth.hasPassed) this.#quickChecks.markConfirmed();
-      this.#amendStatus(this.#quickChecks.status);
-      const addresses = this.#deps.pods.findAddresses(this);
-      if (addresses) {
-        this.#readiness.start(this.#task, this.#status, container, addresses);
-        this.#quickChecks.start(this.#task, container, this.#readiness.target);
-      }
-      this.#ports.start(this.#status, container);
+      this.#checks.observe(this.#task, this.#status, container, this.#deps.pods.findAddresses(this));
+      this.#amendStatus(this.#checks.status);
       this.#writeWatcher.start(this.#task);
       this.#deps.preparer.syncProjectFiles(this.#task);
     }
@@ -349,12 +333,7 @@ export class TaskRunner implements PodTask {
   async #stopChecks(): Promise<void> {
     this.#writeWatcher.stop();
     this.#oomKills.stop();
-    await Promise.all([
-      this.#readiness.stop(),
-      this.#ports.stop(),
-      this.#startupHealth.stop(),
-      this.#quickChecks.stop(),
-    ]);
+    await this.#checks.stop();
   }
   #decideStep(): TaskStep {
     const { clock, findBlockingContainer, preparer } = this.#deps;
@@ -369,9 +348,7 @@ export class TaskRunner implements PodTask {
       state: this.#status.state,
       desired: this.#task.desired_state,
       container: container
-        ? this.#oomKills.withEffectiveOomFlag(
-            this.#quickChecks.withEffectiveHealth(this.#startupHealth.withEffectiveHealth(container)),
-          )
+        ? this.#oomKills.withEffectiveOomFlag(this.#checks.withEffectiveHealth(container))
         : this.#watch.observed,
       awaitsManager:
         this.#assignment === 'unconfirmed' &&
@@ -379,9 +356,7 @@ export class TaskRunner implements PodTask {
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
       awaitsPort: this.#status.awaits_port,
-      ports: this.#ports.status,
-      wasHealthy: this.#startupHealth.hasPassed,
-      readiness: this.#readiness.status,
+      ...this.#checks.stepInput,
       err: this.#status.err,
       reason: getTaskReason(this.#status),
       lostAddress: container && preparer.findLostAddress(this.#task, container),
@@ -439,7 +414,7 @@ export class TaskRunner implements PodTask {
   }: StatusUpdate): void {
     const { clock, preparer } = this.#deps;
     assertForwardTransition(this.#status.state, state);
-    if (state === 'running' && this.#status.state !== 'running') this.#quickChecks.markRunning();
+    if (state === 'running' && this.#status.state !== 'running') this.#checks.markRunning();
     this.#status = {
       timestamp: formatRfc3339(clock.now()),
       state,
@@ -456,8 +431,8 @@ export class TaskRunner implements PodTask {
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,
       oom_kills: this.#oomKills.count,
-      start_overrun: this.#startupHealth.overrun,
-      ...this.#quickChecks.status,
+      start_overrun: this.#checks.startOverrun,
+      ...this.#checks.status,
       final: state === 'rejected' && preparer.hasPermanentSpecError(this.#task),
     };
     this.#send();

@@ -7,14 +7,14 @@ import type { ReadinessProbeResult } from '../ready/readiness.js';
 export class FakeProbes {
   answer: (target: ProbeTarget) => ReadinessProbeResult | 'hangs' | undefined = () => 'passed';
   accepts: (to: HostPort) => boolean = () => true;
-  listeners: () => HostPort[] = () => [{ host: '0.0.0.0', port: 80 }];
+  listeners: (pid: number) => HostPort[] = () => [{ host: '0.0.0.0', port: 80 }];
   queued: QueuedConnection[] = [];
   /** One for each check so far. */
   readonly asked: ProbeTarget[] = [];
 
   readonly probes: ContainerProbes = {
     acceptsConnections: (to) => Promise.resolve(this.accepts(to)),
-    listListeners: () => Promise.resolve(this.listeners()),
+    listListeners: (pid) => Promise.resolve(this.listeners(pid)),
     listQueuedConnections: () => Promise.resolve(this.queued),
     createProbe: (target) => async (signal) => {
       this.asked.push(target);

@@ -11,9 +11,11 @@ export async function deadlineTests(t: TestContext, it: ProxyStage): Promise<voi
   it.route('long', ['long.test:8080,tls=none', 'secure.long.test:8080']);
   it.route('longer', ['longer.test:8080,tls=none'], { drain: 600e9 });
   it.route('never', ['never.test:8080,tls=none'], { expects_task: true });
-  for (const service of ['long', 'longer']) it.tasks(service, 'c');
+  it.route('patient', ['patient.test:8080,tls=none'], { expects_task: true, awaited_services: ['db'] });
+  for (const service of ['long', 'longer', 'patient']) it.tasks(service, 'c');
   await it.tellUntil('http://long.test/');
   const neverServed = visitor.status('http://never.test/');
+  const servedLate = visitor.status('http://patient.test/');
 
   await t.test(
     'the end of a drain is a 502, also on kept connections, and a longer grace period puts it off',
@@ -47,5 +49,6 @@ export async function deadlineTests(t: TestContext, it: ProxyStage): Promise<voi
   await t.test('a hold ends by itself, also while swarmd is away', async () => {
     await it.stage.node('h1').kill();
     assert.deepEqual([await neverServed, await visitor.status('http://never.test/')], [503, 503]);
+    assert.deepEqual([await servedLate, await visitor.status('http://patient.test/')], [200, 200]);
   });
 }

@@ -181,6 +181,30 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await until('nothing is open', async () => (await it.state()).open.length === 0);
   });
 
+  await t.test('while a service waits for another, new requests are held, and open ones delay the stop', async () => {
+    const awaitServices = (...awaited_services: string[]): Promise<void> => {
+      it.route('held', ROUTES, { expects_task: true, awaited_services });
+      return it.tell();
+    };
+    await serve('a');
+    const { echo, close } = await visitor.webSocket('held.test');
+    const open = text(await visitor.open(`${URL}events`, { method: 'POST' }));
+    await it.site('a').next();
+    await awaitServices('db');
+    assert.deepEqual((await it.state()).open, ['held']);
+    const waiting = visitor.status(URL, order('waiting'));
+    await held(1);
+    assert.equal(await visitor.status(`${URL}now`, order('not held')), 200);
+    it.site('a').say('release POST');
+    assert.match(await open, /last/);
+    await until('only the WebSocket is open', async () => (await it.state()).open.length === 0);
+    assert.deepEqual([await echo('hello'), await it.ordersOf('a')], ['hello', ['not held']]);
+    await awaitServices();
+    assert.deepEqual([await waiting, await it.ordersOf('a')], [200, ['waiting']]);
+    close();
+    await held(0);
+  });
+
   await t.test('of 5,000 clients, a bounded number waits, and other sites answer', async () => {
     await serve('a');
     await serve();

@@ -39,6 +39,8 @@ export const routeLimits = {
    * long.
    */
   route_hold_ms: 60_000,
+  /** Milliseconds that a site's open requests get to finish, before a service that it needs is told to stop. */
+  route_dependency_drain_ms: 10_000,
   /** Requests that a proxy holds (queues until a task is back) for one route. */
   route_held_max: 1_000,
   /** Requests that a proxy holds for all routes together. Each takes buffers and five sockets. */

@@ -84,6 +84,11 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   byNetworkOwner(name: string): Service[] {
     return this.reselect(this.stored.byNetworkOwner(name), ({ spec }) => spec.task_template.network_owner === name);
   }
+  byDependency(name: string): Service[] {
+    return this.reselect(this.stored.byDependency(name), ({ spec }) =>
+      spec.depends_on.some(({ service }) => service === name),
+    );
+  }
 }
 
 class DraftTaskTable extends DraftTable<Task, StoreView['tasks']> {

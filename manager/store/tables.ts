@@ -27,6 +27,7 @@ export class ServiceTable extends NamedTable<Service> {
   readonly #byPayload = this.addMultiIndex((service) => listIdsInEitherSpec(service, ['secret', 'config']));
   readonly #byRouteHost = this.addMultiIndex(listClaimedHosts);
   readonly #byNetworkOwner = this.addIndex(({ spec }) => spec.task_template.network_owner);
+  readonly #byDependency = this.addMultiIndex(({ spec }) => spec.depends_on.map(({ service }) => service));
 
   /** Returns the services with this name, ignoring case. */
   byCaselessName(name: string): Iterable<Service> {
@@ -54,6 +55,10 @@ export class ServiceTable extends NamedTable<Service> {
   /** Returns the services whose tasks share the network namespace of the service with this name. */
   byNetworkOwner(name: string): Iterable<Service> {
     return this.#byNetworkOwner.get(name);
+  }
+  /** Returns the services whose `depends_on` has this name. */
+  byDependency(name: string): Iterable<Service> {
+    return this.#byDependency.get(name);
   }
 }
 

@@ -261,6 +261,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     ran_well: task.ran_well,
     extra_start_time: task.extra_start_time,
     checks_ports: task.checks_ports,
+    reports_listener: task.reports_listener,
     shares_tmpfs: task.shares_tmpfs,
     quick_checks: task.quick_checks,
     data_node_id: task.data_node_id,

@@ -65,7 +65,10 @@ const routeKeys = record({
   rate: field(textOrNumber, 'The rate limit for each client on each node, such as `10/s`, `600/m` or `1000/h`.'),
   strip: field(flag, 'Removes `path` from requests before the tasks get them. Default: false.'),
   retry: field(flag, 'Sends a GET or HEAD to another task, if its task dies before it answers. Default: false.'),
-  hold: field(flag, 'Lets requests wait for up to a minute while the service restarts. Default: true.'),
+  hold: field(
+    flag,
+    'Lets requests wait for up to a minute while the service or one that it needs restarts. Default: true.',
+  ),
 });
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');

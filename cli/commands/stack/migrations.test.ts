@@ -41,7 +41,7 @@ async function start(t: TestContext, defaults = '0.18') {
   };
   const hosts = (): string[] =>
     [...view.services.values()]
-      .flatMap((service) => buildRouteRecords(service, view))
+      .flatMap((service) => buildRouteRecords(service, view, []))
       .flatMap((record) =>
         record.kind === 'routes'
           ? record.value.routes.map(({ host }) => `${host.split('.')[0]} ${record.value.name}`)

@@ -238,6 +238,9 @@ export class ReconcilePlan implements ReconcileContext {
   setRoutePorts(task: Task, route_ports: number[]): void {
     this.#update(task, { route_ports });
   }
+  requestListenerReport(task: Task): void {
+    this.#update(task, { reports_listener: true });
+  }
   /** Counts a job's task toward a later execution (`iteration`) of the job. */
   moveToRun(task: Task, iteration: number): void {
     this.#update(task, { job_iteration: { index: iteration } });

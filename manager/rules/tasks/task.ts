@@ -14,6 +14,7 @@ import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { needsListenerReport } from './waiting-sites.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type ReconcileContext } from './plan.js';
 import { computeWaitEnd } from './wait.js';
@@ -194,6 +195,7 @@ export function createTask(
     ports: getPublishedPorts(service.spec),
     route_ports,
     checks_ports: route_ports.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
+    reports_listener: needsListenerReport(service, view),
     confinement: service.confinement,
     status: { state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
     ...fields,

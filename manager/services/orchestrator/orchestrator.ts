@@ -14,6 +14,7 @@
  *   task reaper does), or waits inside a decision.
  */
 import { generateId } from '../../../lib/id.js';
+import { listRequiredServices } from '../../../model/disruption/dependents.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
@@ -116,6 +117,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       /** The service whose network namespace this one joins. */
       const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
       if (owner) this.enqueue(owner.id);
+      for (const { id } of listRequiredServices(object.spec, this.options.store.view.services)) this.enqueue(id);
       for (const peer of listTmpfsPeers(object, this.options.store.view)) this.enqueue(peer.id);
       if (action === 'remove') this.#globalServices.delete(object.id);
     },
@@ -133,7 +135,9 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     },
     volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
-      if (event.action !== 'update' || !changesOnLoss(event.old, event.object)) return;
+      if (event.action !== 'update') return;
+      if (event.old.spec.defaults !== event.object.spec.defaults) this.enqueueAll();
+      if (!changesOnLoss(event.old, event.object)) return;
       for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
       for (const id of this.#strandedServices) this.enqueue(id);
     },

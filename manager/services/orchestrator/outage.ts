@@ -1,14 +1,18 @@
 /**
  * Applies `depends_on` to restarts. After a power failure, all tasks would start again at once, and an application
  * would keep failing until its database is up. So a replacement task waits for its service's dependencies. The same
- * happens when a stopped stack is started. Pure.
+ * happens when a stopped stack is started, and after a planned stop. Pure.
  */
-import { isJobService } from '../../../model/service/job-runs.js';
+import { listGroupServices } from '../../../model/disruption/availability.js';
+import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import { isWaitingForPort } from '../../../model/task/readiness.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceDependency, Task } from '../../../proto/types.js';
-import type { StartBlocker } from '../../rules/tasks/plan.js';
+import { isTaskExpected } from '../../rules/disruption/expected-task.js';
+import { findPlannedGap } from '../../rules/disruption/planned-gap.js';
+import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
 import { wasStoppedWithService, hasTerminated, isOnLostNode, isUnschedulable } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -25,26 +29,51 @@ export function findDependencyOutage(service: Service, view: StoreView): StartBl
   const policy = service.spec.task_template.restart_policy;
   const hasLimitedRestarts = policy?.condition === 'none' || (policy?.max_attempts ?? 0) > 0;
   const direct = service.spec.depends_on;
+  const isAwaited = (dependency: RunningDependency): boolean =>
+    isStartingAgain || hasLimitedRestarts || dependency.tasks.some((task) => isLikelyToStart(task, view));
   const down = listRunningDependencies(isStartingAgain ? addJobDependencies(direct, view) : direct, view).filter(
-    ({ condition, tasks }) => {
-      const requiredState = condition === 'healthy' ? 'running' : 'starting';
-      if (
-        tasks.some(
-          (task) =>
-            hasCurrentStatus(task, view) && (isAtLeast(task.status.state, requiredState) || isWaitingForPort(task)),
-        )
-      )
-        return false;
-      return isStartingAgain || hasLimitedRestarts || tasks.some((task) => isLikelyToStart(task, view));
-    },
+    (dependency) => !isConditionMet(dependency, view) && isAwaited(dependency),
   );
   if (down.length === 0) return undefined;
   const summary = down
     .map(
-      ({ name, condition, stopped }) => `service ${name} to be ${condition} again${stopped ? ' (it is stopped)' : ''}`,
+      ({ name, condition, service: { stopped } }) =>
+        `service ${name} to be ${condition} again${stopped ? ' (it is stopped)' : ''}`,
     )
     .join(', ');
   return { message: `waiting for ${summary}`, summary, services: down.map(({ name }) => name) };
+}
+
+/**
+ * Whether the service's prepared tasks must not start yet, since a dependency is down and about to serve.
+ * If so, the plan watches that dependency.
+ */
+export function awaitsStartingDependency(plan: ReconcilePlan, service: Service): boolean {
+  const { view } = plan;
+  const awaited = listRunningDependencies(addJobDependencies(service.spec.depends_on, view), view).filter(
+    (dependency) => !isConditionMet(dependency, view) && isAboutToServe(dependency, service, view),
+  );
+  plan.watchedServices.push(...awaited.map(({ name }) => name));
+  return awaited.length > 0;
+}
+
+function isConditionMet({ condition, tasks }: RunningDependency, view: StoreView): boolean {
+  const requiredState = condition === 'healthy' ? 'running' : 'starting';
+  return tasks.some(
+    (task) => hasCurrentStatus(task, view) && (isAtLeast(task.status.state, requiredState) || isWaitingForPort(task)),
+  );
+}
+
+/**
+ * Whether the dependency returns from a planned stop, or starts for the first time, as when a rollback has created it
+ * again. Members of one quorum group do not wait for each other, since none may get healthy alone.
+ */
+function isAboutToServe({ service }: RunningDependency, dependent: Service, view: StoreView): boolean {
+  if (listGroupServices(view, service).some(({ id }) => id === dependent.id)) return false;
+  const tasks = [...view.tasks.byService(service.id)];
+  if (tasks.length === 0) return !isGlobal(service) && !shouldHaveNoTasks(service);
+  const isFirstStart = tasks.every(({ running_since, ran_well }) => running_since === '' && !ran_well);
+  return (isFirstStart && isTaskExpected(service, view)) || findPlannedGap(service, view) !== undefined;
 }
 
 /**
@@ -88,8 +117,8 @@ export function isFailureExcused(task: Task, service: Service, view: StoreView):
 
 interface RunningDependency {
   name: string;
+  service: Service;
   condition: ServiceDependency['condition'];
-  stopped: boolean;
   /** The dependency's tasks that are desired to run and have not terminated. */
   tasks: Task[];
 }
@@ -100,11 +129,10 @@ function listRunningDependencies(dependencies: readonly ServiceDependency[], vie
     const other = view.services.byName(name);
     if (!other || condition === 'completed' || isJobService(other) || other.spec.mode.replicated?.replicas === 0)
       return [];
-    const { stopped } = other;
-    if (stopped && !required) return [];
+    if (other.stopped && !required) return [];
     const allTasks = [...view.tasks.byService(other.id)];
     const tasks = allTasks.filter((task) => isDesiredToRun(task) && !hasTerminated(task));
-    return tasks.length === 0 && hasCompletedWork(allTasks) ? [] : [{ name, condition, stopped, tasks }];
+    return tasks.length === 0 && hasCompletedWork(allTasks) ? [] : [{ name, service: other, condition, tasks }];
   });
 }
 

@@ -6,6 +6,7 @@ import { keepsStableVersion } from '../../../model/service/canary.js';
 import { isCompletedInCurrentRun, isJobService } from '../../../model/service/job-runs.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { findStoppedPredecessor } from '../../rules/disruption/planned-gap.js';
 import { countsAsRestartAttempt } from '../../rules/tasks/restart.js';
 import { exitedOnItsOwn, hasTerminated, listSlotTasks } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
@@ -73,10 +74,12 @@ function listNeededTasks(
   };
   /** The task that was stopped for a move to another node. It is needed to move back if that fails. */
   const origin = findMoveOrigin(remaining, service, view);
+  const isDependency = [...view.services.byDependency(service.spec.name)].length > 0;
+  const predecessor = isDependency ? findStoppedPredecessor(remaining, service, view) : undefined;
   return [
     ...listNeededOnSide(false),
     ...(keepsStableVersion(service) ? listNeededOnSide(true) : []),
-    ...(origin ? [origin] : []),
+    ...[origin, predecessor].filter((task) => task !== undefined),
   ];
 }
 

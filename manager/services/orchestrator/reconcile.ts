@@ -22,6 +22,7 @@ import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
 import { isUpdateDeferred, isUpdatePaused } from '../../../model/service/update-state.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
+import { needsListenerReport } from '../../rules/tasks/waiting-sites.js';
 import { ReconcilePlan, type ReconcileContext, type StartBlocker } from '../../rules/tasks/plan.js';
 import { findStableVersion } from '../../rules/tasks/slot-version.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
@@ -110,7 +111,7 @@ function reconcileJob(plan: ReconcilePlan, job: Service): void {
  */
 function reconcileLongRunning(plan: ReconcilePlan, service: Service): void {
   if (setUpdateStartTime(plan, service) || forgetPreviousSpec(plan, service) || syncRoutePorts(plan, service)) return;
-  if (waitsForDependents(plan, service)) return;
+  if (requestListenerReports(plan, service) || waitsForDependents(plan, service)) return;
   const hasCanaries = isInCanaryTrial(service);
   if (plan.waits && !hasCanaries && deferUpdate(plan, service, plan.waits)) return;
   if ((!plan.waits && beginCanaries(plan, service)) || promoteOrStopCanaryTasks(plan, service)) return;
@@ -142,6 +143,14 @@ function syncRoutePorts(plan: ReconcilePlan, service: Service): boolean {
     const hasOtherPorts = isDesiredToRun(task) && task.route_ports.join() !== ports.join();
     if (hasOtherPorts && !plan.isFull && !isTaskOutdated(task, service, plan.view)) plan.setRoutePorts(task, ports);
   }
+  return plan.changes.length > 0;
+}
+
+/** A site may begin to depend on a service whose tasks exist already. Returns whether it changed any task. */
+function requestListenerReports(plan: ReconcilePlan, service: Service): boolean {
+  if (!needsListenerReport(service, plan.view)) return false;
+  for (const task of plan.view.tasks.byService(service.id))
+    if (isDesiredToRun(task) && !task.reports_listener && !plan.isFull) plan.requestListenerReport(task);
   return plan.changes.length > 0;
 }
 

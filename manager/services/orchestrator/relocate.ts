@@ -45,6 +45,7 @@ import { movesStartFirst } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { findMoveOrigin } from './move-back.js';
+import { awaitsStartingDependency } from './outage.js';
 import { chooseQuickChecks } from './quick-checks.js';
 import { computeReadinessDeadline } from './unready.js';
 import { stopVoluntarily } from './voluntary-stop.js';
@@ -226,7 +227,8 @@ function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: T
   const place = { ...slot.place, node_id: cause.kind === 'asked' ? cause.to : '' };
   const startsFirst = movesStartFirst(old, service, plan.view);
   const task = createTask(plan, service, place, {
-    desired_state: startAfter === undefined && startsFirst ? 'running' : 'ready',
+    desired_state:
+      startAfter === undefined && startsFirst && !awaitsStartingDependency(plan, service) ? 'running' : 'ready',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     crashes: countConsecutiveCrashes(failed, service),
     extra_start_time: computeExtraStartTime(plan, slot.tasks, service),
@@ -247,7 +249,8 @@ function advanceSuccessor(plan: ReconcilePlan, service: Service, old: Task, succ
   if (waitUntil > plan.now) return plan.scheduleWakeup(waitUntil);
   if (isRunningButNotReady(successor)) plan.setDesiredState(successor, 'shutdown'); // the move starts over
   else if (movesStartFirst(old, service, plan.view)) {
-    if (successor.desired_state === 'ready') plan.setDesiredState(successor, 'running');
+    if (successor.desired_state === 'ready' && !awaitsStartingDependency(plan, service))
+      plan.setDesiredState(successor, 'running');
   } else if (isAtLeast(successor.status.state, 'ready')) stopVoluntarily(plan, old);
 }
 

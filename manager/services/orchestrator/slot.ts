@@ -58,7 +58,7 @@ import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { fallBackToStopFirst } from './stop-first-fallback.js';
 import { moveBack } from './move-back.js';
-import { isFailureExcused, findDependencyOutage } from './outage.js';
+import { awaitsStartingDependency, isFailureExcused, findDependencyOutage } from './outage.js';
 import { findPodStopReason } from './pods.js';
 import { chooseQuickChecks } from './quick-checks.js';
 import { continueMove } from './relocate.js';
@@ -144,6 +144,7 @@ function createSlotTask(
     (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
   /** The node of such a task may return before the new task is placed, so the scheduler's wait is not enough. */
   const hasWriter = tasks.some((task) => listKeptDirectories(task, view).length > 0);
+  const mustWait = !blocker && awaitsStartingDependency(plan, service);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   /**
    * Quick checks are health checks ahead of their interval. A canary (a trial task of a new version) gets none.
@@ -151,7 +152,7 @@ function createSlotTask(
    * data.
    */
   const settings = {
-    desired_state: startAfter !== undefined || old || hasWriter ? 'ready' : 'running',
+    desired_state: startAfter !== undefined || old || hasWriter || mustWait ? 'ready' : 'running',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     ...summarizeSlotHistory(plan, tasks, service),
     quick_checks: tasks.at(-1)?.canary ? 'never' : chooseQuickChecks(plan, service, follows !== ''),
@@ -377,7 +378,7 @@ function findMostAdvanced(tasks: readonly Task[]): Task | undefined {
 /**
  * Sets the desired state of a prepared task to `running` once its restart delay has passed and the slot's other tasks
  * have stopped. The wait for those is limited, unless one of them writes to the same copy of a volume, or to
- * shared storage.
+ * shared storage. After a planned stop, its dependencies start first.
  */
 function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlot, task: Task): void {
   const { view, now } = plan;
@@ -404,6 +405,7 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
     ...stopping.map((other) => computeStopDeadline(other, now)),
   );
   if (startTime > now) return plan.scheduleWakeup(startTime);
+  if (awaitsStartingDependency(plan, service)) return;
   // The old task may have written since this one got its node. The scheduler then holds the next task.
   const olderData = task.follows !== '' && task.node_id !== '' ? findOlderDataError(task, view) : undefined;
   plan.setDesiredState(task, olderData ? 'shutdown' : 'running', olderData);

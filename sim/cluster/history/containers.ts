@@ -54,6 +54,8 @@ export class Containers {
     const listListening = (): RunningContainer[] =>
       this.running.filter((each) => each.host === host && each.isListening);
     checks.accepts = (to) => listListening().some(({ addresses }) => addresses.includes(to.host));
+    checks.listeners = (pid) =>
+      listListening().some(({ container }) => container.pid === pid) ? [{ host: '0.0.0.0', port: 80 }] : [];
     checks.answer = ({ containerId }) =>
       listListening().some(({ container }) => container.id === containerId)
         ? 'passed'

@@ -20,6 +20,8 @@ interface NodeState {
   records?: NetworkRecords | undefined;
   /** When each routed service last had a target, or else got its route. */
   readonly servedAt: Map<string, Millis>;
+  /** When each wait for another service began, by "ID NAME". */
+  waitStarts: ReadonlyMap<string, Millis>;
 }
 
 export class Routing {
@@ -44,16 +46,20 @@ export class Routing {
     const { clock } = this.#around;
     if ('port' in address) return this.#findPublished(host, address.port) ?? 0;
     for (let connecting = 0; ; await sleep(clock, POLL)) {
-      const { inbox, servedAt } = this.#getState(host);
+      const { inbox, servedAt, waitStarts } = this.#getState(host);
       if (!inbox || inbox.routes.size === 0) return 0;
       const service = [...inbox.routes.values()].find(({ routes }) =>
         routes.some((it) => it.host === address.hostname),
       );
       if (!service) return 404;
+      const canHold = !service.routes.some(({ hold_off }) => hold_off);
+      const isRecent = (name: string): boolean =>
+        clock.now() - (waitStarts.get(`${service.key} ${name}`) ?? 0) < limits.route_hold_ms;
+      if (canHold && service.awaited_services.some(isRecent)) continue;
       const targets = [...inbox.targets.values()].filter(({ service_id }) => service_id === service.key);
       const tasks = targets.flatMap(({ key }) => this.#connect(host, key) ?? []);
       if (tasks.length > 0) return this.#around.dice.pick(tasks);
-      const isHeld = service.expects_task && !service.routes.some(({ hold_off }) => hold_off);
+      const isHeld = service.expects_task && canHold;
       const hasWaited = clock.now() - (servedAt.get(service.key) ?? 0) >= limits.route_hold_ms;
       if (targets.length > 0 ? (connecting += POLL) > CONNECT_TIME : !isHeld || hasWaited) return 503;
     }
@@ -95,12 +101,16 @@ export class Routing {
   #getState(host: Host): NodeState {
     const { kernel, daemon } = host;
     const known = this.#states.get(host);
-    const state = known?.kernel === kernel ? known : { kernel, servedAt: new Map<string, Millis>() };
+    const state: NodeState = known?.kernel === kernel ? known : { kernel, servedAt: new Map(), waitStarts: new Map() };
     this.#states.set(host, state);
     if (daemon?.inbox.session) Object.assign(state, { inbox: daemon.inbox, records: daemon.records ?? state.records });
     const served = new Set([...(state.inbox?.targets.values() ?? [])].map(({ service_id }) => service_id));
     for (const key of state.inbox?.routes.keys() ?? [])
       if (served.has(key) || !state.servedAt.has(key)) state.servedAt.set(key, this.#around.clock.now());
+    const waits = [...(state.inbox?.routes.values() ?? [])].flatMap(({ key, awaited_services }) =>
+      awaited_services.map((name) => `${key} ${name}`),
+    );
+    state.waitStarts = new Map(waits.map((wait) => [wait, state.waitStarts.get(wait) ?? this.#around.clock.now()]));
     return state;
   }
 }

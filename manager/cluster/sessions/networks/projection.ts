@@ -13,11 +13,12 @@ import { runsProxy } from '../../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { isSameMessage } from '../../../../proto/objects.js';
 import type { Network, Node, NodeDescription, NodeStatus, Service, Task } from '../../../../proto/types.js';
+import { isTaskExpected } from '../../../rules/disruption/expected-task.js';
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { mayChangeCanaryTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
 import { dispatchStoreEvent, type StoreEventHandlers } from '../../../store/watches.js';
-import { isTaskExpected } from './expected-task.js';
+import { DependencyWaits } from './dependency-waits.js';
 import { RecordLog } from './record-log.js';
 import {
   buildEndpointRecords,
@@ -55,6 +56,7 @@ const getRecordId = (record: ProjectedRecord): string => `${record.kind} ${getRe
 
 export class NetworkProjection {
   readonly #view: StoreView;
+  readonly #dependencyWaits: DependencyWaits;
   readonly #changeLogs = new Map<RecordGroup, RecordLog>();
   /** Records by the id of the object they come from. */
   readonly #recordsByOrigin: Record<RecordOrigin, Map<string, ProjectedRecord[]>> = {
@@ -88,6 +90,7 @@ export class NetworkProjection {
 
   constructor(view: StoreView) {
     this.#view = view;
+    this.#dependencyWaits = new DependencyWaits(view);
     this.#index = this.#newLogsCompleteAfter = view.index;
     this.#refreshMeshSettings();
     for (const node of view.nodes.values()) this.#putNode(node);
@@ -135,6 +138,10 @@ export class NetworkProjection {
     }
     return networks;
   }
+  /** Returns the ids of the sites that wait for the task's service, and whose open requests may still need the task. */
+  listSitesUsing(task: Task): string[] {
+    return this.#dependencyWaits.listSitesUsing(task);
+  }
   /** Returns the change log of a group's records. Undefined for a network that is gone. */
   findLog(group: RecordGroup): RecordLog | undefined {
     return this.#groupExists(group) ? this.#ensureLog(group) : this.#changeLogs.get(group);
@@ -148,7 +155,10 @@ export class NetworkProjection {
   applyCommit(commit: Commit): ProjectionChanges {
     this.#index = commit.index;
     this.#changes = createEmptyChanges();
+    const { siteIds, taskIds } = this.#dependencyWaits.applyEvents(commit.events);
     for (const event of commit.events) dispatchStoreEvent(this.#eventHandlers, event);
+    for (const site of siteIds.flatMap((id) => this.#view.services.get(id) ?? [])) this.#putService(site);
+    this.#putTasks(taskIds.flatMap((id) => this.#view.tasks.get(id) ?? []));
     const changedServiceIds = commit.events.flatMap((event) => (event.kind === 'task' ? event.object.service_id : []));
     for (const id of new Set(changedServiceIds)) this.#refreshExpectsTask(id);
     for (const id of this.#downButReachable) this.#putTasks(this.#view.tasks.byNode(id));
@@ -302,12 +312,13 @@ export class NetworkProjection {
    * An endpoint record has a task's address in a network. A target record makes the task a backend of the HTTP proxies.
    */
   #deriveTaskRecords(task: Task): ProjectedRecord[] {
-    return [...buildEndpointRecords(task, this.#view), ...buildTargetRecords(task, this.#view)];
+    const isInterim = this.listSitesUsing(task).length > 0;
+    return [...buildEndpointRecords(task, this.#view, isInterim), ...buildTargetRecords(task, this.#view)];
   }
   #putService(service: Service): void {
     this.#replaceRecords('service', service.id, [
       ...buildServiceRecords(service, this.#view),
-      ...buildRouteRecords(service, this.#view),
+      ...buildRouteRecords(service, this.#view, this.#dependencyWaits.listAwaitedServices(service.id)),
     ]);
   }
   #putProxy(): void {

@@ -68,18 +68,22 @@ export type ProjectedRecordKind = ProjectedRecord['kind'];
 export const getRecordKey = ({ kind, value }: ProjectedRecord): string =>
   kind === 'peers' ? value.node_id : value.key;
 
-/** Returns the task's endpoints. They exist from the time its node must know the task until the task is terminal. */
-export function buildEndpointRecords(task: Task, view: StoreView): ProjectedRecord[] {
+/**
+ * Returns the task's endpoints. They exist from the time its node must know the task until the task is terminal.
+ * `isInterim`: other tasks reach it during a planned gap, although it does not serve.
+ */
+export function buildEndpointRecords(task: Task, view: StoreView, isInterim = false): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
-  const serving = isServing(task, view);
+  const servesAll = isServing(task, view);
   const replaced = isReplaced(task, view);
-  const servesLocally = isReadyAndDesired(task) && !isExcludedFromTraffic(task, view);
+  const servesOwnNode = isReadyAndDesired(task) && !isExcludedFromTraffic(task, view);
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
     const bareAddresses = addresses.map(stripPrefixLength);
     // The ingress network has no DNS names, since only published ports and routes lead into it. Every node gets its
     // records.
     const isIngress = view.networks.get(network_id)?.spec.ingress === true;
+    const [serving, servesLocally] = isInterim && !isIngress ? [true, true] : [servesAll, servesOwnNode];
     const value: NetworkEndpoint = {
       key: `${task.id}/${network_id}`,
       network_id,

@@ -18,8 +18,8 @@ import { isWaitingForPort } from '../../../../model/task/readiness.js';
 import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
 import type { UserList } from '../../../../proto/gen/swarm/v1/UserList.js';
 import type { Route, Service, Task } from '../../../../proto/types.js';
+import { isTaskExpected } from '../../../rules/disruption/expected-task.js';
 import type { StoreView } from '../../../store/types.js';
-import { isTaskExpected } from './expected-task.js';
 import { isServing, PROXY, stripPrefixLength, type ProjectedRecord } from './records.js';
 
 /**
@@ -48,7 +48,7 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
  * instead of the service's id. An older proxy finds no targets under that key, and so does not serve the routes without
  * their rules.
  */
-export function buildRouteRecords(service: Service, view: StoreView): ProjectedRecord[] {
+export function buildRouteRecords(service: Service, view: StoreView, awaitedServices: string[]): ProjectedRecord[] {
   const { name, labels, sticky } = service.spec;
   const routes = getServedRoutes(service);
   if (routes.length === 0) return [];
@@ -67,6 +67,7 @@ export function buildRouteRecords(service: Service, view: StoreView): ProjectedR
     ...canaryShare,
     user_lists: buildUserLists(routes, view),
     expects_task: isTaskExpected(service, view),
+    awaited_services: awaitedServices,
     drain: millisToNanos(getServiceDrainTimeout(service.spec)),
   };
   return [{ group: PROXY, kind: 'routes', value }];

@@ -29,7 +29,7 @@ import { NetworkConfirmer } from './confirmations.js';
 import { NodeNetworkCursor } from './node-networks.js';
 import { SessionPacker, SharedPackingDictionary } from './packing.js';
 import { NetworkProjection, type ProjectionChanges } from './projection.js';
-import { isReadyAndDesired, isServing, type RecordGroup } from './records.js';
+import { findIngressNetwork, isReadyAndDesired, isServing, type RecordGroup } from './records.js';
 import { isRouted } from './route-records.js';
 import { computeWithdrawalTimeout, WithdrawalTracker, type EndpointWithdrawal } from './withdrawals.js';
 
@@ -153,8 +153,7 @@ export class NetworkDistributor {
   withdrawNode(session: SessionOutbox): void {
     if (!session.isStarted) return;
     const tasks = [...this.#options.view.tasks.byNode(session.nodeId)];
-    const networkIds = [...new Set(tasks.flatMap(listNetworkIds))];
-    const routedIds = this.#listRoutedTaskIds(tasks);
+    const { networkIds, routedIds } = this.#findClients(tasks);
     const onWithdrawn = (): void => session.send({ withdrawal_ack: {} });
     // No time for draining open requests or for serving on (`linger`): a host that shuts down cannot wait that long.
     const times = { drain: 0, linger: 0, timeout: limits.endpoint_withdrawal_ms };
@@ -240,15 +239,24 @@ export class NetworkDistributor {
       scheduleFlush(session);
     };
     const linger = Math.max(0, (this.#lingerDeadlines.get(task.id) ?? 0) - clock.monotonic());
-    const routedIds = this.#listRoutedTaskIds([task]);
+    const { networkIds, routedIds } = this.#findClients([task]);
     const spec = view.services.get(task.service_id)?.spec;
     const drain = spec ? millisToNanos(getServiceDrainTimeout(spec)) : 0;
     const timeout = computeWithdrawalTimeout({ task_ids: routedIds, drain }, view);
-    return { id: task.id, networkIds: listNetworkIds(task), routedIds, drain, linger, timeout, onWithdrawn };
+    return { id: task.id, networkIds, routedIds, drain, linger, timeout, onWithdrawn };
   }
-  /** Returns the tasks that may have open requests from the HTTP proxies. */
-  #listRoutedTaskIds(tasks: readonly Task[]): string[] {
-    return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);
+  /**
+   * Returns what must be settled before these tasks stop. If sites wait for a task's service, that includes all
+   * proxies, and the open requests of these sites.
+   */
+  #findClients(tasks: readonly Task[]): Pick<EndpointWithdrawal, 'networkIds' | 'routedIds'> {
+    const { view } = this.#options;
+    const siteIds = tasks.flatMap((task) => this.projection.listSitesUsing(task));
+    const ingress = siteIds.length > 0 ? findIngressNetwork(view) : undefined;
+    return {
+      networkIds: [...new Set([...tasks.flatMap(listNetworkIds), ...(ingress ? [ingress.id] : [])])],
+      routedIds: [...tasks.filter((task) => isRouted(task, view)).map(({ id }) => id), ...new Set(siteIds)],
+    };
   }
 
   #pruneOldRemovals(): void {

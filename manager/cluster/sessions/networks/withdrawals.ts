@@ -37,7 +37,7 @@ export interface EndpointWithdrawal {
   id: string;
   /** The networks whose nodes must confirm. */
   networkIds: string[];
-  /** The tasks whose open requests must end. */
+  /** The tasks whose open requests must end, and the services that wait for the one that stops. */
   routedIds: string[];
   /** How long the open requests may take. */
   drain: Nanos;

@@ -15,6 +15,7 @@ export interface RoutedServiceInput {
   'user_lists'?: (_swarm_v1_UserListInput)[];
   'expects_task'?: (boolean);
   'drain'?: (number | string | Long);
+  'awaited_services'?: (string)[];
   '_canary_percent'?: "canary_percent";
 }
 
@@ -29,4 +30,5 @@ export interface RoutedService {
   'user_lists': (_swarm_v1_UserList)[];
   'expects_task': (boolean);
   'drain': (number);
+  'awaited_services': (string)[];
 }

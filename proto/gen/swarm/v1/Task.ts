@@ -130,6 +130,7 @@ export interface TaskInput {
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
   'shares_tmpfs'?: (boolean);
+  'reports_listener'?: (boolean);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -180,4 +181,5 @@ export interface Task {
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
   'shares_tmpfs': (boolean);
+  'reports_listener': (boolean);
 }

@@ -5,6 +5,24 @@ import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerS
 import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm_v1_PortConfig } from '../../swarm/v1/PortConfig.js';
 import type { Long } from '@grpc/proto-loader';
 
+// Original file: proto/objects.proto
+
+export const _swarm_v1_TaskStatus_Listener = {
+  unknown: 'unknown',
+  awaited: 'awaited',
+  open: 'open',
+} as const;
+
+export type _swarm_v1_TaskStatus_ListenerInput =
+  | 'unknown'
+  | 0
+  | 'awaited'
+  | 1
+  | 'open'
+  | 2
+
+export type _swarm_v1_TaskStatus_Listener = typeof _swarm_v1_TaskStatus_Listener[keyof typeof _swarm_v1_TaskStatus_Listener]
+
 export interface TaskStatusInput {
   'timestamp'?: (string);
   'state'?: (_swarm_v1_Task_StateInput);
@@ -27,6 +45,7 @@ export interface TaskStatusInput {
   'head_start'?: (number | string | Long);
   'passed_quick_checks'?: (boolean);
   'awaits_port'?: (boolean);
+  'listener'?: (_swarm_v1_TaskStatus_ListenerInput);
 }
 
 export interface TaskStatus {
@@ -51,4 +70,5 @@ export interface TaskStatus {
   'head_start': (number);
   'passed_quick_checks': (boolean);
   'awaits_port': (boolean);
+  'listener': (_swarm_v1_TaskStatus_Listener);
 }

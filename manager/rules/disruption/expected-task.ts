@@ -2,14 +2,16 @@
  * Decides what the nodes' HTTP proxies do with requests to a service that has no task to serve them: they queue the
  * requests if a task is expected soon. Pure.
  */
-import { getTaskReason, type TaskReason } from '../../../../model/reasons.js';
-import { isPortOverdue, isRunningButNotReady } from '../../../../model/task/readiness.js';
-import { isDesiredToRun } from '../../../../model/task/state.js';
-import type { Service, Task } from '../../../../proto/types.js';
-import { isExcludedFromTraffic } from '../../../rules/tasks/canary-traffic.js';
-import { hasCrashed } from '../../../rules/tasks/restart.js';
-import { hasTerminated } from '../../../rules/tasks/task.js';
-import type { StoreView } from '../../../store/kinds.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { getTaskReason, type TaskReason } from '../../../model/reasons.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
+import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { isExcludedFromTraffic } from '../tasks/canary-traffic.js';
+import { hasCrashed } from '../tasks/restart.js';
+import { hasTerminated, wasStoppedWithService } from '../tasks/task.js';
+import type { StoreView } from '../../store/kinds.js';
 
 /** This many early failures in a row are a crash loop. A single failure is common while a database starts. */
 const CRASH_LOOP_THRESHOLD = 2;
@@ -36,24 +38,32 @@ const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
  * getting traffic. They keep queuing until the orchestrator has decided about its replacement.
  */
 export function isTaskExpected(service: Service, view: StoreView): boolean {
-  if (service.stopped) return false;
-  for (const task of view.tasks.byService(service.id))
-    if (
-      isDesiredToRun(task) &&
-      !task.run &&
-      !task.prepared_ahead &&
-      !isExcludedFromTraffic(task, view) &&
-      !isStuck(task)
-    )
-      return true;
-  return false;
+  if (service.stopped) return isMeantToServe(service, view);
+  let newest: Task | undefined;
+  for (const task of view.tasks.byService(service.id)) {
+    if (task.run || task.prepared_ahead || isExcludedFromTraffic(task, view)) continue;
+    if (isDesiredToRun(task) && !isStuck(task)) return true;
+    newest = task;
+  }
+  // The service has just been started again, and its tasks are not created yet.
+  return wasStoppedWithService(newest) && isMeantToServe(service, view);
+}
+
+/** Whether the service should have tasks, or is only stopped while a deploy converts its folders. */
+export function isMeantToServe(service: Service, view: StoreView): boolean {
+  const { name, labels } = service.spec;
+  if (shouldHaveNoTasks({ ...service, stopped: false })) return false;
+  if (!service.stopped) return true;
+  return view.stackRevisions
+    .byStack(labels[STACK_LABEL] ?? '')
+    .some(({ conversion }) => conversion?.paused.includes(name));
 }
 
 /**
  * `task.crashes` counts the early failures in a row before this task. A port is overdue if the task has not begun to
  * listen on it in time.
  */
-function isStuck(task: Task): boolean {
+export function isStuck(task: Task): boolean {
   if (BLOCKING_REASONS.includes(getTaskReason(task.status)) || isPortOverdue(task)) return true;
   // A running task that has stopped being ready is stuck, since nothing replaces it.
   if (task.status.state === 'running') return isRunningButNotReady(task);

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { limits } from '../../lib/limits.js';
+import { SimClock } from '../../lib/clock.js';
+import { makeTask } from '../../proto/objects.js';
+import type { ContainerDetails } from '../engine/engine.js';
+import { FakeProbes } from '../testing/probes.js';
+import { ListenerWatcher } from './listener-watch.js';
+
+function watch(health: ContainerDetails['health'] = 'none', reports_listener = true) {
+  const [clock, fake, task] = [new SimClock(), new FakeProbes(), makeTask({ reports_listener })];
+  fake.listeners = () => [{ host: '127.0.0.11', port: 40_000 }];
+  const reported: string[] = [];
+  const deps = { clock, probes: fake.probes };
+  const watcher: ListenerWatcher = new ListenerWatcher(deps, task.status, () => reported.push(watcher.status));
+  watcher.start(task, { health, pid: 1 } as ContainerDetails);
+  return { clock, fake, watcher, reported };
+}
+
+test('listener: it is awaited until the program listens on more than loopback', async () => {
+  const { clock, fake, watcher, reported } = watch();
+  await clock.advance(5_000);
+  assert.deepEqual([watcher.status, reported], ['awaited', []]);
+  fake.listeners = () => [{ host: '0.0.0.0', port: 3306 }];
+  await clock.advance(5_000);
+  assert.deepEqual(reported, ['open']);
+});
+
+test('listener: the wait for a program that never listens ends', async () => {
+  const { clock, reported } = watch();
+  await clock.advance(limits.listener_watch_ms);
+  assert.deepEqual(reported, ['unknown']);
+});
+
+test('listener: nothing is awaited with a health check, or if no route waits', () => {
+  assert.deepEqual([watch('starting').watcher.status, watch('none', false).watcher.status], ['unknown', 'unknown']);
+});

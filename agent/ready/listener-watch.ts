@@ -1,0 +1,52 @@
+/**
+ * Reports when a task without any check begins to listen, so that the requests that wait for its service are released
+ * only then. It changes nothing else about the task.
+ */
+import { limits } from '../../lib/limits.js';
+import type { Task, TaskStatus } from '../../proto/types.js';
+import type { ContainerDetails } from '../engine/engine.js';
+import type { ReadinessCheckerDeps } from './checker.js';
+import { waitUntilListening } from './listening.js';
+
+export class ListenerWatcher {
+  readonly #deps: ReadinessCheckerDeps;
+  readonly #onChange: () => void;
+  readonly #stopController = new AbortController();
+  #status: TaskStatus['listener'];
+  #loop: Promise<void> | undefined;
+
+  constructor(deps: ReadinessCheckerDeps, { listener }: TaskStatus, onChange: () => void) {
+    this.#deps = deps;
+    this.#status = listener;
+    this.#onChange = onChange;
+  }
+
+  get status(): TaskStatus['listener'] {
+    return this.#status;
+  }
+  /** Starts watching a running container, if the managers have asked for that. Later calls do nothing. */
+  start(task: Task, { health, pid }: ContainerDetails): void {
+    if (this.#loop || this.#status === 'open' || !task.reports_listener || task.spec.ready || health !== 'none') return;
+    this.#status = 'awaited';
+    this.#loop = this.#run(task, pid);
+  }
+  /** Stops permanently, and keeps the last status. */
+  async stop(): Promise<void> {
+    this.#stopController.abort();
+    await this.#loop;
+  }
+
+  async #run(task: Task, pid: number): Promise<void> {
+    const { signal } = this.#stopController;
+    let isOverdue = false;
+    const cancel = this.#deps.clock.after(limits.listener_watch_ms, () => {
+      isOverdue = true;
+      this.#stopController.abort();
+    });
+    await waitUntilListening(this.#deps, task, pid, signal);
+    cancel();
+    if (signal.aborted && !isOverdue) return;
+    this.#status = isOverdue ? 'unknown' : 'open';
+    this.#onChange();
+  }
+}

@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { MINUTE } from '../../../../lib/clock.js';
+import { LATEST_DEFAULTS } from '../../../../model/defaults.js';
+import type { ServiceSpecInput } from '../../../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { Task, TaskStatus } from '../../../../proto/types.js';
+import { findTasksToReap, toSlotRef } from '../../../services/orchestrator/reap.js';
+import { rest } from '../../../testing/canary.js';
+import { World } from '../../../testing/orchestrator.js';
+import { DependencyWaits } from './dependency-waits.js';
+
+const needs = (service: string, required = true) => ({ service, condition: 'healthy' as const, required });
+const runs = (image: string) => ({ task_template: { container_spec: { image } } });
+const ROUTE = { host: 'shop.example.com', port: 80 };
+
+/** web needs api, which needs db. */
+async function shop(specs: Partial<Record<'db' | 'api' | 'web', ServiceSpecInput>> = {}, defaults = LATEST_DEFAULTS) {
+  const w = new World();
+  const { view } = w.store;
+  await w.keepRevisions();
+  const cluster = view.cluster()!;
+  await w.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
+  await w.addNode('n1');
+  await w.addNetwork('ingress');
+  const waits = new DependencyWaits(view);
+  w.store.watch(({ events }) => void waits.applyEvents(events));
+  await w.addService('db', { ...runs('v1'), ...specs.db });
+  await w.settle();
+  await w.addService('api', { ...runs('v1'), depends_on: [needs('db')], ...specs.api });
+  await w.addService('web', { ...runs('v1'), depends_on: [needs('api')], routes: [ROUTE], ...specs.web });
+  await w.settle();
+  await w.clock.advance(MINUTE);
+  const awaited = (): string[] => {
+    assert.deepEqual(waits.listAwaitedServices('web'), new DependencyWaits(view).listAwaitedServices('web'));
+    return waits.listAwaitedServices('web');
+  };
+  const report = (task: Task, status: Partial<TaskStatus>) =>
+    w.write({ action: 'update', kind: 'task', object: { ...task, status: { ...task.status, ...status } } });
+  /** Runs everything but the last step of the service's start. */
+  const startSlowly = async (id: string): Promise<void> => {
+    const isFree = (task: Task): boolean => task.service_id !== id || task.status.state !== 'starting';
+    while ((await w.decide()).changed || (await w.work(1, isFree)));
+  };
+  const stop = (task: Task) =>
+    w.write({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } });
+  const interim = (): string[] =>
+    w.tasks('db').flatMap((task) => (waits.listSitesUsing(task).includes('web') ? task.status.state : []));
+  return { w, awaited, report, startSlowly, stop, interim };
+}
+
+test('a site waits from the order to stop an indirect dependency until its successor serves', async () => {
+  const { w, awaited, startSlowly, interim } = await shop();
+  assert.deepEqual(awaited(), []);
+  w.stops = () => false;
+  await w.setService('db', runs('v2'));
+  await rest(w);
+  assert.deepEqual([awaited(), interim()], [['db'], ['running']]);
+  w.stops = () => true;
+  await startSlowly('db');
+  assert.deepEqual([awaited(), interim()], [['db'], ['starting']]);
+  await rest(w);
+  assert.deepEqual([awaited(), interim()], [[], []]);
+});
+
+for (const [name, specs, defaults] of [
+  ['an optional dependency', { api: { depends_on: [needs('db', false)] } }],
+  ['a route with hold=false', { web: { routes: [{ ...ROUTE, hold_off: true }] } }],
+  ['a dependency with another replica', { db: { mode: { replicated: { replicas: 2 } } } }],
+  ['older defaults', {}, '0.22'],
+] as [string, Parameters<typeof shop>[0], typeof LATEST_DEFAULTS?][])
+  test(`nothing waits with ${name}`, async () => {
+    const { w, awaited, startSlowly } = await shop(specs, defaults);
+    await w.setService('db', runs('v2'));
+    await startSlowly('db');
+    assert.ok(w.tasks('db').some(({ status }) => status.state === 'starting'));
+    assert.deepEqual(awaited(), []);
+  });
+
+test('nothing waits after a crash, or for a service that a user has stopped', async () => {
+  const { w, awaited, startSlowly } = await shop();
+  await w.report(w.wanted('db')[0]!, 'failed');
+  assert.deepEqual(awaited(), []);
+  await w.decide();
+  await w.clock.advance(MINUTE);
+  await startSlowly('db');
+  assert.deepEqual(awaited(), []);
+  await w.settle();
+  await w.setStopped(true, 'db');
+  await w.settle();
+  assert.deepEqual(awaited(), []);
+});
+
+test('the wait ends when the successor fits on no node', async () => {
+  const { w, awaited, stop, report } = await shop();
+  await stop(w.wanted('db')[0]!);
+  assert.deepEqual(awaited(), ['db']);
+  await w.decide();
+  await report(w.wanted('db')[0]!, { err: 'no suitable node', reason_code: 'no_node' });
+  assert.deepEqual(awaited(), []);
+});
+
+test('a site waits for the majority of a quorum group', async () => {
+  const { w, awaited, stop } = await shop({ db: { mode: { replicated: { replicas: 3 } }, quorum: { group: 'db' } } });
+  await stop(w.wanted('db')[0]!);
+  assert.deepEqual(awaited(), []);
+  await stop(w.wanted('db')[0]!);
+  assert.deepEqual(awaited(), ['db']);
+});
+
+test('a site waits for a dependency on a rebooting node, but not on a lost one', async () => {
+  const { w, awaited } = await shop({ web: { depends_on: [needs('db')] } });
+  await w.setNode('n1', { reboot: { state: 'prepared' } });
+  assert.deepEqual(awaited(), ['db']);
+  await w.setNode('n1', { status: { state: 'down' } });
+  assert.deepEqual(awaited(), ['db']);
+  await w.setNode('n1', { reboot: null });
+  assert.deepEqual(awaited(), []);
+});
+
+for (const [before, expected] of [
+  ['open', ['db']],
+  ['unknown', []],
+] as const)
+  test(`a running successor without a check is awaited only if its predecessor has listened: ${before}`, async () => {
+    const { w, awaited, report, stop } = await shop();
+    await w.keepTasks(0);
+    assert.ok(w.wanted('db')[0]?.reports_listener, 'it was created before the site');
+    await report(w.wanted('db')[0]!, { listener: before });
+    await stop(w.wanted('db')[0]!);
+    await rest(w);
+    await report(w.wanted('db')[0]!, { listener: 'awaited' });
+    assert.deepEqual(awaited(), expected);
+    assert.equal(findTasksToReap(w.store.view, toSlotRef(w.wanted('db')[0]!)).length, 1 - expected.length);
+    await report(w.wanted('db')[0]!, { listener: 'open' });
+    assert.deepEqual(awaited(), []);
+  });
+
+test('services that stop together start in the order of depends_on, also with older defaults', async () => {
+  const { w, stop, startSlowly } = await shop({}, '0.22');
+  const states = () => ['db', 'api', 'web'].map((id) => w.wanted(id)[0]?.status.state);
+  for (const id of ['web', 'api', 'db']) await stop(w.wanted(id)[0]!);
+  await startSlowly('db');
+  assert.deepEqual(states(), ['starting', 'ready', 'ready']);
+  await startSlowly('api');
+  assert.deepEqual(states(), ['running', 'starting', 'ready']);
+  await rest(w);
+  assert.deepEqual(states(), ['running', 'running', 'running']);
+});
