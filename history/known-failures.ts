@@ -6,7 +6,7 @@ import type { ContainerRun } from './backend.js';
 import { findCause, SiteTimeline } from './check/availability.js';
 import { formatCommand, listSiteRuns, overlaps } from './check/facts.js';
 import type { Violation } from './check/violation.js';
-import { getOutput, type CommandRecord, type History } from './history.js';
+import type { CommandRecord, History } from './history.js';
 
 type Matcher = (violation: Violation, history: History) => boolean;
 
