@@ -7,6 +7,7 @@ import { NO_SAMPLES } from '../../model/health/problem.js';
 import { buildHealthReport as healthSteps } from '../../model/health/report.js';
 import { computeAlertTimes } from '../../model/health/times.js';
 import { makeBackupTarget, makeNode, makeVolume } from '../../proto/objects.js';
+import { makeStackBackup } from '../../proto/stack-backup-objects.js';
 import { createCluster } from '../access/ca/cluster.js';
 import { issueForSelf } from '../access/ca/sign.js';
 import { AlertWorld } from '../testing/alerts.js';
@@ -266,4 +267,18 @@ test('health: a service that is removed between two steps is no problem', async 
     const { troubles, counts } = step.done ? step.value : runToCompletion(work);
     assert.deepEqual([troubles, counts?.tasks], [[], counts?.tasks_up], `after ${steps} steps`);
   }
+});
+
+test('health: two managers get a note, and an operation of a stack is under way before those of its volumes', async () => {
+  const world = await AlertWorld.start();
+  const hasNote = async (): Promise<boolean> => (await healthOf(world)).notes.some((note) => note.includes('quorum'));
+  const noted: boolean[] = [];
+  for (const id of ['n1', 'n2', 'n3']) {
+    await world.setNode(id, { manager_status: { reachability: 'reachable' } });
+    noted.push(await hasNote());
+  }
+  assert.deepEqual(noted, [false, true, false]);
+  const object = makeStackBackup({ id: 'shop', operation: { kind: 'restore', phase: 'preparing' } });
+  await world.write({ action: 'create', kind: 'stack_backup', object });
+  assert.deepEqual((await healthOf(world)).under_way, ['a restore of stack shop runs']);
 });

@@ -45,6 +45,8 @@ export class World {
   completes: (task: Task) => boolean = () => true;
   /** Whether a task that must stop has stopped by this time. */
   stops: (task: Task) => boolean = () => true;
+  /** Whether the task gets to its next state by this time. */
+  moves: (task: Task) => boolean = () => true;
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
   zoneWarning: GetTimeZoneWarning = () => '';
@@ -155,7 +157,7 @@ export class World {
   /** Moves every task on by one state, or each with the given chance. Returns whether any task moved. */
   async work(chance = 1, only: (task: Task) => boolean = () => true): Promise<boolean> {
     const changes = [...this.store.view.tasks.values()]
-      .filter((task) => only(task) && this.random.int(1000) < chance * 1000)
+      .filter((task) => only(task) && this.moves(task) && this.random.int(1000) < chance * 1000)
       .flatMap((task) => this.#moved(task) ?? [])
       .map((object): StoreChange => ({ action: 'update', kind: 'task', object }));
     for (let rest = changes; rest.length > 0;) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import { makeVolume } from '../../proto/objects.js';
@@ -56,4 +57,29 @@ test('causes: each database that does not fail over is a trouble of its own, wit
     world.messages.filter((message) => message.includes('database')),
     DATABASES.map((name) => `firing: database in volume ${name} does not fail over`),
   );
+});
+
+test('causes: a problem that returns with the loss of a node leaves the incident of an earlier drain', async () => {
+  const world = await AlertWorld.start();
+  world.fitsNode = (_, node) => node === 'n1';
+  await world.deploy([shop('db', 'db:1')]);
+  await world.setNode('n1', {
+    spec: { name: 'n1', availability: 'drain', drain_deadline: formatRfc3339(world.clock.now()) },
+  });
+  await world.pass(60_000);
+  await world.setNode('n1', { spec: { name: 'n1', availability: 'active' } });
+  await world.until(() => world.serving.length > 0);
+  await world.pass(10_000);
+  await world.lose('n1');
+  await world.pass(60_000);
+  const { troubles } = await world.api().getHealth({}, call);
+  assert.deepEqual(
+    troubles.map(({ problems }) => problems.map(({ rule }) => rule)),
+    [['node_down', 'no_task']],
+  );
+  assert.deepEqual(world.messages, [
+    'firing: node n1 is drained, and db is down',
+    'resolved: Over: node n1 is drained, and db is down',
+    'firing: node n1 is down',
+  ]);
 });

@@ -1,7 +1,6 @@
 /**
  * Root cause analysis for alerts and `swarm status`. Traces each problem that the health rules have found to its cause,
- * such as a lost node, a dependency that is down or the last deploy, and groups the problems that share a cause. An
- * incident is the stored record of such a group, for which an alert was raised.
+ * such as a lost node, a dependency that is down or the last deploy.
  *
  * A problem's `rule.code` names the rule that found it, and `rule.topic` the aspect of its subject that several rules
  * may share. For example, "lost" is a node that is down or does not answer, "tasks" a lack of tasks, "visitors" a
@@ -11,7 +10,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../lib/slices.js';
-import type { Incident, Service } from '../../proto/types.js';
+import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { FAULT_CODES } from '../node/faults.js';
 import { isRevisionInProgress } from '../revision/stack-history.js';
@@ -21,6 +20,7 @@ import { isLockedOutByClock } from './clocks.js';
 import { findExternalCause, toExternalCauseKey, isServiceStranded, type ExternalCause } from './external-cause.js';
 import { listTasksLostWithNode } from './nodes.js';
 import { getLastChangeKey, isRolloutOutcome } from './change-keys.js';
+import { isDuringStop, listRelatedStops } from './planned-stops.js';
 import { toSubjectKey, type HealthContext, type HealthProblem } from './problem.js';
 import type { HealthScan } from './rules.js';
 import { isOnLostNode, type ServiceHealth } from './slots.js';
@@ -36,7 +36,7 @@ const AFTER_DEPLOY_MS: Millis = 15 * 60_000;
 /** The clients of a service may fail this long before the managers notice that the service is gone. */
 const DETECTION_LAG_MS: Millis = 15_000;
 /** The rule topics "too few tasks" and "tasks fail". In one service, they are two stages of the same failure. */
-const TASK_TOPICS = ['tasks', 'failures'];
+export const TASK_TOPICS = ['tasks', 'failures'];
 /**
  * The rule codes of node problems that keep tasks from starting there, and of those that break the node's network
  * paths.
@@ -64,70 +64,11 @@ export interface TracedProblem extends HealthProblem {
   cause: string;
 }
 
-/** All problems that share one cause. */
-export interface ProblemGroup {
-  /** Undefined if no incident has been opened for the group yet. */
-  incident: Incident | undefined;
-  /** Root causes come first. */
-  problems: readonly TracedProblem[];
-}
-
 /** Finds the cause of each problem. Root causes come first in the result. */
 export function* traceProblems(scan: HealthScan, context: HealthContext): PausableWork<TracedProblem[]> {
   const tracer = new CauseTracer(scan, context);
   const traced = yield* mapInSteps(scan.problems, (problem) => tracer.trace(problem));
   return traced.sort((a, b) => a.causeChain.length - b.causeChain.length);
-}
-
-/**
- * Groups problems by cause. A problem stays with its incident, even when its cause is gone or no longer evident. Every
- * open incident gets a group, even if it currently has no problems.
- */
-export function groupProblemsByCause(traced: readonly TracedProblem[], context: HealthContext): ProblemGroup[] {
-  const incidents = [...context.view.incidents.values()];
-  const byProblem = new Map(incidents.flatMap((incident) => incident.problems.map((key) => [key, incident] as const)));
-  const byCause = groupBy(
-    incidents.flatMap((incident) => incident.causes.map((cause) => ({ cause, incident }))),
-    ({ cause }) => cause,
-  );
-  // A service's problems that have no other cause belong together, even if the preceding deploy is long past.
-  const byService = new Map<string, Incident>();
-  for (const { subject, key, cause } of traced) {
-    const incident = byProblem.get(key);
-    if (incident && subject.kind === 'service' && cause === getLastChangeKey(subject, context))
-      byService.set(cause, incident);
-  }
-  const groups = groupBy(traced, (problem) => {
-    const root = problem.causeChain.at(-1) ?? problem;
-    const causeIncidents = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
-    // Each database that cannot fail over has its own remedy, which an earlier incident of several databases would
-    // hide.
-    if (isBlockedFailover(root)) return causeIncidents.at(-1) ?? problem.cause;
-    const known = [problem, ...problem.causeChain].find(({ key }) => byProblem.has(key));
-    if (known) return byProblem.get(known.key) ?? problem.cause;
-    if (isRolloutOutcome(root)) return causeIncidents.at(-1) ?? problem.cause;
-    const related = [...causeIncidents, byService.get(problem.cause) ?? []].flat();
-    return related.find((incident) => belongsToIncident(incident, root, context)) ?? problem.cause;
-  });
-  return [
-    ...incidents.map((incident) => ({ incident, problems: groups.get(incident) ?? [] })),
-    ...[...groups].flatMap(([key, problems]) => (typeof key === 'string' ? [{ incident: undefined, problems }] : [])),
-  ];
-}
-
-/**
- * A problem that begins after an incident was reported, and that the incident does not explain, is a new failure. It
- * needs its own alert.
- */
-function belongsToIncident(
-  { problems, created_at }: Incident,
-  { subject, rule, since }: HealthProblem,
-  { times }: HealthContext,
-): boolean {
-  if (since <= parseTime(created_at) + times.delay) return true;
-  return (
-    TASK_TOPICS.includes(rule.topic) && TASK_TOPICS.some((topic) => problems.includes(toSubjectKey(subject, topic)))
-  );
 }
 
 class CauseTracer {
@@ -168,7 +109,7 @@ class CauseTracer {
     for (let next = this.#findExplanation(problem); next && !chain.includes(next); next = this.#findExplanation(next))
       chain.push(next);
     const root = chain.at(-1) ?? problem;
-    const external = this.#findExternalCause(root);
+    const external = this.#findExternalCause(root) ?? this.#findPlannedStop(root);
     const cause = external ? toExternalCauseKey(external) : this.#getOwnCauseKey(root);
     return { ...problem, causeChain: chain.slice(1), external, cause };
   }
@@ -184,6 +125,20 @@ class CauseTracer {
       this.#failedSoonAfter(problem, other, parseTime(other.updated_at)),
     );
     return service && { kind: 'stopped', service };
+  }
+
+  /** Tasks may crash, or fail their checks, while a service that they need is stopped. */
+  #findPlannedStop({ subject, rule, since, plannedStop }: HealthProblem): ExternalCause | undefined {
+    const service = subject.kind === 'service' ? this.#scan.services.get(subject.id)?.service : undefined;
+    if (!service || !TASK_TOPICS.includes(rule.topic) || rule.code === 'out_of_memory')
+      return plannedStop && { kind: 'planned_stop', ...plannedStop };
+    const stop = listRelatedStops(service, this.#context).find(
+      (each) =>
+        each.service.id !== service.id &&
+        this.#getLastChangeTime(service) < each.from - DETECTION_LAG_MS &&
+        [since, this.#context.now].every((time) => isDuringStop(time, each)),
+    );
+    return stop && { kind: 'planned_stop', ...stop };
   }
 
   /**
@@ -456,7 +411,7 @@ class CauseTracer {
 
 const isDataProblem = ({ rule }: HealthProblem): boolean => rule.topic === 'data' || rule.topic === 'split';
 /** Whether a database cannot fail over to its standby, which is a second PostgreSQL server that replicates it. */
-const isBlockedFailover = ({ rule }: HealthProblem): boolean => rule.code === 'failover_blocked';
+export const isBlockedFailover = ({ rule }: HealthProblem): boolean => rule.code === 'failover_blocked';
 const isHostFault = ({ rule }: HealthProblem): boolean => FAULT_CODES.some((code) => code === rule.code);
 /** Compares the texts without their titles, because a title names the node. */
 const isSameFault = (a: HealthProblem, b: HealthProblem): boolean =>

@@ -57,8 +57,9 @@ export function findDataChange(
   /** Whether the service of this name is in the same stack. */
   const isInStack = (name: string): boolean =>
     stack !== undefined && view.services.byName(name)?.spec.labels[STACK_LABEL] === stack;
-  const isRelevant = ({ kind, volume, at }: DataChange): boolean => {
-    if (at > since) return false;
+  const isRelevant = ({ kind, volume, from, at }: DataChange): boolean => {
+    // Errors that begin while a restore has stopped the tasks may go on because of the restored data.
+    if ((preservesData(kind) ? at : from) > since) return false;
     if (isServiceBoundTo(volume, service.spec.name)) return names.has(volume.name) && since - at <= RECENT_CHANGE_MS;
     return !preservesData(kind) && since - at <= CLIENTS_FAIL_WITHIN_MS && volume.services.some(isInStack);
   };

@@ -46,7 +46,7 @@ export function diagnoseProblems(
   if (dataChange)
     return {
       title,
-      before: `${formatSpan(since - dataChange.at)} before, ${describeDataChange(dataChange)}`,
+      before: `${since < dataChange.at ? 'At that time' : `${formatSpan(since - dataChange.at)} before`}, ${describeDataChange(dataChange)}`,
       advice: [advice, ...(mayBeCausedByChange ? describeFormerData(dataChange, context) : [])].join('. '),
       wayBack: null,
     };
@@ -102,7 +102,11 @@ function diagnoseExternalCause(
 /**
  * Whether a service's problem has a known, lasting cause outside the service. `isChangeKey` is true if the cause is a
  * change of a service or stack. Certificate problems (the topic "https") do not count, nor does a container that was
- * killed once.
+ * killed once, nor the HTTP errors of a planned stop, which end with it.
  */
-export const hasLastingExternalCause = ({ subject, rule, cause, external }: TracedProblem): boolean =>
-  subject.kind === 'service' && rule.topic !== 'https' && !isChangeKey(cause) && external?.kind !== 'killed';
+export const hasLastingExternalCause = ({ subject, rule, cause, external, plannedStop }: TracedProblem): boolean =>
+  subject.kind === 'service' &&
+  rule.topic !== 'https' &&
+  !isChangeKey(cause) &&
+  external?.kind !== 'killed' &&
+  !plannedStop;

@@ -11,7 +11,7 @@ import { isDesiredToRun } from '../task/state.js';
 import { hasCurrentContainerSpec } from '../task/up-to-date.js';
 import { getVolumeActivity } from '../volume/activity.js';
 import { listNodeIndependentVolumeNames } from '../volume/names.js';
-import type { HealthContext } from './problem.js';
+import type { HealthContext, PlannedStop } from './problem.js';
 import { cannotBeScheduled, type ServiceHealth, type SlotHealth } from './slots.js';
 
 export type ExternalCause =
@@ -24,14 +24,16 @@ export type ExternalCause =
   | { kind: 'cannot_start'; node: Node; task: Task }
   | { kind: 'killed'; node: Node }
   /** A user has stopped another service, which this service may need. */
-  | { kind: 'stopped'; service: Service };
+  | { kind: 'stopped'; service: Service }
+  /** The swarm has stopped this service, or one that it may need, for a time. */
+  | ({ kind: 'planned_stop' } & PlannedStop);
 
 /** The exit codes of a container that got SIGKILL or SIGTERM. */
 const SIGNAL_EXIT_CODES = [137, 143];
 
 /** Problems whose causes have the same key are grouped together. */
 export function toExternalCauseKey(cause: ExternalCause): string {
-  const id = cause.kind === 'gone' ? cause.nodeId : cause.kind === 'stopped' ? cause.service.id : cause.node.id;
+  const id = cause.kind === 'gone' ? cause.nodeId : 'service' in cause ? cause.service.id : cause.node.id;
   return `external/${cause.kind}/${id}`;
 }
 

@@ -6,7 +6,7 @@
 import { parseTime } from '../../lib/clock.js';
 import { formatCount, formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Node, Volume } from '../../proto/types.js';
+import type { Node, StackBackup, Volume } from '../../proto/types.js';
 import { listRemainingTasks } from '../convergence/drain.js';
 import { describeDependencyWait } from '../convergence/observed.js';
 import {
@@ -31,13 +31,14 @@ import type { HealthScan } from './rules.js';
 import type { ServiceHealth } from './slots.js';
 
 export function describeWorkInProgress({ services, stacks }: HealthScan, context: HealthContext): string[] {
-  const { nodes, volumes } = context.view;
+  const { nodes, volumes, stackBackups } = context.view;
   const stopped = [...services.values()]
     .filter(({ service }) => service.stopped)
     .map(({ service }) => service.spec.name);
   const hostNamesInMaintenance = [...getMaintenanceHosts(context.view.cluster())];
   return [
     ...[...stacks.values()].map((stack) => describeStackWork(stack, context)),
+    ...[...stackBackups.values()].map(describeStackOperation),
     ...[...nodes.values()].map((node) => describeNodeWork(node, context)),
     ...[...volumes.values()].map(describeVolumeWork),
     ...[...services.values()].map((service) => describeServiceWork(service, context)),
@@ -53,6 +54,11 @@ function describeStackWork({ name, history }: StackHealthInput, { now }: HealthC
   const verb = last.cause === 'rolled_back' ? 'rolled back' : 'deployed';
   const authorNote = last.author && ` by ${last.author}`;
   return `stack ${name} is being ${verb}${authorNote} (revision ${last.number}, for ${formatSpan(now - parseTime(last.created_at))})`;
+}
+
+/** It begins before the operations of the stack's volumes, and ends after them. */
+function describeStackOperation({ id, operation }: StackBackup): string | undefined {
+  return operation ? `a ${operation.kind === 'test' ? 'restore test' : operation.kind} of stack ${id} runs` : undefined;
 }
 
 function describeNodeWork(node: Node, { view }: HealthContext): string | undefined {

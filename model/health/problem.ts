@@ -21,7 +21,7 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import type { CertificateView } from '../route/certificate-report.js';
-import type { RequestPeriod } from '../usage/requests.js';
+import type { RequestPeriod, RequestTimeSpan } from '../usage/requests.js';
 import type { AlertTimes } from './times.js';
 
 interface ObjectTable<T> {
@@ -92,6 +92,26 @@ export interface HealthSubject {
   name: string;
 }
 
+/** `restart` is a stop whose reason is no longer known, and `reboot` includes a restart of only the engine. */
+export type PlannedAction =
+  | 'backup'
+  | 'restore'
+  | 'move'
+  | 'switchover'
+  | 'failover'
+  | 'update'
+  | 'rollback'
+  | 'drain'
+  | 'reboot'
+  | 'restart';
+
+/** `until` is the present time while the stop lasts. */
+export interface PlannedStop extends RequestTimeSpan {
+  service: Service;
+  action: PlannedAction;
+  isOver: boolean;
+}
+
 /** What one rule says about one subject. */
 export interface HealthFinding {
   /** A few words that begin with the subject: "shop_web is out of memory". */
@@ -111,6 +131,8 @@ export interface HealthFinding {
   mayBeCausedByChange?: boolean;
   /** No change of the subject can have caused this problem, so the alert mentions none. */
   isUnrelatedToChange?: boolean;
+  /** The stop with which the problem began, if the rule can tell. */
+  plannedStop?: PlannedStop;
   /** A sentence to add to the notification that the problem is resolved. */
   resolutionNote?: string;
 }

@@ -19,6 +19,7 @@ import { listFallbacks } from '../volume/fallbacks.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import type { ExternalCause } from './external-cause.js';
+import { describePlannedStop } from './planned-stops.js';
 import type { HealthContext, HealthView } from './problem.js';
 
 const NODE_LABEL_PREFIX = 'node.labels.';
@@ -26,7 +27,7 @@ const NODE_LABEL_PREFIX = 'node.labels.';
 /**
  * Returns a clause such as "node h2 is drained". The kinds of causes: a node is down or has left (`gone`), is drained
  * or paused (`unavailable`), no longer meets a constraint (`unfit`), or `cannot_start` a task; a container was
- * `killed`; or a service is `stopped`.
+ * `killed`; or a service is `stopped` by a user, or for a time by the swarm (`planned_stop`).
  */
 export function describeExternalCause(cause: ExternalCause, { view }: HealthContext): string {
   switch (cause.kind) {
@@ -49,6 +50,8 @@ export function describeExternalCause(cause: ExternalCause, { view }: HealthCont
       return `a container was killed on node ${getNodeName(cause.node)}`;
     case 'stopped':
       return `${cause.service.spec.name} is ${cause.service.stopped ? 'stopped' : 'scaled to 0'}`;
+    case 'planned_stop':
+      return describePlannedStop(cause);
   }
 }
 
@@ -90,6 +93,12 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
       const command = stopped ? `start ${spec.name}` : `scale ${spec.name}=${replicas}`;
       return [`If other services need it, use "swarm service ${command}"`];
     }
+    case 'planned_stop':
+      return [
+        cause.isOver
+          ? `If ${name} does not recover, use "swarm service logs ${name}" to see why`
+          : `Wait until ${cause.service.spec.name} runs again`,
+      ];
   }
 }
 

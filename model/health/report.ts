@@ -18,7 +18,8 @@ import { listStackData, describeMissingBackups } from '../stack/backup-coverage.
 import { buildAnonymousVolumeNotes } from './anonymous-volumes.js';
 import { buildDegradationNotes } from './host-faults.js';
 import { buildLostImageNotes } from './images.js';
-import { traceProblems, groupProblemsByCause, type ProblemGroup } from './causes.js';
+import { traceProblems } from './causes.js';
+import { groupProblemsByCause, type ProblemGroup } from './groups.js';
 import { buildEncryptionNotes } from './encryption.js';
 import { buildStandaloneProblem } from './standalone-problem.js';
 import { listActiveSilences, isSilenced, areAlertsDisabled } from './muting.js';
@@ -65,6 +66,7 @@ export function* buildHealthReport(
       quorumLossReason === undefined
         ? [
             ...buildRecentOutageNotes(context),
+            ...buildQuorumNotes(context),
             ...buildAnonymousVolumeNotes(context),
             ...describeMissingBackups(listStackData(specs, view.volumes.values())),
             ...describeNameConflicts(specs, (id) => view.networks.get(id)?.spec.name ?? id),
@@ -150,6 +152,13 @@ function countObjects(scan: HealthScan, { view }: HealthContext): Health['counts
     tasks_up: services.reduce((sum, { up, wanted }) => sum + Math.min(up, wanted), 0),
     jobs: scan.services.size - services.length,
   };
+}
+
+function buildQuorumNotes({ view }: HealthContext): string[] {
+  if ([...view.nodes.values()].filter(({ manager_status }) => manager_status).length !== 2) return [];
+  return [
+    'With 2 managers, the loss of either ends the quorum. Promote a third with "swarm node promote NODE", or demote one',
+  ];
 }
 
 /** `feature_level` is a version number that all managers have reached. */

@@ -4,9 +4,9 @@
  * the resulting tally, `timed` counts the requests that a task has answered, so that their latency is known. `up` is
  * the number of the service's tasks that are up.
  */
-import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
-import type { Service, VolumeOperation } from '../../proto/types.js';
+import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { getServedRoutes } from '../route/hosts.js';
 import { listRoutePorts } from '../route/ports.js';
@@ -16,17 +16,17 @@ import {
   combineVersions,
   computeErrorRate,
   NO_REQUESTS,
+  sumByVersion,
   type RequestPeriod,
   type RequestTally,
 } from '../usage/requests.js';
 import { SAMPLE_INTERVAL } from '../usage/use.js';
 import { formatPercent } from './nodes.js';
 import type { HealthContext, HealthFinding } from './problem.js';
-import { excludePlannedRestarts } from './restarts.js';
 import type { ServiceHealth } from './slots.js';
+import { attributeErrorsToStops, hasHighErrorRate, SOME_FAIL_RATE, type StopErrors } from './stop-errors.js';
 
-/** The error rates at which the two rules fire. */
-export const SOME_FAIL_RATE = 0.05;
+/** The error rate at which the problem is critical. */
 export const MOST_FAIL_RATE = 0.5;
 /** The rules examine the last minute, and go further back until they have enough requests. */
 const WINDOW_MS = { least: 60_000, most: 300_000 };
@@ -42,16 +42,24 @@ export const createErrorRateRule =
     const { now } = context;
     // If the user has stopped all tasks, 503 is the expected response.
     if (getServedRoutes(service).length === 0 || shouldHaveNoTasks(service)) return undefined;
-    const periods = excludePlannedRestarts(listPeriodsSinceFix(service, context), hasHighErrorRate, service, context);
+    const allPeriods = listPeriodsSinceFix(service, context);
+    const byStops = attributeErrorsToStops(allPeriods, service, context);
+    const omitErrors = (explained: readonly StopErrors[]): RequestPeriod[] =>
+      allPeriods.filter((period) => !explained.some(({ periods }) => periods.includes(period)));
+    const [periods, unexplained] = [omitErrors(byStops.filter(({ isExpected }) => isExpected)), omitErrors(byStops)];
+    const isFailing = (tally: RequestTally, rate: number): boolean =>
+      tally.errors >= MIN_ERRORS && computeErrorRate(tally) >= rate;
     const { tally, from } = sumRecentRequests(periods, now);
-    if (tally.errors < MIN_ERRORS || computeErrorRate(tally) < minRate) return undefined;
+    if (!isFailing(tally, minRate)) return undefined;
     const { name } = service.spec;
     const title = `${minRate < MOST_FAIL_RATE ? 'some' : 'most'} requests to ${name} fail`;
     const figures = `${formatPercent(computeErrorRate(tally))} of ${Math.round(tally.requests)}`;
     const text = `${title}: in the last ${formatSpan(now - from)}, ${figures} got an answer from 500 to 599`;
     const until = findErrorsEnd(periods);
-    const move = attributeErrorsToMove(service, periods, MIN_ERRORS, context);
-    if (move) return { title, text, until, ...move };
+    const advice = `Use "swarm service logs ${name}" to see why`;
+    const byStop = findLatestErrors(byStops.filter(({ isExpected }) => !isExpected));
+    if (byStop?.periods.some(({ at }) => at > from) && !isFailing(sumSince(unexplained, from), SOME_FAIL_RATE))
+      return { title, text, since: byStop.periods[0]?.at ?? from, until, advice, plannedStop: byStop.stop };
     // Errors that have ended need no rollback.
     const base = {
       title,
@@ -60,7 +68,8 @@ export const createErrorRateRule =
       until,
       mayBeCausedByChange: until === undefined,
     };
-    if (tally.timed > 0 || up === 0) return { ...base, advice: `Use "swarm service logs ${name}" to see why` };
+    const whileUp = sumSince(periods, Math.max(from, findUpSince(service, context) + SAMPLE_INTERVAL));
+    if (tally.timed > 0 || up === 0 || whileUp.errors === 0) return { ...base, advice };
     return {
       ...base,
       text: `${text}. No task has answered at port ${listRoutePorts(service.spec).join(' or ')}`,
@@ -69,8 +78,19 @@ export const createErrorRateRule =
     };
   };
 
-const hasHighErrorRate = (period: RequestPeriod | undefined): boolean =>
-  period !== undefined && computeErrorRate(combineVersions(period)) >= SOME_FAIL_RATE;
+function findLatestErrors(byStops: readonly StopErrors[]): StopErrors | undefined {
+  const getEnd = ({ periods }: StopErrors): Millis => periods.at(-1)?.at ?? 0;
+  return byStops.toSorted((a, b) => getEnd(b) - getEnd(a))[0];
+}
+
+const sumSince = (periods: readonly RequestPeriod[], from: Millis): RequestTally =>
+  combineVersions(sumByVersion(periods.filter(({ at }) => at - SAMPLE_INTERVAL >= from)));
+
+/** Returns since when the oldest running task runs. Requests from before say nothing about its port. */
+function findUpSince({ id }: Service, { view }: HealthContext): Millis {
+  const running = [...view.tasks.byService(id)].filter(({ status }) => status.state === 'running');
+  return Math.min(...running.map(({ running_since }) => parseTime(running_since)));
+}
 
 /** Returns a service's periods, without those before a rollback that fixed the errors. */
 export function listPeriodsSinceFix({ id, spec }: Service, { view, samples }: HealthContext): readonly RequestPeriod[] {
@@ -114,45 +134,3 @@ export function findErrorsEnd(periods: readonly RequestPeriod[]): Millis | undef
   );
   return after.filter((period) => combineVersions(period).requests > 0).length >= 2 ? after[0]?.at : undefined;
 }
-
-/** The time for a moved database to start on its new node, and for the errors to be reported. */
-const STARTUP_GRACE_MS: Millis = 60_000;
-
-/**
- * Attributes a service's HTTP errors to a volume move. A database is unavailable while its volume moves or while it
- * switches over to its standby, so the other services of its stack respond with errors. If a service's errors began
- * with a move, returns the fields that say so in the finding. Fewer than `minErrors` errors before the move are ignored
- * as noise. If the service was changed since the move, that change remains the likely cause.
- */
-function attributeErrorsToMove(
-  service: Service,
-  periods: readonly RequestPeriod[],
-  minErrors: number,
-  { view }: HealthContext,
-): Pick<HealthFinding, 'since' | 'advice' | 'isUnrelatedToChange'> | undefined {
-  const stack = service.spec.labels[STACK_LABEL];
-  if (stack === undefined) return undefined;
-  const isInStack = (name: string): boolean => view.services.byName(name)?.spec.labels[STACK_LABEL] === stack;
-  const changeTimes = view.serviceRevisions.byService(service.id).map(({ created_at }) => parseTime(created_at));
-  const failing = periods.filter((period) => combineVersions(period).errors > 0);
-  for (const { id, services, history } of view.volumes.values()) {
-    const move = history.findLast(({ kind, state }) => kind === 'move' && state === 'succeeded');
-    if (!move || !services.some(isInStack)) continue;
-    const [from, until] = [computeDowntimeStart(move), parseTime(move.ended_at) + STARTUP_GRACE_MS];
-    const first = failing.find(({ at }) => at >= from && at <= until);
-    const earlierErrors = failing
-      .filter(({ at }) => at < from)
-      .reduce((sum, period) => sum + combineVersions(period).errors, 0);
-    if (!first || earlierErrors >= minErrors || changeTimes.some((at) => at >= from)) continue;
-    const advice = `The errors began when volume ${id} moved to another node. If they go on, use "swarm service logs ${service.spec.name}" to see why`;
-    return { since: first.at, advice, isUnrelatedToChange: true };
-  }
-  return undefined;
-}
-
-/**
- * A move that copies files stops the volume's tasks only at its end, for the duration `paused`. A move that promotes a
- * standby database instead (`promotion`) counts from its request.
- */
-const computeDowntimeStart = ({ promotion, requested_at, ended_at, paused }: VolumeOperation): Millis =>
-  promotion === 'none' ? parseTime(ended_at) - nanosToMillis(paused) : parseTime(requested_at);

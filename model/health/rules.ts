@@ -50,7 +50,7 @@ import {
   findRolledBackUpdate,
   type StackHealthInput,
 } from './releases.js';
-import { MOST_FAIL_RATE, createErrorRateRule, SOME_FAIL_RATE } from './requests.js';
+import { MOST_FAIL_RATE, createErrorRateRule } from './requests.js';
 import { findSharedPassword } from './shared-password.js';
 import { createCertificateRule } from './site-certificates.js';
 import { assessServiceHealth, type ServiceHealth } from './slots.js';
@@ -60,6 +60,7 @@ import {
   findLogicalSlotsAtRisk,
   findExcessStaleCopies,
 } from './standby.js';
+import { SOME_FAIL_RATE } from './stop-errors.js';
 import { buildOverlapFinding, findSubnetOverlaps, type HostRouteOverlap } from './subnet-overlaps.js';
 import {
   findDataWait,

@@ -53,6 +53,8 @@ export interface ReleaseComparison {
   since: Millis;
   /** For how many periods with requests the errors must persist. */
   minPeriods: number;
+  /** Whether a planned stop explains the errors of a period. They prove nothing, but are a reason to wait. */
+  isExcused: (period: TimedPeriod) => boolean;
 }
 
 /**
@@ -74,9 +76,9 @@ export function computeBaseline(periods: readonly TimedPeriod[], from: Millis, u
 
 export function evaluateReleaseResponses(
   periods: readonly TimedPeriod[],
-  { before: baseline, since, minPeriods }: ReleaseComparison,
+  { before: baseline, since, minPeriods, isExcused }: ReleaseComparison,
 ): ReleaseResponseVerdict {
-  const releaseTallies = listNonEmptyTallies(periods.filter(({ from }) => from >= since));
+  const releaseTallies = listNonEmptyTallies(periods.filter((period) => period.from >= since && !isExcused(period)));
   const latest = releaseTallies.at(-1);
   if (!latest) {
     const mixedTally = sumTallies(listNonEmptyTallies(periods.filter(({ until }) => until >= since)));

@@ -7,7 +7,7 @@
  * discarded. A backup set is the backup of a whole stack. A standby is a PostgreSQL replica on another node, and a
  * switchover is its planned promotion.
  */
-import type { StackBackup, Volume } from '../../proto/types.js';
+import type { StackBackup, Volume, VolumeOperation } from '../../proto/types.js';
 
 /**
  * Each activity with its description for the manual, in the order of the columns of the conflict table. `x-on-loss:
@@ -79,6 +79,12 @@ export const isBeingBackedUp = ({ operation }: Volume): boolean => operation?.ki
 export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) || isBeingRestored(volume);
 /** Whether the volume's operation is a switchover or a failover to the database's standby. */
 export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
+
+/** Returns the past and running operations that have stopped the volume's tasks, oldest first. */
+export function listStoppingOperations({ history, operation, hold }: Volume): VolumeOperation[] {
+  const hasStopped = ({ paused, promotion }: VolumeOperation): boolean => paused > 0 || promotion !== 'none';
+  return [...history.filter(hasStopped), ...(operation && (hold || hasStopped(operation)) ? [operation] : [])];
+}
 
 /** Whether a standby is being promoted although it may lack commits of its primary. */
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;

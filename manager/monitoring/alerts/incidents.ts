@@ -9,7 +9,8 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import type { TracedProblem, ProblemGroup } from '../../../model/health/causes.js';
+import type { TracedProblem } from '../../../model/health/causes.js';
+import type { ProblemGroup } from '../../../model/health/groups.js';
 import { parseAlertSettings } from '../../../model/health/labels.js';
 import {
   listActiveSilences,
@@ -49,9 +50,10 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
   const { view, now } = context;
   const changesByIncident: StoreChange[][] = [];
   let capacityLeft = limits.incidents_max - view.incidents.size;
+  const currentKeys = new Set(groups.flatMap(({ problems }) => problems.map(({ key }) => key)));
   for (const group of groups) {
     if (changesByIncident.length === limits.incident_changes_max || (!group.incident && capacityLeft <= 0)) break;
-    const incidentChanges = planIncident(group, context);
+    const incidentChanges = planIncident(group, currentKeys, context);
     if (incidentChanges.length === 0) continue;
     changesByIncident.push(incidentChanges);
     if (!group.incident) capacityLeft--;
@@ -67,15 +69,26 @@ export function planIncidentChanges(groups: readonly ProblemGroup[], context: In
   ];
 }
 
-/** Returns the changes for one group of problems. An incident's `afterwards` is a note for its all-clear. */
-function planIncident({ incident: old, problems: allProblems }: ProblemGroup, context: IncidentContext): StoreChange[] {
+/**
+ * Returns the changes for one group of problems. `currentKeys` are those of all groups: an incident gives up a problem
+ * that is now in another. An incident's `afterwards` is a note for its all-clear.
+ */
+function planIncident(
+  { incident: old, problems: allProblems }: ProblemGroup,
+  currentKeys: ReadonlySet<string>,
+  context: IncidentContext,
+): StoreChange[] {
   const { problemTracker, times } = context;
   const problems = allProblems.filter((problem) => !areAlertsDisabled(problem, context));
   const overdueProblems = problems.filter(
     (problem) => problemTracker.getActiveDuration(problem) >= getAlertDelay(problem, context),
   );
   if (!old && overdueProblems.length === 0) return [];
-  const recentKeys = (old?.problems ?? []).filter((key) => problemTracker.getAbsentDuration(key) < times.resolveAfter);
+  const isInOtherGroup = (key: string): boolean =>
+    currentKeys.has(key) && !allProblems.some((each) => each.key === key);
+  const recentKeys = (old?.problems ?? []).filter(
+    (key) => problemTracker.getAbsentDuration(key) < times.resolveAfter && !isInOtherGroup(key),
+  );
   const keys = union(
     recentKeys,
     problems.map(({ key }) => key),

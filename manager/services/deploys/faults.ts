@@ -11,7 +11,8 @@ import { groupBy } from '../../../lib/group-by.js';
 import { getSlotKey } from '../../../model/convergence/observed.js';
 import { FAULTS_LEVEL } from '../../../model/features/table.js';
 import { isServiceStranded } from '../../../model/health/external-cause.js';
-import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { isDuringStop, listRelatedStops } from '../../../model/health/planned-stops.js';
+import { NO_SAMPLES, type HealthContext, type PlannedStop } from '../../../model/health/problem.js';
 import { hasFailed, assessServiceHealth } from '../../../model/health/slots.js';
 import { describeTaskFailure } from '../../../model/health/tasks.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
@@ -29,7 +30,12 @@ import { isJob } from '../../../model/service/mode.js';
 import { TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { hasCurrentContainerSpec } from '../../../model/task/up-to-date.js';
-import { NO_REQUESTS, type RouteResponseStats, type RequestTally } from '../../../model/usage/requests.js';
+import {
+  combineVersions,
+  NO_REQUESTS,
+  type RouteResponseStats,
+  type RequestTally,
+} from '../../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreMoment } from '../../rules/tasks/plan.js';
@@ -179,15 +185,33 @@ function judgeResponses(evidence: ReleaseEvidence, revision: StackRevision, peri
   const { view, requestStats, externalCauseAt = -Infinity, serviceMissingAt = -Infinity } = evidence;
   if (!requestStats || hasExternalCause(view, revision)) return [];
   const since = Math.max(getLiveSince(revision), externalCauseAt, serviceMissingAt);
-  return listRoutedServices(evidence, revision).map((service) => ({
-    ...evaluateReleaseResponses(requestStats.listPeriods(service.id), {
+  return listRoutedServices(evidence, revision).map((service) => {
+    const periods = requestStats.listPeriods(service.id);
+    const hasErrors = periods.some((period) => combineVersions(period).errors > 0);
+    const stops = hasErrors ? listStopsAfterRelease(evidence, revision, service) : [];
+    const verdict = evaluateReleaseResponses(periods, {
       before: findBaseline(evidence, revision, service),
       since,
       minPeriods: periodsMin,
-    }),
-    service: service.spec.name,
-  }));
+      isExcused: ({ at }) => stops.some((stop) => isDuringStop(at, stop)),
+    });
+    return { ...verdict, service: service.spec.name };
+  });
 }
+
+/** Omits the stops by which the release itself has replaced tasks, since it is judged from their end on. */
+function listStopsAfterRelease(moment: StoreMoment, revision: StackRevision, service: Service): PlannedStop[] {
+  return listRelatedStops(service, toHealthContext(moment)).filter(
+    ({ action, until }) => !['update', 'rollback'].includes(action) || until > getLiveSince(revision),
+  );
+}
+
+const toHealthContext = ({ view, now }: Pick<StoreMoment, 'view' | 'now'>): HealthContext => ({
+  view,
+  now,
+  times: computeAlertTimes(view.cluster()),
+  samples: NO_SAMPLES,
+});
 
 /** Whether a lost node or a stopped service explains errors better than the release does. */
 export function hasExternalCause(view: StoreView, { stack, created_at }: StackRevision): boolean {
@@ -199,16 +223,16 @@ export function hasExternalCause(view: StoreView, { stack, created_at }: StackRe
 
 /** Whether the stack has lost a whole service since its deploy, for a reason that a rollback would not fix. */
 export function isMissingService(
-  { view, now }: Pick<StoreMoment, 'view' | 'now'>,
+  moment: Pick<StoreMoment, 'view' | 'now'>,
   { stack, state, ended_at }: StackRevision,
 ): boolean {
-  const input = { view, now, times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
+  const input = toHealthContext(moment);
   const isMissing = (service: Service): boolean =>
     !isJob(service.spec) &&
     (shouldHaveNoTasks(service)
       ? service.updated_at > ended_at
       : isServiceStranded(assessServiceHealth(service, input), input));
-  return state === 'succeeded' && listStackServices(view, stack).some(isMissing);
+  return state === 'succeeded' && listStackServices(moment.view, stack).some(isMissing);
 }
 
 /** Returns the service's counts from before the revision, or undefined if it had no routes to compare with. */
@@ -240,18 +264,19 @@ function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[
   return { kind, service, text: `service ${service} ${what}: ${figures}`, at: formatRfc3339(now) };
 }
 
-function findCrashFault(
-  { view, now, serviceMissingAt = -Infinity }: ReleaseEvidence,
-  { stack, number, ended_at }: StackRevision,
-): ReleaseFault | undefined {
+function findCrashFault(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | undefined {
+  const [{ view, now, serviceMissingAt = -Infinity }, { stack, number, ended_at }] = [evidence, revision];
   const since = Math.max(parseTime(ended_at), serviceMissingAt + RESTART_GRACE_MS);
   for (const service of listStackServices(view, stack)) {
     const { id, spec } = service;
     const isChanged = findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
     if (!isChanged || isJob(spec) || shouldHaveNoTasks(service)) continue;
     const tasks = [...view.tasks.byService(id)].filter((task) => hasCurrentContainerSpec(task, service));
+    const stops = tasks.some(hasCrashed) ? listStopsAfterRelease(evidence, revision, service) : [];
+    const isOwnFailure = (time: Millis): boolean =>
+      time > since && !stops.some((stop) => stop.service.id !== id && isDuringStop(time, stop));
     for (const slot of groupBy(tasks, getSlotKey).values()) {
-      const failed = slot.filter((task) => hasCrashed(task) && parseTime(task.updated_at) > since);
+      const failed = slot.filter((task) => hasCrashed(task) && isOwnFailure(parseTime(task.updated_at)));
       const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
       if (!last || now >= parseTime(last.updated_at) + FAILURE_FREE_MS) continue;
       if (!(failed.length > 1 || last.crashes > 0 || isAbandoned(last, slot, now))) continue;
