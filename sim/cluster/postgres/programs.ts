@@ -66,7 +66,7 @@ export const getDataMount = ({ config }: Container): ContainerMount =>
 export function programOf(host: Host, container: Container, startedAt: Millis): Program {
   const [, , script, , name = '', source = '', , folder = '', from = ''] = container.config.Entrypoint ?? [];
   const mount = getDataMount(container);
-  const copy = openDirectory(host, mount, script === undefined ? getDataPath(container) : mount.target);
+  const copy = openDirectory(host, mount, script === RECEIVER_SCRIPT ? mount.target : getDataPath(container));
   const running = { host, container, volume: mount.source, startedAt, copy };
   if (script === undefined) return { ...running, role: 'primary', waiting: [] };
   if (script === STANDBY_SCRIPT)

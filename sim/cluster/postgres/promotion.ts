@@ -1,7 +1,7 @@
 /** The call `standby-promote`, with the steps of agent/volumes/promotion.ts. It can break between them. */
 import { REFUSED_EXIT_CODE } from '../../../model/volume/calls/standby.js';
 import { parseMarkEpoch } from '../../../model/volume/marks.js';
-import type { Copy } from '../host/disk.js';
+import { contentOf, type Copy } from '../host/disk.js';
 import { checkAtRest, type DiskObserver, type Handlers } from '../host/handlers.js';
 import { runScript } from './scripts.js';
 import type { Servers } from './servers.js';
@@ -24,7 +24,7 @@ export function promotionCalls(servers: Servers, observer: DiskObserver): Pick<H
       if (source.database) {
         checkAtRest(host, volume);
         asides.set(source, disk.adopt(volume, source));
-        Object.assign(source, { writes: 0n, database: undefined });
+        Object.assign(source, contentOf({ writes: 0n, modified: source.modified }));
         observer.notePromoted?.(host, volume);
         await work(10);
       }
