@@ -177,6 +177,7 @@ test("directories: a database's files make a server of any image, but not of a s
       own({ ...at('new'), args: ['docker-entrypoint.sh', 'postgres'] }),
     ],
     'beside a third service': twice(own(at('served'))),
+    'another target, beside a third service': [own(at('served')), own({ ...at('served', '/x'), env: ['PGDATA=/x'] })],
   });
   check('shared', {
     'another command': [own(), own({ args: ['backup'] })],

@@ -183,20 +183,23 @@ function findServerOfOwnImage(sides: OverlapSides): string | undefined {
   if (named && sides.every(runsNamed)) return named.name;
   const database = sides.map(({ mount, node }) => findDatabaseByFiles(mount, node)).find(Boolean);
   if (database === undefined || !haveSameCommand(own.container, other.container)) return undefined;
-  return sides.some((side) => isSidecar(side, [own.service, other.service])) ? undefined : database;
+  return sides.some((side) => isSidecar(side, database, [own.service, other.service])) ? undefined : database;
 }
 
 /**
  * Whether a third service runs on the directory, and is more likely its server: this workload overrides its image's
- * command, or only the third one has the directory where a database expects it.
+ * command, or only the third one has the directory where a database expects it, by default or by a flag or variable.
  */
-function isSidecar({ workload, mount, node, real }: OverlapSide, compared: readonly string[]): boolean {
+function isSidecar(side: OverlapSide, database: string, compared: readonly string[]): boolean {
+  const { workload, mount, node, real } = side;
+  const isSelected = findServerDataPath(database, workload.container) !== undefined && locateData(side, database);
+  const isExpected = isSelected || isDatabasePath(mount.target);
   return (node?.description?.write_records ?? []).some(
     (record) =>
       record.in_use &&
       !compared.includes(record.service) &&
       isSameDirectory(resolveDevice(record), real) &&
-      (!hasDefaultCommand(workload.container) || (isDatabasePath(record.target) && !isDatabasePath(mount.target))),
+      (!hasDefaultCommand(workload.container) || (isDatabasePath(record.target) && !isExpected)),
   );
 }
 
