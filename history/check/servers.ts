@@ -67,13 +67,18 @@ export function checkSingleServers(history: History): Violation[] {
   });
 }
 
-/** Whether the operator may have taken the service's directory from it in that time, or has let a rollback do so. */
-function isGivenUp({ commands }: History, service: string, during: Interval): boolean {
+/** Whether the operator may have taken the directory from the first server before the second, or has let a rollback do so. */
+function isGivenUp({ commands }: History, [{ service, start }, second]: Pair): boolean {
+  const during: Interval = { start, end: second.start };
   const replacesServices = (command: CommandRecord): boolean =>
     /^(leave|init|restore|node rm|stack restore)/.test(formatCommand(command)) ||
     getOutput(command).includes('Rolling back stack');
-  const deploy = commands.findLast(({ args, start }) => args[1] === 'deploy' && start < during.end);
-  const mayRollBack = deploy !== undefined && isUnfinished(deploy) && deploy.args.includes('--rollback-on-failure');
+  const deploy = commands.findLast((each) => each.args[1] === 'deploy' && each.start < during.end);
+  // A site's own rollback brings back a server that the same deploy has removed.
+  const mayRollBack =
+    deploy !== undefined &&
+    isUnfinished(deploy) &&
+    (deploy.args.includes('--rollback-on-failure') || isStopRequested(deploy, second.service));
   return (
     mayRollBack ||
     commands.some((each) => overlaps(each, during) && (isStopRequested(each, service) || replacesServices(each)))
@@ -89,7 +94,7 @@ export function checkDisplacements(history: History): Violation[] {
         return [];
       const next = history.runs.find(({ service, start }) => service === first.service && start > first.start);
       const hasMoved = next !== undefined && findData(next)?.directory !== findData(first)?.directory;
-      if (hasMoved || isGivenUp(history, first.service, { start: first.start, end: second.start })) return [];
+      if (hasMoved || isGivenUp(history, [first, second])) return [];
       const message = `${describeRun(second)} takes the place of ${first.service}, which nobody has stopped`;
       return { rule: 'displaced server', at: second.start, message, first, second };
     }),

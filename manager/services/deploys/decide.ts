@@ -21,7 +21,7 @@ import { findMonitoredRevisionToAwait, recordLateFailure } from './late-failure.
 import type { DeployObservation } from './observer.js';
 import { recordMissedRemoval } from './removal.js';
 import { endRevision, writeRevision, type DeployEnd } from './revision.js';
-import { createRollbackRevision } from './rollback.js';
+import { createRollbackRevision, shouldRollBackOnFailure } from './rollback.js';
 import { planRouteMoves } from './route-moves.js';
 import { planNextSteps, type StepContext } from './steps.js';
 import { watchRelease } from './release-watch.js';
@@ -152,10 +152,12 @@ function withDeadline({ now }: StoreMoment, revision: StackRevision, awaitsPromo
 }
 
 /** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
-function endDeploy(viewAndTime: StoreMoment, revision: StackRevision, result: DeployEnd): StoreChange[] {
+function endDeploy(viewAndTime: StoreMoment, stored: StackRevision, result: DeployEnd): StoreChange[] {
+  const shouldRollBack = result.state === 'failed' && shouldRollBackOnFailure(viewAndTime.view, stored);
+  // The flag tells commands and the history that the next revision is this one's rollback.
+  const revision = shouldRollBack ? { ...stored, rollback_on_failure: true } : stored;
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
   const endedRevision = endRevision(viewAndTime, revision, { ...result, message });
   const change = writeRevision('update', withRevertedFolders(viewAndTime, endedRevision) ?? endedRevision);
-  const shouldRollBack = result.state === 'failed' && revision.rollback_on_failure;
   return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(viewAndTime, revision))] : [change];
 }

@@ -147,6 +147,24 @@ test('a service that rolls itself back fails the deploy, and takes the stack wit
   }
 });
 
+test('a service that rolls back to a version which requires a pruned service takes the stack with it', async () => {
+  for (const required of [true, false]) {
+    const world = await DeployWorld.start();
+    const needing = (service: string): ServiceSpecInput => ({
+      update_config: { failure_action: 'rollback' },
+      depends_on: [{ service, condition: 'started', required }],
+    });
+    await world.deploy([shop('db', 'db:1', login('key')), shop('web', 'web:1', needing('db'))]);
+    await world.deploy([shop('pg', 'db:2'), shop('web', 'web:bad', needing('pg'))], { remove_services: ['db'] });
+    assert.deepEqual(world.history.slice(1), [
+      '2 deployed failed',
+      ...(required ? ['3 rolled_back to 1 succeeded'] : []),
+    ]);
+    assert.deepEqual(world.serving, [required ? 'db:1' : 'db:2', 'web:1']);
+    if (required) assert.equal(getRegistryLogin(world.named('db').spec), 'key');
+  }
+});
+
 test('a deploy during a rollback takes over, and the rollback of a service that it leaves alone is no failure', async () => {
   const world = await DeployWorld.start();
   await world.deploy([shop('db', 'db:1'), shop('web', 'web:1')]);

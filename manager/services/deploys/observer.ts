@@ -10,17 +10,13 @@ import { formatDuration } from '../../../lib/units.js';
 import { listSlotErrors } from '../../../model/convergence/converge.js';
 import { failOnTimeout, ConvergenceChecker, formatTimeoutMessage } from '../../../model/convergence/checker.js';
 import type { ConvergenceVerdict } from '../../../model/convergence/observed.js';
-import {
-  listChangedServices,
-  canFinishEarly,
-  hasVersion,
-  hasProgressDeadline,
-} from '../../../model/revision/stack-history.js';
+import { listChangedServices, canFinishEarly, hasProgressDeadline } from '../../../model/revision/stack-history.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isUpdateOnlyMonitoring, isUpdatePaused } from '../../../model/service/update-state.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { DeployEnd } from './revision.js';
+import { shouldRollBackOnFailure, wasRolledBack } from './rollback.js';
 import { buildObservedState, findStackService } from './stack.js';
 import { getStepSpec } from './steps.js';
 
@@ -111,7 +107,8 @@ export class DeployObserver {
     const isSteady = revision.state === 'converging' && (this.#convergedAt ?? Infinity) <= now;
     // With an automatic rollback, report a failure at once: any delay sends more users to a version that will be rolled
     // back.
-    const failure = isSteady || revision.rollback_on_failure ? findFailure(serviceVerdictPairs, revision) : undefined;
+    const failure =
+      isSteady || shouldRollBackOnFailure(view, revision) ? findFailure(serviceVerdictPairs, revision) : undefined;
     if (failure) return { end: failure };
     const unfinished = serviceVerdictPairs.filter(
       ({ verdict }) => verdict.phase === 'waiting' || isAwaitingPromotion(verdict),
@@ -160,12 +157,6 @@ function buildSuccessResult(services: readonly Service[]): DeployEnd {
 }
 
 const isAwaitingPromotion = ({ phase }: ConvergenceVerdict): boolean => phase === 'awaits_promotion';
-
-/** Whether the service was rolled back from the revision's version, automatically or by a user. */
-const wasRolledBack = ({ spec, update_status }: Service, revision: StackRevision): boolean =>
-  revision.cause === 'deployed' &&
-  (update_status?.state.startsWith('rollback_') ?? false) &&
-  !hasVersion(revision.services, spec);
 
 /**
  * Describes how a user has changed or removed a service of the revision meanwhile, if so. The user's change takes

@@ -42,7 +42,7 @@ import { captureFoundState } from './found-revision.js';
 import { listOrphanedRevisions } from './retention.js';
 import { withRemovalUndone } from './removal.js';
 import { buildRevisionContent, endRevision, createStackRevision, writeRevision, type DeployWork } from './revision.js';
-import { checkObjectsExist, collectLogins } from './rollback.js';
+import { checkObjectsExist, collectLogins, mayEndInRollback } from './rollback.js';
 import { listServicesAwaitedByRoutes } from './route-moves.js';
 import { getRegistryLogin, listStackServices } from './stack.js';
 import { isChangingStep } from './steps.js';
@@ -163,7 +163,7 @@ export function acceptDeploy(
         'user',
       ),
     );
-  const automaticRollbackTarget = rollback_on_failure
+  const automaticRollbackTarget = mayEndInRollback(baseRevision)
     ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])
     : undefined;
   // `former_logins` are the registry credentials that an automatic rollback would need. Inherit those of a deploy that

@@ -4,7 +4,7 @@
  * one (the target). Pure.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { findRollbackTarget } from '../../../model/revision/stack-history.js';
+import { findRollbackTarget, hasVersion, listChangedServices } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { getServiceMode } from '../../../model/service/mode.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
@@ -15,11 +15,48 @@ import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
 import { checkReferencesExist } from '../../rules/validate/references.js';
+import type { StoreView } from '../../store/types.js';
 import { withFolders } from './folders.js';
 import { buildRevisionContent, endRevision, createStackRevision } from './revision.js';
 import { getRegistryLogin, findStackService, listStackServices } from './stack.js';
 import { isChangingStep, getStepSpec } from './steps.js';
 import { findRestoredValues } from './variables.js';
+
+/** Whether the service was rolled back from the revision's version, automatically or by a user. */
+export const wasRolledBack = ({ spec, update_status }: Service, revision: StackRevision): boolean =>
+  revision.cause === 'deployed' &&
+  (update_status?.state.startsWith('rollback_') ?? false) &&
+  !hasVersion(revision.services, spec);
+
+/**
+ * Whether a rollback of the stack may follow the revision. Without the user's request, that excludes a conversion of
+ * folders, which no rollback undoes, and a restricted role, which was not checked against the earlier revision.
+ */
+export function mayEndInRollback(revision: StackRevision): boolean {
+  const { cause, steps, conversion, confinements } = revision;
+  const isReversible = cause === 'deployed' && !conversion && Object.keys(confinements).length === 0;
+  return revision.rollback_on_failure || (isReversible && steps.some(({ removes }) => removes));
+}
+
+/**
+ * Whether a failure of the stack's last revision rolls back the whole stack: if the user has asked for it, or if a
+ * service has returned to a version that requires a service which the revision has removed. That version cannot work
+ * alone.
+ */
+export function shouldRollBackOnFailure(view: StoreView, revision: StackRevision): boolean {
+  if (revision.rollback_on_failure) return true;
+  if (!mayEndInRollback(revision)) return false;
+  const isRestoredByRollback = (name: string): boolean =>
+    !view.services.byName(name) &&
+    revision.steps.some(({ service, removes }) => removes && service === name) &&
+    (findRollbackTarget(view.stackRevisions.byStack(revision.stack))?.services ?? []).some(
+      (spec) => spec.name === name,
+    );
+  return listChangedServices(revision)
+    .flatMap((name) => findStackService(view, revision.stack, name) ?? [])
+    .filter((service) => wasRolledBack(service, revision))
+    .some(({ spec }) => spec.depends_on.some(({ service, required }) => required && isRestoredByRollback(service)));
+}
 
 /**
  * `failed` is the stack's last revision, which still has the registry logins from before its deploy (`former_logins`).

@@ -288,13 +288,14 @@ function syncMonitoringStatus(plan: ReconcilePlan, service: Service, firstTasks:
 
 /**
  * Whether the previous spec holds a secret, config, network, port or route that a command after the deploy may want to
- * remove or to use.
+ * remove or to use, or depends on a service that the deploy may have removed.
  */
 function holdsResourcesForRollback({ spec, previous_spec: previous }: Service): boolean {
   const listHeldResources = (candidate: ServiceSpec): (string | number)[] => [
     ...(['secret', 'config', 'network'] as const).flatMap((kind) => listReferencedIds(candidate, kind)),
     ...(candidate.endpoint_spec?.ports ?? []).map(({ published_port }) => published_port),
     ...candidate.routes.map(({ host, path }) => `${host}${path}`),
+    ...candidate.depends_on.map(({ service }) => service),
   ];
   const currentResources = listHeldResources(spec);
   return listHeldResources(previous ?? spec).some((resource) => !currentResources.includes(resource));
