@@ -1,7 +1,7 @@
 /** Docker API handlers for `/services`. */
 import { swarmError } from '../../lib/errors.js';
 import { forecastServiceChange } from '../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../model/disruption/format.js';
+import { describeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
@@ -115,7 +115,7 @@ async function listSpecWarnings(
   const downtimes = expectsNoDowntime
     ? await forecastServiceChange(access, { spec, before: previousSpec, isRollback })
     : [];
-  return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
+  return [...describeDowntimes(downtimes), ...warnings.map(({ text }) => text)];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
+import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { App } from '../app.js';
 import { joinLines } from '../render/escape.js';
@@ -12,5 +12,5 @@ export function announceDowntimes(
   downtimes: readonly ServiceDowntime[],
 ): void {
   result.add(encodeDowntimes(downtimes));
-  if (downtimes.length > 0) io.err(joinLines(downtimes.map(describeDowntime)));
+  if (downtimes.length > 0) io.err(joinLines(describeDowntimes(downtimes)));
 }

@@ -3,7 +3,7 @@
  * with which the managers finish the deploy even if the CLI exits. Orphans are services that the stack file no longer
  * has. `converting` means that bind-mounted folders are being copied into volumes.
  */
-import { describeDowntime } from '../../model/disruption/format.js';
+import { describeDowntimes } from '../../model/disruption/format.js';
 import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
 import type { DeployProgress } from '../context.js';
 import { listImageWarnings } from '../image-warnings.js';
@@ -27,7 +27,7 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
     case 'images-unresolved':
       return listImageWarnings(progress.images, '"pull_policy: never"').map(toWarning);
     case 'checked':
-      return [...progress.downtimes.map(describeDowntime).flatMap(toNote), ...progress.warnings.map(toWarning)];
+      return [...describeDowntimes(progress.downtimes).flatMap(toNote), ...progress.warnings.map(toWarning)];
     case 'orphans':
       return toNote(`Note: ${describeOrphans(progress.services)}`);
     case 'no-revision':

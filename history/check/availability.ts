@@ -1,7 +1,7 @@
 /** Without a fault, a request fails only if the operator was told so, or has asked for it. */
 import { SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
-import type { CallRecord, CommandRecord, History, Interval, Site } from '../history.js';
+import { getOutput, type CallRecord, type CommandRecord, type History, type Interval, type Site } from '../history.js';
 import {
   AFTERMATH,
   isRefused,
@@ -21,17 +21,21 @@ const GAP: Millis = 10 * SECOND;
 /** A task gets no requests a little before it stops, and a command's line may reach the operator a little late. */
 const TOLERANCE: Millis = 5 * SECOND;
 
-const DOWNTIME = /^\s*(?:Warning: )?Downtime: (\S+) is down (?!during each backup)/;
-const HOLD = /requests wait for up to (\d+) s/;
+const SERVICES_LINE = /^\s*(?:Warning: )?Downtime: (?:each of )?(\S+(?:, \S+)*) is down (.*)/;
+const SITES_LINE =
+  /^\s*(?:Warning: )?Downtime: requests to (.+?) (?:wait for up to (\d+) s|fail)(?: during a backup)?, since they need (.+?)(?:\. |\.?$)/;
+/** The action waits for a node, so that its outage may come long after the command. */
+const DEFERRED = /once a paused or drained node is active again/;
 /** These take a host's containers away, or put a page in their place. */
 const REQUESTED_OUTAGE = /^(leave|init|restore|node rm|route maintenance on)( |$)/;
 /** The outages of these end only by another command. */
 const LASTING_OUTAGE = /^node update /;
+const LASTING_LINE = / is down until /;
 
-/** A `Downtime:` line. It counts until the site serves again after its command. */
-export interface Announcement extends Interval {
-  readonly command: CommandRecord;
-  readonly service: string;
+/** A `Downtime:` line that names a site. It counts until the site serves again after its command. */
+interface Announcement extends Interval {
+  /** Those that the line gives as its reason. */
+  readonly services: readonly string[];
   /** For how long requests wait instead of failing. */
   readonly hold: Millis;
 }
@@ -47,16 +51,14 @@ export class SiteTimeline {
     this.calls = history.calls.filter((call) => call.site === site.name);
   }
 
-  /** Returns the lines on the site's own service, or on the services that it needs. */
-  listAnnouncements(role: 'SITE' | 'NEEDED_BY'): Announcement[] {
-    const services = this.#listServices(role);
+  #listAnnouncements(): Announcement[] {
     return this.#history.commands.flatMap((command) =>
       command.lines.flatMap(({ at, text }) => {
-        const [, service = ''] = DOWNTIME.exec(text) ?? [];
-        if (!services.includes(service) || isRefused(command)) return [];
-        const line = { command, service, hold: Number(HOLD.exec(text)?.[1] ?? 0) * SECOND };
+        const line = this.#parseLine(text);
+        if (!line || isRefused(command)) return [];
         const times = [{ start: at, end: this.#findAnnouncedEnd(command) }];
-        if (isUnfinished(command) && command.outcome !== 'failed') times.push(...this.#findReplacement(service, at));
+        if ((isUnfinished(command) && command.outcome !== 'failed') || DEFERRED.test(getOutput(command)))
+          times.push(...line.services.flatMap((service) => this.#findReplacement(service, at)));
         return times.map((time) => ({ ...time, ...line }));
       }),
     );
@@ -78,7 +80,7 @@ export class SiteTimeline {
         .filter(({ args }) => args[0] === 'join')
         .map((join) => ({ start: join.start, end: this.#findAnnouncedEnd(join) })),
       ...commands.filter(isRequested).map((command) => this.extend(command)),
-      ...this.listAnnouncements('SITE').map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
+      ...this.#listAnnouncements().map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
   }
 
@@ -88,9 +90,24 @@ export class SiteTimeline {
     return { start: command.start, end: this.#findRecovery(command.end + (isPending ? AFTERMATH : 0)) };
   }
 
+  /** Returns what a line says about the site. Without routes, a service's own line stands for its published ports. */
+  #parseLine(text: string): Pick<Announcement, 'services' | 'hold'> | undefined {
+    const { name, address } = this.#site;
+    const own = this.#listServices('SITE');
+    const names = 'port' in address ? own.map((service) => `the published ports of ${service}`) : [name];
+    const [, sites = '', seconds = 0, needed = ''] = SITES_LINE.exec(text) ?? [];
+    if (sites.split(', ').some((site) => names.includes(site)))
+      return { services: needed.split(', '), hold: Number(seconds) * SECOND };
+    const [, down = '', when = ''] = SERVICES_LINE.exec(text) ?? [];
+    const services = down.split(', ').filter((service) => own.includes(service));
+    const isNamed = 'port' in address && services.length > 0 && !when.startsWith('during each backup');
+    return isNamed ? { services, hold: 0 } : undefined;
+  }
+
   /** An outage that a finished command has announced ends soon after it. */
   #findAnnouncedEnd(command: CommandRecord): Millis {
-    const isBounded = !isUnfinished(command) && !LASTING_OUTAGE.test(formatCommand(command));
+    const isLasting = LASTING_OUTAGE.test(formatCommand(command)) || LASTING_LINE.test(getOutput(command));
+    const isBounded = !isUnfinished(command) && !isLasting;
     return Math.min(this.extend(command).end, isBounded ? command.end + 2 * AFTERMATH : Infinity);
   }
 
@@ -162,5 +179,5 @@ export function checkAvailability(history: History, site: Site): Violation[] {
 }
 
 /** Returns the last command before the call's end that may have changed something. */
-export const findCause = ({ commands }: History, call: CallRecord): CommandRecord | undefined =>
+const findCause = ({ commands }: History, call: CallRecord): CommandRecord | undefined =>
   commands.findLast((command) => command.start <= call.end && !isReadOnly(command));

@@ -6,7 +6,7 @@ import type { ContainerRun, Fault, SiteResponse } from '../backend.js';
 import { decodeHistory, encodeHistory, type CallRecord, type CommandRecord, type History } from '../history.js';
 import { checkHistory } from './check.js';
 
-const SITE = { name: 'blog.shop.test', stack: 'shop', key: 'blog', address: { port: 80 } };
+const SITE = { name: 'blog.shop.test', stack: 'shop', key: 'blog', address: { hostname: 'blog.shop.test' } };
 const SECONDS = 300;
 const FAILURE: SiteResponse = { outcome: 'failed', status: 500 };
 
@@ -123,17 +123,21 @@ test('history checker: a directory has one server, also across hosts, unless a h
   assert.deepEqual(judge({ runs: createRuns(101), absences: [{ host: 'h1', start: 90_000, end: 200_000 }] }), []);
 });
 
-test('history checker: a request fails only with a fault, a line on its own site, or a stop that was asked for', () => {
+test('history checker: a request fails only with a fault, a line that names its site, or a stop that was asked for', () => {
   const judgeOutage = (parts: Partial<History>): string[] => judge(parts, failBetween(101, 110));
   const deploy = (output: string, at = 100) => ({ commands: [command(at, 'stack deploy shop', output)] });
-  const line = 'Downtime: shop_blog is down during the update';
+  const line = 'Downtime: requests to a.test, blog.shop.test fail, since they need shop_db';
   const unannounced = ['unannounced failures'];
   assert.deepEqual(judgeOutage({}), unannounced);
   assert.deepEqual(judgeOutage(deploy(line)), []);
   assert.deepEqual(judgeOutage(deploy(line, 80)), unannounced);
-  assert.deepEqual(judgeOutage(deploy(line.replace('blog', 'db'))), unannounced);
-  assert.deepEqual(judgeOutage(deploy(line.replace('the update', 'each backup'))), unannounced);
-  assert.deepEqual(judgeOutage(deploy(`${line}. Its routes' requests wait for up to 60 s`)), unannounced);
+  assert.deepEqual(judgeOutage(deploy(line.replace('blog', 'wiki'))), unannounced);
+  assert.deepEqual(judgeOutage(deploy('Downtime: each of shop_blog, shop_db is down during the update')), unannounced);
+  assert.deepEqual(judgeOutage(deploy(line.replace('fail', 'fail during each backup (@daily)'))), unannounced);
+  const waiting = deploy(line.replace('fail', 'wait for up to 20 s'));
+  assert.deepEqual(judgeOutage(waiting), unannounced);
+  const slow = { commands: waiting.commands.map((each) => ({ ...each, end: 130_000 })) };
+  assert.deepEqual(judge(slow, failBetween(121, 130)), []);
   assert.deepEqual(judge(deploy(line), failBetween(101, 200)), unannounced);
   assert.deepEqual(judgeOutage({ commands: [command(100, 'service stop shop_db')] }), []);
   assert.deepEqual(
@@ -145,8 +149,21 @@ test('history checker: a request fails only with a fault, a line on its own site
   assert.deepEqual(judgeOutage({ faults: [fault('power-loss', 20, 25)] }), unannounced);
 });
 
+test('history checker: a published port is named by its service, and a line may announce a lasting outage', () => {
+  const sites = [{ ...SITE, address: { port: 80 } }];
+  const judgeLines = (output: string, end = 110) =>
+    judge({ sites, commands: [command(100, 'volume use db1 h2', output)] }, failBetween(101, end));
+  const ports = 'Downtime: requests to the published ports of shop_blog fail, since they need shop_db';
+  assert.deepEqual(judgeLines('Downtime: each of shop_api, shop_blog is down during the update'), []);
+  assert.deepEqual(judgeLines('Downtime: shop_db is down during the update'), ['unannounced failures']);
+  assert.deepEqual(judgeLines(ports), []);
+  assert.deepEqual(judgeLines(ports, 250), ['unannounced failures']);
+  assert.deepEqual(judgeLines(`Downtime: shop_db is down until a node can take it\n${ports}`, 250), []);
+});
+
 test('history checker: an automatic rollback and the advice must bring the site back', () => {
-  const output = 'Downtime: shop_blog is down during the update\nRolling back stack shop: returning to revision 1';
+  const output =
+    'Downtime: requests to blog.shop.test fail, since they need shop_blog\nRolling back stack shop: returning to revision 1';
   const commands = [
     command(100, 'stack deploy shop', output, { outcome: 'failed' }),
     command(200, 'stack deploy shop'),

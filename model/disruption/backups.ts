@@ -3,12 +3,16 @@
  * it is taken.
  */
 import type { ServiceSpec } from '../../proto/types.js';
+import { isStatePath } from '../directories/directory.js';
+import { isDatabasePath, recognizeServer } from '../directories/servers.js';
+import { isWithin } from '../host-paths/binds.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { getEffectiveVolumePolicy, isCoveredByStackBackup } from '../stack/backup.js';
 import { getBackupMethod } from '../volume/methods/table.js';
 import { isNamedBySlot } from '../volume/names.js';
 import { buildFirstSlotTask, findUntrackedReason } from '../volume/policy.js';
+import { looksClustered } from './members.js';
 
 export interface StoppingBackup {
   /** The source of the mount. */
@@ -43,4 +47,25 @@ export function findStoppingBackup(
     return [{ volume, schedule: (isOfSet && stackBackup?.schedule) || policy.schedule, stopsAll, isOfSet }];
   });
   return backups.find(({ stopsAll }) => stopsAll) ?? backups[0];
+}
+
+/** The methods that need no stop. `same_dump` is one dump for all replicas. */
+export type BackupRemedy = 'dump' | 'same_dump' | 'live';
+
+/**
+ * Returns undefined for the state of an unknown program, or of a cache: it may have no dump command, and `live` would
+ * damage an embedded database.
+ */
+export function findBackupRemedy(spec: ServiceSpec, volume: string): BackupRemedy | undefined {
+  if (looksClustered(spec)) return 'same_dump';
+  const { image, command, args, env, mounts } = spec.task_template.container_spec;
+  const named = mounts.filter(({ source }) => source === volume);
+  // The source of a mount may be a template, and then differs from the volume's name.
+  const targets = (named.length > 0 ? named : mounts).map(({ target }) => target);
+  const server = recognizeServer({ image, env, words: [...command, ...args] });
+  const hasServerData = (target: string): boolean =>
+    server?.dataPaths.some((path) => isWithin(path, target) || isWithin(target, path)) ?? false;
+  if (targets.some(hasServerData)) return server?.kind.mayBeCache ? undefined : 'dump';
+  if (targets.some(isDatabasePath)) return 'dump';
+  return targets.some(isStatePath) ? undefined : 'live';
 }

@@ -9,7 +9,7 @@ import { findQuorumGroup } from './members.js';
 import { decideTaskOrder, type DisruptionReason, type TaskOrderContext, type ReplacingAction } from './order.js';
 
 /** The actions that stop all affected tasks at once, for longer than a restart takes. */
-export type StoppingAction = 'volume_move' | 'node_stop' | 'backup' | 'restore';
+export type StoppingAction = 'volume_pause' | 'node_stop' | 'backup' | 'restore';
 /** A `ReplacingAction`, such as an update or a rollback, replaces the tasks in batches. */
 export type DisruptiveAction = ReplacingAction | StoppingAction;
 
@@ -39,7 +39,7 @@ export interface DisruptionContext extends TaskOrderContext {
 }
 
 const STOP_REASONS = {
-  volume_move: 'volume_move',
+  volume_pause: 'volume_move',
   node_stop: 'no_other_node',
   backup: 'backup',
   restore: 'restore',
@@ -67,9 +67,10 @@ export function assessDisruption(
     return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // Queuing does not help in two cases. A stopped node stays away for longer than the proxy queues a request. And a
-  // restore marks the service itself as stopped, not just its tasks, so the proxy queues nothing.
-  const areRequestsQueued = action !== 'node_stop' && action !== 'restore' && queuesRequests(spec);
+  // Queuing does not help in three cases. A stopped node stays away for longer than the proxy queues a request. A
+  // stack's restore marks the service itself as stopped, not just its tasks. And no task is expected without a node.
+  const expectsTask = action !== 'node_stop' && action !== 'restore' && reason.code !== 'no_node_for_copy';
+  const areRequestsQueued = expectsTask && queuesRequests(spec);
   return { kind: areRequestsQueued ? 'held' : 'outage', reason };
 }
 

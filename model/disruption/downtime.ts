@@ -1,35 +1,35 @@
 /** Forecasts the downtime that an action causes for a service, and suggests a way to avoid it. */
-import { millisToNanos } from '../../lib/clock.js';
-import { limits } from '../../lib/limits.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { LATEST_DEFAULTS } from '../defaults.js';
 import { leadsToTasks } from '../route/ports.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
+import { findBackupRemedy, type BackupRemedy } from './backups.js';
 import { shouldDefaultToStartFirst } from './default-order.js';
 import { assessDisruption, isDowntime, type DisruptionContext, type DisruptiveAction } from './disruption.js';
-import { looksClustered } from './members.js';
 import { findExclusiveResource, type DisruptionReason } from './order.js';
+import { computeHoldTime } from './sites.js';
 
 /** Maps each user action to its effect on tasks. `drain` and `reboot` apply to the tasks that get no replacement. */
 const ACTION_EFFECTS = {
   update: 'update',
   rollback: 'rollback',
   move: 'move',
-  volume_move: 'volume_move',
+  volume_move: 'volume_pause',
   drain: 'node_stop',
   reboot: 'node_stop',
   backup: 'backup',
   restore: 'restore',
-  volume_restore: 'restore',
-  volume_use: 'restore',
+  volume_restore: 'volume_pause',
+  volume_use: 'volume_pause',
+  conversion: 'volume_pause',
 } as const satisfies Record<string, DisruptiveAction>;
 export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
 /**
  * Codes for the advice on how to avoid a downtime. format.ts has their texts. `room` means free resources for a second
  * task, `check` a health or readiness check, `latest_defaults` the cluster defaults of the newest version,
- * `more_members` a larger quorum, `dump` a backup by a database dump, and `same_dump` one dump for all replicas.
+ * and `more_members` a larger quorum.
  */
 export type DowntimeRemedy =
   | 'parallelism'
@@ -43,21 +43,23 @@ export type DowntimeRemedy =
   | 'other_node'
   | 'more_members'
   | 'no_deadline'
-  | 'dump'
-  | 'same_dump';
+  | BackupRemedy;
 
 export interface DowntimeContext extends DisruptionContext {
   /** No node has room for a replacement beside the old task. */
   lacksRoom?: boolean | undefined;
   /** The tasks stay on a drained node until its deadline stops them. */
   isAtDeadline?: boolean | undefined;
+  /** The action waits until a paused or drained node is active again. */
+  isDeferred?: boolean | undefined;
   node?: string | undefined;
   schedule?: string | undefined;
 }
 
 /**
  * Returns undefined if the service, or the clustered data store (such as etcd) to which it belongs, keeps serving.
- * `members` is the size of that store. The result's `hold` is how long the reverse proxy queues requests.
+ * `members` is the size of that store. The result's `hold` is how long the reverse proxy queues requests. Its `sites`
+ * are left empty, since they depend on other services.
  */
 export function forecastDowntime(
   spec: ServiceSpec,
@@ -80,9 +82,11 @@ export function forecastDowntime(
     stopped_tasks: affectedMembers,
     node: context.node ?? '',
     schedule: context.schedule ?? '',
-    hold: kind === 'held' ? findLongestQueueTime(spec) : 0,
+    hold: kind === 'held' ? Math.max(0, ...spec.routes.map(computeHoldTime)) : 0,
     has_published_ports: (spec.endpoint_spec?.ports.length ?? 0) > 0,
     members,
+    sites: [],
+    is_deferred: context.isDeferred ?? false,
   };
 }
 
@@ -101,19 +105,6 @@ function toStopFirstContext(spec: ServiceSpec, action: DowntimeAction, context: 
 }
 
 /**
- * Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. Such a downtime
- * has the kind `held`. A route with `hold_off` queues nothing.
- */
-function findLongestQueueTime({ routes }: ServiceSpec): number {
-  const maxQueueTime = millisToNanos(limits.route_hold_ms);
-  const queueingRoutes = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
-  return Math.min(
-    maxQueueTime,
-    Math.max(...queueingRoutes.map(({ idle_timeout }) => idle_timeout || maxQueueTime), 0) || maxQueueTime,
-  );
-}
-
-/**
  * Returns undefined if there is no simple remedy. The reason `pod` means that the service shares a network namespace
  * with another service. `context.members` is the size of the service's clustered data store, and `context.exclusion` a
  * reason why the old and new tasks cannot run at once.
@@ -121,13 +112,13 @@ function findLongestQueueTime({ routes }: ServiceSpec): number {
 function chooseRemedy(
   spec: ServiceSpec,
   action: DowntimeAction,
-  { code }: DisruptionReason,
+  { code, subject = '' }: DisruptionReason,
   context: DowntimeContext,
 ): DowntimeRemedy | undefined {
   if (context.isAtDeadline) return 'no_deadline';
-  if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
+  if (action === 'backup') return code === 'pod' ? undefined : findBackupRemedy(spec, subject);
   if (context.members && context.members < 3) return 'more_members';
-  if (action === 'volume_move' || ACTION_EFFECTS[action] === 'restore' || code === 'pod') return undefined;
+  if (action === 'restore' || ACTION_EFFECTS[action] === 'volume_pause' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which the user cannot change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;

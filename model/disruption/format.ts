@@ -3,8 +3,11 @@
  * clustered data store (such as etcd) to which the service belongs, or 0. `subject` names what the reason is about,
  * such as a volume or a port. The managers may be newer, and send codes that are not listed here.
  */
-import { nanosToMillis } from '../../lib/clock.js';
+import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
+import { groupBy } from '../../lib/group-by.js';
+import { formatShortList } from '../../lib/short-list.js';
+import type { AffectedSite } from '../../proto/gen/swarm/v1/AffectedSite.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
 import type { DisruptionReason } from './order.js';
@@ -15,12 +18,14 @@ const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
   update: () => 'during the update',
   rollback: () => 'during the rollback',
   move: () => 'while it moves to another node',
-  volume_move: () => 'while its data moves',
+  volume_move: ({ reason }) => (reason === 'switchover' ? 'during the switchover' : 'while its data moves'),
+  conversion: () => 'during the conversion',
   drain: ({ node, remedy }) => (remedy === 'no_deadline' ? `from the deadline of ${node}` : `while ${node} is drained`),
   reboot: ({ node }) => `while ${node} reboots`,
   restore: () => 'during the restore',
   volume_restore: () => 'at the end of the restore',
-  volume_use: () => 'while it changes to other data',
+  volume_use: ({ reason }) =>
+    reason === 'no_node_for_copy' ? 'until a node can take it' : 'while it changes to other data',
   backup: ({ schedule }) => (schedule === '' ? 'during a backup' : `during each backup (${schedule})`),
 };
 
@@ -54,6 +59,9 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   restore: () => 'the whole stack stops while its data is replaced',
   volume_restore: ({ subject }) => `it stops while the data of the volume ${subject} is replaced`,
   volume_use: ({ subject }) => `it starts again on another copy of the volume ${subject}`,
+  no_node_for_copy: ({ subject }) => `no node that suits it may use the chosen data of the volume ${subject}`,
+  conversion: ({ subject }) => `it stops while the last changes in ${subject} are copied`,
+  switchover: () => 'it stops until its standby has taken over',
   no_other_node: () => 'no other node can run it',
   data_on_node: () => 'its data is there',
   volume_move: ({ subject }) => `it stops until the volume ${subject} is complete on the new node`,
@@ -62,6 +70,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
 };
 
 const START_FIRST = 'the update order start-first';
+const TAKE_DEFAULTS = '"swarm update --defaults latest"';
 
 /**
  * How the user can avoid the downtime. "The method dump" is the backup method that stores the output of a database's
@@ -72,39 +81,90 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   start_first: () => `If two of its tasks may run at once, use ${START_FIRST}`,
   start_first_if_shared: () => `If two of its tasks may write at once, use ${START_FIRST}`,
   check_and_start_first: () => `If two of its tasks may run at once, use a health check and ${START_FIRST}`,
-  latest_defaults: () => `To avoid that, use ${START_FIRST}, or run "swarm update --defaults latest"`,
+  latest_defaults: () => `To avoid that, use ${START_FIRST}, or run ${TAKE_DEFAULTS}`,
   room: () => 'To avoid that, make room for a second task',
   room_and_start_first: () => `To avoid that, make room for a second task, and use ${START_FIRST}`,
   ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
   other_node: () => 'To avoid that, add a node that can run it',
   more_members: () => 'To avoid that, run at least three members',
   no_deadline: () => 'Without --deadline, it keeps running',
-  dump: () => 'The method dump needs no stop',
+  live: () => 'If it has only plain files and no database, the method live needs no stop',
+  dump: () => 'The method dump, with the commands dump and load, needs no stop',
   same_dump: () => 'The method dump with "same_dump: true" needs no stop',
 };
 
 const formatPhrase = (phrases: Partial<Phrases<string>>, code: string, downtime: ServiceDowntime): string | undefined =>
   Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
 
-/**
- * Describes how long the reverse proxy queues requests while the service is down (`hold`). A downtime of the kind
- * 'held' is one during which the proxy does that.
- */
-function describeRequestQueueing({ hold, has_published_ports }: ServiceDowntime): string {
-  const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
+/** Longer lists of services or sites are cut. JSON has all names. */
+const NAMES_MAX = 10;
+const formatNames = (names: readonly string[]): string => formatShortList([...new Set(names)].sort(), NAMES_MAX);
+const describeWait = (hold: Nanos): string => `wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
+
+/** Managers before 0.23 name no sites. */
+function describeUnnamedRoutes({ hold, has_published_ports }: ServiceDowntime): string {
+  const wait = `Its routes' requests ${describeWait(hold)}`;
   return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;
 }
 
-/** Returns for example "Downtime: shop_db is down during the update: its only task stops first, since …". */
-export function describeDowntime(downtime: ServiceDowntime): string {
-  const { service, action, kind, reason, remedy, members, stopped_tasks: down } = downtime;
+/** Returns for example "is down during the update: its only task stops first, since …". */
+function describeOutage(downtime: ServiceDowntime): string {
+  const { action, kind, reason, remedy, members, stopped_tasks: down, sites, is_deferred } = downtime;
+  const when = formatPhrase(WHEN_BY_ACTION, action, downtime) ?? 'for a time';
   const cause = formatPhrase(REASONS, reason, downtime);
   return [
-    `Downtime: ${service} is down ${formatPhrase(WHEN_BY_ACTION, action, downtime) ?? 'for a time'}${cause ? `: ${cause}` : ''}`,
+    `is down ${when}${is_deferred ? ', once a paused or drained node is active again' : ''}${cause ? `: ${cause}` : ''}`,
     ...(members > 0 ? [`That stops the store, with ${down} of ${formatCount(members, 'member')} down`] : []),
-    ...(kind === 'held' ? [describeRequestQueueing(downtime)] : []),
+    ...(kind === 'held' && sites.length === 0 ? [describeUnnamedRoutes(downtime)] : []),
     ...[formatPhrase(REMEDIES, remedy, downtime) ?? []].flat(),
   ].join('. ');
+}
+
+const describeServices = (downtimes: readonly ServiceDowntime[]): string[] =>
+  [...groupBy(downtimes, describeOutage)].map(([outage, same]) => {
+    const names = formatNames(same.map(({ service }) => service));
+    return `Downtime: ${same.length > 1 ? 'each of ' : ''}${names} ${outage}`;
+  });
+
+/** A site, with the service whose downtime affects it. */
+type SiteEffect = AffectedSite & { needed: string };
+
+/** Returns the end of a site's line. If one of its services lets requests fail, it is no help that another holds them. */
+function describeSiteEffects(effects: readonly SiteEffect[], when: string): string {
+  const hold = Math.min(...effects.map((effect) => effect.hold));
+  const worst = effects.filter((effect) => effect.hold === hold);
+  const remedy = worst.every(({ needs_defaults }) => needs_defaults) ? `. To make them wait, run ${TAKE_DEFAULTS}` : '';
+  const outcome = hold > 0 ? describeWait(hold) : 'fail';
+  return `${outcome}${when && ` ${when}`}, since they need ${formatNames(worst.map(({ needed }) => needed))}${remedy}`;
+}
+
+function describeSites(downtimes: readonly ServiceDowntime[], when: string): string[] {
+  /** Without routes, the service's own line says all about its ports. */
+  const isObvious = ({ service }: AffectedSite): boolean =>
+    downtimes.some(
+      (own) => own.service === service && !own.sites.some((site) => site.service === service && site.route !== ''),
+    );
+  const effects = downtimes.flatMap(({ service: needed, sites }) =>
+    sites.filter((site) => !isObvious(site)).map((site) => ({ ...site, needed })),
+  );
+  const bySite = groupBy(effects, ({ service, route }) => route || `the published ports of ${service}`);
+  return [...groupBy(bySite, ([, siteEffects]) => describeSiteEffects(siteEffects, when))].map(
+    ([outcome, sites]) => `Downtime: requests to ${formatNames(sites.map(([name]) => name))} ${outcome}`,
+  );
+}
+
+/**
+ * Returns the lines on the services that will be down, and then those on the sites that need them. Backups get lines of
+ * their own, since a deploy also announces those that will run later.
+ */
+export function describeDowntimes(downtimes: readonly ServiceDowntime[]): string[] {
+  const byTime = groupBy(downtimes, (downtime) =>
+    downtime.action === 'backup' ? WHEN_BY_ACTION.backup(downtime) : '',
+  );
+  return [...byTime.keys()].sort().flatMap((when) => {
+    const together = byTime.get(when) ?? [];
+    return [...describeServices(together), ...describeSites(together, when)];
+  });
 }
 
 /**
@@ -114,7 +174,12 @@ export function describeDowntime(downtime: ServiceDowntime): string {
 export function encodeDowntimes(downtimes: readonly ServiceDowntime[]): { downtimes?: object[] } {
   const entries = downtimes.map((downtime) => {
     const { service, action, kind, reason, subject } = downtime;
-    return { service, action, kind, reason, subject, message: describeDowntime(downtime) };
+    const sites = downtime.sites.map((site) => ({
+      service: site.service,
+      route: site.route,
+      kind: site.hold > 0 ? 'held' : 'outage',
+    }));
+    return { service, action, kind, reason, subject, message: describeServices([downtime])[0], sites };
   });
   return entries.length > 0 ? { downtimes: entries } : {};
 }

@@ -24,6 +24,9 @@ export interface DisruptionReason {
     | 'volume_move' // the volume `subject` is copied to another node
     | 'volume_restore' // the volume `subject` gets the data of a backup
     | 'volume_use' // the task starts again on another copy of the volume `subject`
+    | 'no_node_for_copy' // no node that suits the task may use the chosen data of the volume `subject`
+    | 'conversion' // the folder `subject` is copied into a volume
+    | 'switchover' // the database's standby takes over
     | 'restore' // the task's stack stops while its data is restored
     | 'backup'; // the tasks stop while `subject` is backed up
   subject?: string;

@@ -2,6 +2,7 @@
  * Rules for a conversion (`swarm stack deploy --convert-folders`): a deploy that copies bind-mounted folders of a host
  * into volumes, and mounts the volumes instead. docs/internals/releases.md has the design.
  */
+import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
@@ -15,11 +16,26 @@ import { cleanPath } from './entries.js';
 /** Whether the service mounts the original host folder, or a part of it. */
 export const mountsOriginal = (
   { task_template }: Pick<ServiceSpec, 'task_template'>,
-  { path }: ConvertedFolder,
+  { path }: Pick<ConvertedFolder, 'path'>,
 ): boolean =>
   task_template.container_spec.mounts
     .flatMap((mount) => findHostFolder(mount) ?? [])
     .some((folder) => isWithin(cleanPath(folder), path));
+
+/**
+ * Returns the host folders that the change converts, for a preview, which has only the specifications. A path of the
+ * project changes from a bind mount to a volume only by a conversion.
+ */
+export function listFoldersBecomingVolumes(before: ServiceSpec, after: ServiceSpec): string[] {
+  const { mounts, project_mounts } = after.task_template.container_spec;
+  return before.task_template.container_spec.mounts.flatMap((old) => {
+    const volume = mounts.find(({ type, target }) => type === 'volume' && target === old.target)?.source;
+    const projectPath = project_mounts.find((mount) => mount.volume === volume)?.path;
+    const folder = findHostFolder(old);
+    if (projectPath === undefined || folder === undefined) return [];
+    return `${folder}/`.includes(posix.join('/', projectPath, '/')) ? cleanPath(folder) : [];
+  });
+}
 
 export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);

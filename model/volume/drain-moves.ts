@@ -204,7 +204,7 @@ function findRefusal(
   if (moves.length > 0 || unmovable.length === 0) return undefined;
   return createRefusal(
     unmovable.map(({ why }) => why).join('; '),
-    `To drain the node and stop the tasks whose data stays, use ${formatForcedDrain(shellQuote(name))}`,
+    'To drain the node without these volumes, leave out --move-volumes',
   );
 }
 

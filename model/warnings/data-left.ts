@@ -217,7 +217,9 @@ function describePartialMove(
     ...(commands.length > 0 ? [`To move what can move, use ${commands.join(' and ')}`] : []),
     ...moves.flatMap(({ answer }) => (answer?.obstacle ? [capitalize(answer.obstacle)] : [])),
     ...refusals,
-    ...(refusals.length > 0 && node ? [`To stop the tasks that stay, use ${formatForcedDrain(node)}`] : []),
+    ...(refusals.length > 0 && node
+      ? [`To stop the tasks that stay when the others have moved, use ${formatForcedDrain(node)}`]
+      : []),
   ];
 }
 

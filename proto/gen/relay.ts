@@ -2,6 +2,7 @@ import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AcmeSettingsInput as _swarm_v1_AcmeSettingsInput, AcmeSettings as _swarm_v1_AcmeSettings } from './swarm/v1/AcmeSettings.js';
+import type { AffectedSiteInput as _swarm_v1_AffectedSiteInput, AffectedSite as _swarm_v1_AffectedSite } from './swarm/v1/AffectedSite.js';
 import type { AgentHelloInput as _swarm_v1_AgentHelloInput, AgentHello as _swarm_v1_AgentHello } from './swarm/v1/AgentHello.js';
 import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as _swarm_v1_AgentMessage } from './swarm/v1/AgentMessage.js';
 import type { AnonymousVolumeInput as _swarm_v1_AnonymousVolumeInput, AnonymousVolume as _swarm_v1_AnonymousVolume } from './swarm/v1/AnonymousVolume.js';
@@ -297,6 +298,7 @@ export interface ProtoGrpcType {
   swarm: {
     v1: {
       AcmeSettings: MessageTypeDefinition<_swarm_v1_AcmeSettingsInput, _swarm_v1_AcmeSettings>
+      AffectedSite: MessageTypeDefinition<_swarm_v1_AffectedSiteInput, _swarm_v1_AffectedSite>
       AgentHello: MessageTypeDefinition<_swarm_v1_AgentHelloInput, _swarm_v1_AgentHello>
       AgentMessage: MessageTypeDefinition<_swarm_v1_AgentMessageInput, _swarm_v1_AgentMessage>
       AnonymousVolume: MessageTypeDefinition<_swarm_v1_AnonymousVolumeInput, _swarm_v1_AnonymousVolume>

@@ -5,7 +5,7 @@
  * the deploy stores in the cluster.
  */
 import { maskDifferences } from '../../model/access/passwords.js';
-import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
+import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type SettingDifference } from '../../model/words/differences.js';
@@ -57,7 +57,7 @@ export function renderPlan(plan: DeployPlan, impact: PlanImpact, options: PlanRe
     ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
     ...(setVariables ? [`Note: the deploy stores ${setVariables.join(', ')}`] : []),
     ...notes.map((note) => `Note: ${note}`),
-    ...downtimes.map(describeDowntime),
+    ...describeDowntimes(downtimes),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }

@@ -10,6 +10,7 @@ import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { volumeAllows, ensureVolumeAllows, type DataRequest } from '../../../model/volume/arbiter.js';
 import {
   findCopyOnNode,
@@ -29,6 +30,7 @@ import {
 import { isClone } from '../../../model/volume/standby.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
 import { findFormerRecord, resolveVolume, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { withPreemption } from '../../rules/volumes/operation.js';
@@ -58,6 +60,15 @@ export function resolveChosenRecord(view: StoreView, ref: string, nodeId: string
 /** Whether the choice of this node only confirms the true copy, which the node still has (`missing` is 'present'). */
 export const confirmsTrueCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
   nodeId !== '' && nodeId === node_id && missing === 'present';
+
+/** Whether a node can run the volume's tasks with the chosen copy. An empty volume needs a node that has no copy. */
+export function canRunAfterChoice(view: StoreView, volume: Volume, nodeId: string): boolean {
+  // The members of a pod follow its owner.
+  const tasks = listTasksOnTrueCopy(view, volume).filter((task) => isDesiredToRun(task) && !task.owner_task);
+  const mayUse = (id: string): boolean =>
+    nodeId === '' ? id !== volume.node_id && !findCopyOnNode(volume, id) : id === nodeId;
+  return [...view.nodes.values()].some(({ id }) => mayUse(id) && tasks.every((task) => fitsOnNode(view, task, id)));
+}
 
 const getChoiceRequestKind = (volume: Volume, nodeId: string): DataRequest =>
   confirmsTrueCopy(volume, nodeId) ? 'choice of the true copy' : 'choice of another copy';

@@ -93,7 +93,7 @@ export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: Move
       volumes: [volume.name],
       tasks: listTasksOnTrueCopy(view, volume).map(formatTaskName),
       warnings: listLogicalSlotWarnings(volume),
-      downtimes: predictVolumeDowntimes(view, 'volume_move', [volume]),
+      downtimes: predictVolumeDowntimes(view, 'volume_move', [volume], { reason: 'switchover' }),
       obstacle: '',
     };
   const { nodeId, volumes, slots } = decision;
@@ -109,7 +109,7 @@ export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: Move
     volumes: volumes.map(({ name }) => name),
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => formatTaskName(task)),
     warnings: from ? listMoveWarnings({ ...move, from }) : [],
-    downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, force),
+    downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, { isForced: force }),
     obstacle: findMoveObstacle(viewAndTime, volumes) ?? '',
   };
 }

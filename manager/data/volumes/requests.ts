@@ -44,7 +44,7 @@ import {
   type VolumeSurveyAnswer,
 } from './survey-answer.js';
 import { surveyNode } from './ask-node.js';
-import { checkChoice, confirmsTrueCopy, applyCopyChoice, resolveChosenRecord } from './choice.js';
+import { checkChoice, confirmsTrueCopy, applyCopyChoice, canRunAfterChoice, resolveChosenRecord } from './choice.js';
 
 interface VolumeApiOptions {
   store: Store;
@@ -125,12 +125,10 @@ export class VolumeApi {
     const { view } = this.#store;
     const nodeId = restore || node === '' ? '' : resolveNode(view, node).id;
     const volume = resolveChosenRecord(view, ref, nodeId);
-    const stopsTasks = nodeId !== volume.node_id;
-    return {
-      downtimes: stopsTasks
-        ? predictVolumeDowntimes(view, restore ? 'volume_restore' : 'volume_use', [volume], true)
-        : [],
-    };
+    if (nodeId === volume.node_id) return { downtimes: [] };
+    const action = restore ? 'volume_restore' : 'volume_use';
+    const reason = restore || canRunAfterChoice(view, volume, nodeId) ? action : 'no_node_for_copy';
+    return { downtimes: predictVolumeDowntimes(view, action, [volume], { isForced: true, reason }) };
   }
   /** Forces a failover of the volume's database to its standby. */
   async promoteStandby(ref: string, force = false): Promise<Volume> {

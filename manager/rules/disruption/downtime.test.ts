@@ -4,39 +4,58 @@ import test from 'node:test';
 import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { LATEST_DEFAULTS } from '../../../model/defaults.js';
+import { findBackupRemedy } from '../../../model/disruption/backups.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import { makeNetwork } from '../../../proto/objects.js';
+import { predictRebootDowntimes } from '../../services/reboots/services.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
 import { specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { predictVolumeDowntimes, listServingTasks } from './downtime.js';
+import { predictRestoreDowntimes, predictVolumeDowntimes, listServingTasks } from './downtime.js';
 
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
 const STATELESS: SpecOverrides = { mounts: [] };
 const ON_H1: SpecOverrides = { mounts: [], constraints: ['node.hostname==h1'] };
 const GLOBAL = { mode: { global: {} } };
+const PUBLISHED: SpecOverrides = { endpoint_spec: { ports: [{ target_port: 80 }] } };
 const SLOTS: SpecOverrides = { mounts: ['data-{{.Task.Slot}}'], ...replicas(3) };
 
 async function deploy(overrides: SpecOverrides): Promise<VolumeCluster> {
   const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const ingress = makeNetwork({ id: 'ingress', spec: { name: 'ingress', ingress: true } });
+  await cluster.write({ action: 'create', kind: 'network', object: ingress });
   await cluster.deploy('app', overrides);
   await cluster.settle(MINUTE);
   return cluster;
 }
 
+function takeLatestDefaults(cluster: VolumeCluster): Promise<void> {
+  const stored = cluster.view.cluster()!;
+  const object = { ...stored, spec: { ...stored.spec, defaults: LATEST_DEFAULTS } };
+  return cluster.change({ action: 'update', kind: 'cluster', object });
+}
+
+/** Keeps the tasks, since no loop of this cluster gives new ones an address. */
+async function addRoute(cluster: VolumeCluster, name: string): Promise<void> {
+  const service = cluster.view.services.byName(name)!;
+  const object = { ...service, spec: { ...service.spec, routes: parseRoutes('a.test:80') } };
+  await cluster.write({ action: 'update', kind: 'service', object });
+}
+
+const describe = (downtimes: readonly ServiceDowntime[]): string => describeDowntimes(downtimes).join('\n');
+
 function forecastChange(cluster: VolumeCluster, byService: Record<string, SpecOverrides>, is_rollback = false): string {
   const specs = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
   const input = { specs, remove_services: [], is_rollback };
-  return runToCompletion(simulateChanges(cluster.view, input, cluster.clock.now()))
-    .downtimes.map(describeDowntime)
-    .join('\n');
+  return describe(runToCompletion(simulateChanges(cluster.view, input, cluster.clock.now())).downtimes);
 }
 
 function forecastDrain(cluster: VolumeCluster, time?: Millis): string {
   const node = cluster.view.nodes.get(cluster.task('app').node_id)!;
-  return runToCompletion(previewDrain(cluster.view, node, cluster.clock.now(), time))
-    .downtimes.map(describeDowntime)
-    .join('\n');
+  return describe(runToCompletion(previewDrain(cluster.view, node, cluster.clock.now(), time)).downtimes);
 }
 
 /** Returns whether the service had no serving task when one of its tasks was told to stop. */
@@ -127,10 +146,82 @@ test('downtime of a routed service: requests wait, unless the route says otherwi
   const cluster = await deploy(STATELESS);
   const forecast = (route: string, more: SpecOverrides = {}): string =>
     forecastChange(cluster, { app: { ...STATELESS, image: 'app:2', routes: parseRoutes(route), ...more } });
-  assert.match(forecast('a.test:80'), /requests wait for up to 60 s\. .*"swarm update --defaults latest"$/);
-  assert.match(forecast('a.test:80', { endpoint_spec: { ports: [{ target_port: 80 }] } }), /published ports fail/);
-  const routes = parseRoutes('a.test:80').map((route) => ({ ...route, hold_off: true }));
-  assert.doesNotMatch(forecast('a.test:80', { routes }), /wait|^$/);
+  const wait = 'Downtime: requests to a.test wait for up to 60 s, since they need app';
+  assert.match(forecast('a.test:80'), new RegExp(`"swarm update --defaults latest"\n${wait}$`));
+  assert.match(forecast('a.test:80', PUBLISHED), /wait .*\n.* the published ports of app fail, since they need app$/);
+  assert.match(forecast('a.test:80,hold=false'), /\nDowntime: requests to a.test fail, since they need app$/);
+});
+
+const needs = (service: string, required = true): SpecOverrides => ({
+  ...STATELESS,
+  depends_on: [{ service, required }],
+});
+const listSiteLines = (forecast: string): string[] => forecast.match(/(?<=^Downtime: requests to ).*/gm) ?? [];
+
+test('downtime of a dependency: the sites that need it wait or fail, and equal lines are one', async () => {
+  const cluster = await deploy({});
+  await cluster.deployAll({
+    api: { ...needs('app'), ...PUBLISHED, routes: parseRoutes('a.test:80/api') },
+    web: { ...needs('api'), routes: parseRoutes('a.test:80 b.test:80,hold=false c.test:80,timeout=5s') },
+    optional: { ...needs('app', false), routes: parseRoutes('d.test:80') },
+    off: { ...needs('app'), ...replicas(0), routes: parseRoutes('e.test:80') },
+  });
+  const update = (): string[] => listSiteLines(forecastChange(cluster, { app: { image: 'app:2' } }));
+  assert.deepEqual(update(), [
+    'a.test, a.test/api, c.test fail, since they need app. To make them wait, run "swarm update --defaults latest"',
+    'b.test, the published ports of api fail, since they need app',
+  ]);
+  await takeLatestDefaults(cluster);
+  assert.deepEqual(update().sort(), [
+    'a.test, a.test/api wait for up to 60 s, since they need app',
+    'b.test, the published ports of api fail, since they need app',
+    'c.test wait for up to 5 s, since they need app',
+  ]);
+  const app = cluster.view.services.byName('app')!;
+  for (const forecast of [forecastDrain(cluster, MINUTE), describe(predictRestoreDowntimes(cluster.view, [app]))])
+    assert.deepEqual(listSiteLines(forecast), [
+      'a.test, a.test/api, b.test, c.test, the published ports of api fail, since they need app',
+    ]);
+});
+
+test('downtime of a dependency: a site fails if any service that it needs lets it fail', async () => {
+  const pinned = { constraints: ['node.hostname==h1'] };
+  const cluster = await deploy(pinned);
+  await takeLatestDefaults(cluster);
+  await cluster.deploy('web', { ...needs('app'), ...pinned });
+  await addRoute(cluster, 'web');
+  const reboot = describe(predictRebootDowntimes(cluster.view, cluster.view.nodes.get('h1')!, false));
+  assert.deepEqual(listSiteLines(reboot), ['a.test fail, since they need web']);
+});
+
+test('downtime of a task that is still starting: it is announced too', async () => {
+  const cluster = await deploy({});
+  const task = cluster.task('app');
+  const object = { ...task, status: { ...task.status, state: 'starting' } } as const;
+  await cluster.write({ action: 'update', kind: 'task', object });
+  assert.deepEqual(listServingTasks(cluster.view, cluster.view.services.byName('app')!), []);
+  assert.match(forecastChange(cluster, { app: { image: 'app:2' } }), /^Downtime: app is down during the update/);
+  assert.equal(predictVolumeDowntimes(cluster.view, 'backup', [...cluster.view.volumes.values()]).length, 1);
+  assert.equal(predictRebootDowntimes(cluster.view, cluster.view.nodes.get(task.node_id)!, false).length, 1);
+});
+
+test('downtime that waits for a paused node: the update or the drain announces it', async () => {
+  const DEFERRED = /^Downtime: app is down .*, once a paused or drained node is active again: its only task stops/;
+  const updated = await deploy({});
+  const home = updated.task('app').node_id;
+  await updated.setSpec(home, { availability: 'pause' });
+  assert.match(forecastChange(updated, { app: { image: 'app:2' } }), DEFERRED);
+  assert.equal(forecastChange(updated, { app: { image: 'app:2', cpus: 9 } }), '');
+  assert.ok(!(await hasGap(updated, () => updated.deploy('app', { image: 'app:2' }))));
+  assert.ok(await hasGap(updated, () => updated.setSpec(home, { availability: 'active' })));
+
+  const drained = await deploy({ ...STATELESS, update_config: { order: 'stop_first' } });
+  const { node_id } = drained.task('app');
+  const others = [...drained.view.nodes.values()].filter(({ id }) => id !== node_id);
+  for (const { id } of others) await drained.setSpec(id, { availability: 'pause' });
+  assert.match(forecastDrain(drained), DEFERRED);
+  assert.ok(!(await hasGap(drained, () => drained.setSpec(node_id, { availability: 'drain' }))));
+  assert.ok(await hasGap(drained, () => drained.setSpec(others[0]!.id, { availability: 'active' })));
 });
 
 const DRAINS: [title: string, spec: SpecOverrides, deadline: Millis | undefined, expected?: RegExp][] = [
@@ -162,7 +253,7 @@ test('downtime of backups: it is named when the key is added or changed', async 
   const cluster = await deploy({});
   assert.match(
     forecastChange(cluster, { app: nightly }),
-    /^Downtime: app is down during each backup \(0 3 \* \* \*\): .*volume data.*dump/,
+    /^Downtime: app is down during each backup \(0 3 \* \* \*\): .*volume data.*the method live needs no stop$/,
   );
   await cluster.deploy('app', nightly);
   assert.equal(forecastChange(cluster, { app: { ...nightly, labels: { a: 'b' } } }), '');
@@ -180,11 +271,33 @@ test('downtime of backups: a set stops all members together, and their own polic
   assert.equal(forecastChange(cluster, { db: { ...SLOTS, volumes } }), '');
   const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, { mounts: [name], quorum, stack_backup }]));
   assert.equal(forecastChange(cluster, members).match(/3 of 3 members down/g)?.length, 3);
+  const sharing = { a: { mounts: ['a'], stack_backup }, b: { mounts: ['a:ro'], stack_backup } };
+  assert.match(forecastChange(cluster, sharing), /^Downtime: each of a, b is down during a backup: [^\n]*$/);
+});
+
+test('downtime of backups: dump is advised for a database, and live only where no state is likely', () => {
+  const advise = (image: string, target: string): string | undefined => {
+    const container_spec = { image, mounts: [{ type: 'volume' as const, source: 'data', target }] };
+    return findBackupRemedy(specOf('app', { task_template: { container_spec } }), 'data');
+  };
+  assert.equal(advise('wordpress', '/var/www/html'), 'live');
+  assert.equal(advise('mariadb:11', '/var/lib/mysql'), 'dump');
+  assert.equal(advise('mariadb:11', '/exports'), 'live');
+  assert.equal(advise('own/db', '/var/lib/postgresql/data'), 'dump');
+  assert.equal(advise('gitea/gitea', '/data'), undefined);
+  assert.equal(advise('redis', '/data'), undefined);
+});
+
+test('downtime: an older manager names no sites', async () => {
+  const cluster = await deploy({});
+  await addRoute(cluster, 'app');
+  const [downtime] = predictVolumeDowntimes(cluster.view, 'volume_move', [...cluster.view.volumes.values()]);
+  assert.match(describe([{ ...downtime!, sites: [] }]), /new node\. Its routes' requests wait for up to 60 s$/);
 });
 
 test('downtime: codes of a newer manager are left out of the line', async () => {
   const cluster = await deploy({});
   const [downtime] = predictVolumeDowntimes(cluster.view, 'volume_move', [...cluster.view.volumes.values()]);
   const newer = { ...downtime!, action: 'resize', reason: 'constructor', remedy: 'pray' };
-  assert.equal(describeDowntime(newer), 'Downtime: app is down for a time');
+  assert.equal(describe([newer]), 'Downtime: app is down for a time');
 });

@@ -6,19 +6,23 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
-import type { ReplacingAction } from '../../../model/disruption/order.js';
+import type { DisruptionReason, ReplacingAction } from '../../../model/disruption/order.js';
+import { CRASH_LOOP_MIN } from '../../../model/health/tasks.js';
 import { isTaskUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
+import { isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { isStandby } from '../../../model/volume/standby.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { listPodMembers } from '../tasks/pods.js';
-import { isOnLostNode } from '../tasks/task.js';
+import { hasTerminated, isOnLostNode, isUnschedulable } from '../tasks/task.js';
 import { gatherOrderInput } from '../volumes/task-order.js';
+import { withAffectedSites } from './sites.js';
 
 /** Whether the task is up and can have clients. One-off tasks of `swarm run` (`task.run`) have none. */
 export const isServingClients = (task: Task, view: StoreView): boolean =>
@@ -26,6 +30,22 @@ export const isServingClients = (task: Task, view: StoreView): boolean =>
 
 export const listServingTasks = (view: StoreView, service: Service): Task[] =>
   [...view.tasks.byService(service.id)].filter((task) => isServingClients(task, view));
+
+/**
+ * Returns the tasks on which clients count: those that serve, or else those that are about to. To stop the latter
+ * prolongs an outage that would have ended.
+ */
+export function listExpectedTasks(view: StoreView, service: Service): Task[] {
+  const serving = listServingTasks(view, service);
+  if (serving.length > 0) return serving;
+  return [...view.tasks.byService(service.id)].filter((task) => isStarting(task, view));
+}
+
+function isStarting(task: Task, view: StoreView): boolean {
+  if (!isDesiredToRun(task) || hasTerminated(task) || task.run || task.prepared_ahead || task.canary) return false;
+  const isStuck = isUnschedulable(task) || isRunningButNotReady(task) || task.crashes >= CRASH_LOOP_MIN;
+  return !isStuck && !isOnLostNode(task, view);
+}
 
 /**
  * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby server or the
@@ -48,7 +68,7 @@ export function predictDowntime(
   { isForced = false, ...overrides }: Partial<DowntimeContext> & { isForced?: boolean | undefined } = {},
 ): ServiceDowntime[] {
   const ids = new Set(stopping.map(({ id }) => id));
-  const serving = listServingTasks(view, service);
+  const serving = listExpectedTasks(view, service);
   const affected = serving.filter(({ id }) => ids.has(id));
   const [firstAffected] = affected;
   if (!firstAffected || !hasClients(service)) return [];
@@ -81,7 +101,7 @@ function countQuorumMembers(
 ): Pick<DowntimeContext, 'members' | 'affectedMembers'> {
   const services = listGroupServices(view, service);
   if (services.length === 0) return {};
-  const serving = services.flatMap((each) => listServingTasks(view, each));
+  const serving = services.flatMap((each) => listExpectedTasks(view, each));
   const members = Math.max(serving.length, countReplicas(services));
   if (isReplacing(action)) return { members, affectedMembers: 1 };
   const down = isForced || action === 'drain' || action === 'backup' ? members - serving.length : 0;
@@ -96,43 +116,54 @@ export function predictVolumeDowntimes(
   view: StoreView,
   action: 'volume_move' | 'volume_restore' | 'volume_use' | 'backup',
   volumes: readonly Volume[],
-  isForced = false,
+  { isForced = false, reason = action }: { isForced?: boolean | undefined; reason?: DisruptionReason['code'] } = {},
 ): ServiceDowntime[] {
   const findVolume = (task: Task): Volume | undefined =>
-    listVolumesUsedByTask(task, view).find((used) => volumes.some(({ id }) => id === used.id));
+    listVolumesUsedByTask({ ...task, node_id: getDataNodeId(task) }, view).find((used) =>
+      volumes.some(({ id }) => id === used.id),
+    );
   const tasks = [...new Set(volumes.flatMap(({ name }) => [...view.tasks.byVolume(name)]))].filter(findVolume);
   const downtimes = [...groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
     const service = view.services.get(id);
-    const exclusion = { code: action, subject: (task && findVolume(task)?.name) ?? '' };
+    const exclusion = { code: reason, subject: (task && findVolume(task)?.name) ?? '' };
     return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];
   });
-  return addPodMemberDowntimes(view, downtimes);
+  return completeDowntimes(view, downtimes);
 }
 
 /** Returns the downtimes from the restore of a whole stack's backup over these services. */
 export function predictRestoreDowntimes(view: StoreView, services: readonly Service[]): ServiceDowntime[] {
-  const tasks = services.flatMap((service) => listServingTasks(view, service));
+  const tasks = services.flatMap((service) => listExpectedTasks(view, service));
   const downtimes = services.flatMap((service) => predictDowntime(view, service, 'restore', tasks, { isForced: true }));
-  return addPodMemberDowntimes(view, downtimes);
+  return completeDowntimes(view, downtimes);
 }
 
 /**
- * Adds the downtimes of services that stop because they share the network namespace of a stopped service (they are
- * members of its "pod"). Sorts the result by name.
+ * Every forecast ends here. Adds the services that stop with others, and the sites that are affected, and sorts the
+ * result by name. `planned` has the services as they will be.
  */
-export function addPodMemberDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
-  const memberDowntimes = downtimes.flatMap(({ service: owner, action, node, schedule }) =>
+export function completeDowntimes(
+  view: StoreView,
+  downtimes: readonly ServiceDowntime[],
+  planned = view,
+): ServiceDowntime[] {
+  const all = [...downtimes, ...predictPodMemberDowntimes(view, downtimes)];
+  return withAffectedSites(all, view, planned).sort(
+    (a, b) => Number(a.service > b.service) - Number(a.service < b.service),
+  );
+}
+
+/** Returns the downtimes of services that share the network namespace of a stopped one (the members of its "pod"). */
+function predictPodMemberDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
+  return downtimes.flatMap(({ service: owner, action, node, schedule, is_deferred: isDeferred }) =>
     listPodMembers(owner, view)
       .filter(({ spec }) => !downtimes.some((other) => other.service === spec.name && other.action === action))
       .flatMap((member) => {
         const exclusion = { code: 'pod', subject: owner } as const;
         // The update parallelism of the pod member's own service is irrelevant here, so all its tasks are assessed as a
         // single task.
-        const overrides = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule };
-        return predictDowntime(view, member, action as DowntimeAction, listServingTasks(view, member), overrides);
+        const overrides = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule, isDeferred };
+        return predictDowntime(view, member, action as DowntimeAction, listExpectedTasks(view, member), overrides);
       }),
-  );
-  return [...downtimes, ...memberDowntimes].sort(
-    (a, b) => Number(a.service > b.service) - Number(a.service < b.service),
   );
 }

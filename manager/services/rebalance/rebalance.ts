@@ -9,7 +9,7 @@ import type { RebalanceResponse } from '../../../proto/gen/swarm/v1/RebalanceRes
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
-import { addPodMemberDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
+import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { planRebalanceMoves } from './plan.js';
@@ -39,7 +39,7 @@ function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): Serv
     const tasks = serviceMoves.flatMap(({ task_id }) => view.tasks.get(task_id) ?? []);
     return service ? predictDowntime(view, service, 'move', tasks) : [];
   });
-  return addPodMemberDowntimes(view, downtimes);
+  return completeDowntimes(view, downtimes);
 }
 
 /** Returns the moves that were stored. Skips tasks that have begun to stop or to move since the plan was made. */

@@ -8,7 +8,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatDuration } from '../../../lib/units.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { findRebootingNode, describeReboot } from '../../../model/node/reboot.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
@@ -36,7 +36,7 @@ export async function servePlanReboot(
     const otherWarnings = [...describeStandbyEffects(store.view, node), ...listDnsWarnings(store.view, node)];
     return {
       downtimes,
-      warnings: [...downtimes.map((downtime) => `${describeDowntime(downtime)}.`), ...otherWarnings],
+      warnings: [...describeDowntimes(downtimes).map((line) => `${line}.`), ...otherWarnings],
     };
   }
   if (action === 'begin' && (time <= 0 || nanosToMillis(time) > limits.reboot_ms_max)) {

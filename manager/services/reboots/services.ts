@@ -9,14 +9,16 @@ import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { listLogicalSlotWarnings } from '../../../model/volume/standby-text.js';
 import { isAwaitingStandbySync, isStandbyInSync, isStandby } from '../../../model/volume/standby.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import {
-  addPodMemberDowntimes,
+  completeDowntimes,
   isServingClients,
   predictDowntime,
+  listExpectedTasks,
   listServingTasks,
 } from '../../rules/disruption/downtime.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
@@ -68,21 +70,23 @@ const findVolumeWithStandby = (view: StoreView, task: Task): Volume | undefined 
  * with them. If both staying and moving tasks cause a downtime, only the first is reported.
  */
 export function predictRebootDowntimes(view: StoreView, node: Node, isForced: boolean): ServiceDowntime[] {
-  const tasks = [...view.tasks.byNode(node.id)].filter(
-    (task) => isServingClients(task, view) && !findVolumeWithStandby(view, task),
-  );
+  const expected = [...view.services.values()].flatMap((service) => listExpectedTasks(view, service));
+  const tasks = expected.filter((task) => getDataNodeId(task) === node.id);
+  const switchingTasks = tasks.filter((task) => findVolumeWithStandby(view, task));
   const movingTasks = tasks.filter((task) => canMoveElsewhere(view, task));
-  const stayingTasks = tasks.filter((task) => !movingTasks.includes(task));
-  const downtimes = listServicesOnNode(view, node).flatMap((service) => {
+  const stayingTasks = tasks.filter((task) => !movingTasks.includes(task) && !switchingTasks.includes(task));
+  const services = new Set(tasks.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
+  const downtimes = [...services].flatMap((service) => {
     const [localVolume] = listLocalVolumes(service.spec.task_template);
     /** Why the service's tasks cannot move: the data of its volume is on this node. */
     const exclusion = localVolume === undefined ? undefined : ({ code: 'data_on_node', subject: localVolume } as const);
     return [
       ...predictDowntime(view, service, 'reboot', stayingTasks, { node: getNodeName(node), exclusion, isForced }),
+      ...predictDowntime(view, service, 'volume_move', switchingTasks, { exclusion: { code: 'switchover' } }),
       ...predictDowntime(view, service, 'move', movingTasks),
     ].slice(0, 1);
   });
-  return addPodMemberDowntimes(view, downtimes);
+  return completeDowntimes(view, downtimes);
 }
 
 /**

@@ -8,12 +8,13 @@ import { getTaskReason } from '../../../model/reasons.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
-import { isStandby } from '../../../model/volume/standby.js';
+import { isStandby, isStandbyInSync } from '../../../model/volume/standby.js';
 import type { DrainPreview } from '../../../proto/gen/swarm/v1/DrainPreview.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
-import { addPodMemberDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
+import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
+import { fitsOnInactiveNode } from '../../rules/placement/inactive-nodes.js';
 import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
 import { movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import { createStoreDraft } from '../../store/draft.js';
@@ -71,16 +72,20 @@ export function* previewDrain(
     if (successor) return describePlacement(decisions.get(successor.id));
     return { fate: task.slot > 0 && movesWithVolume(task, view) ? 'follows_volume' : 'stops' };
   };
+  const waitsForOtherNode = (task: Task): boolean => {
+    const successor = successors.get(task);
+    return successor !== undefined && fitsOnInactiveNode(view, successor, task, node.id);
+  };
+  const classifyTask = (task: Task): TaskFate => {
+    const { fate = 'moves' } = predictFate(task);
+    const stays = fate === 'no_place' || fate === 'awaits_volume';
+    return stays && timeToDeadline === Infinity && waitsForOtherNode(task) ? 'moves_later' : fate;
+  };
   return {
     tasks: live
       .filter(({ service_id }) => view.services.get(service_id))
       .map((task) => ({ name: formatTaskName(task), fate: 'moves', to_node: '', reason: '', ...predictFate(task) })),
-    downtimes: predictDrainDowntimes(
-      view,
-      node,
-      timeToDeadline,
-      groupBy(live, (task) => predictFate(task).fate ?? 'moves'),
-    ),
+    downtimes: predictDrainDowntimes(view, node, timeToDeadline, groupBy(live, classifyTask)),
   };
 }
 
@@ -99,9 +104,10 @@ function describePlacement(decision: SchedulingDecision | undefined): Partial<Dr
 /**
  * The node's tasks, by what the drain does to them: a task `moves` to another node, `stops` without a successor, has
  * `no_place` elsewhere, can run only where its data is (`awaits_volume`), or is taken along by the move of its volume
- * (`follows_volume`).
+ * (`follows_volume`). A task `moves_later` if its only other place is on a paused or drained node.
  */
-type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
+type TasksByFate = ReadonlyMap<TaskFate, readonly Task[]>;
+type TaskFate = DrainedTask['fate'] | 'moves_later';
 
 /**
  * Predicts which services are unavailable for some time. If `timeToDeadline` is Infinity, tasks that cannot move keep
@@ -115,7 +121,7 @@ function predictDrainDowntimes(
 ): ServiceDowntime[] {
   const ids = new Set([...tasks.values()].flat().map(({ service_id }) => service_id));
   const services = [...ids].flatMap((id) => view.services.get(id) ?? []);
-  return addPodMemberDowntimes(
+  return completeDowntimes(
     view,
     services.flatMap((service) =>
       predictForService(view, service, getNodeName(node), timeToDeadline, tasks).slice(0, 1),
@@ -131,8 +137,8 @@ function predictForService(
   timeToDeadline: Millis,
   tasks: TasksByFate,
 ): ServiceDowntime[] {
-  const select = (...fates: DrainedTask['fate'][]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
-  const findServiceTask = (fate: DrainedTask['fate']): Task | undefined =>
+  const select = (...fates: TaskFate[]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
+  const findServiceTask = (fate: TaskFate): Task | undefined =>
     select(fate).find(({ service_id }) => service_id === service.id);
   // A move is finished only after the new task has run for `move_trial_ms`. A shorter deadline passes before that, and
   // so stops the moving tasks too.
@@ -145,7 +151,8 @@ function predictForService(
       ? 'no_other_node'
       : 'deadline';
   const taskMovingWithVolume = findServiceTask('follows_volume');
-  const volumeName = (taskMovingWithVolume && listVolumesUsedByTask(taskMovingWithVolume, view)[0]?.name) ?? '';
+  const [volume] = taskMovingWithVolume ? listVolumesUsedByTask(taskMovingWithVolume, view) : [];
+  const isSwitchover = volume !== undefined && isStandbyInSync(volume);
   return [
     ...predictDowntime(view, service, 'drain', select('stops'), { node: nodeName }),
     ...predictDowntime(view, service, 'drain', overdue, {
@@ -154,8 +161,9 @@ function predictForService(
       isAtDeadline: true,
     }),
     ...predictDowntime(view, service, 'volume_move', select('follows_volume'), {
-      exclusion: { code: 'volume_move', subject: volumeName },
+      exclusion: { code: isSwitchover ? 'switchover' : 'volume_move', subject: volume?.name ?? '' },
     }),
     ...predictDowntime(view, service, 'move', select('moves')),
+    ...predictDowntime(view, service, 'move', select('moves', 'moves_later'), { isDeferred: true }),
   ];
 }

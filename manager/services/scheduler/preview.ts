@@ -9,6 +9,7 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
+import { listFoldersBecomingVolumes } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
@@ -21,7 +22,7 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { addPodMemberDowntimes } from '../../rules/disruption/downtime.js';
+import { completeDowntimes } from '../../rules/disruption/downtime.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
 import { withAssumedImages } from '../../rules/placement/filters/images.js';
@@ -38,8 +39,10 @@ import { predictTaskChanges, type PredictedTaskChanges } from './task-changes.js
 import {
   countStopFirstTasks,
   fitsNowhere,
+  predictConversionDowntime,
   predictUpdateDowntime,
   reserveRoom,
+  waitsForInactiveNode,
   type PredictedServiceUpdate,
 } from './update-downtime.js';
 
@@ -80,6 +83,10 @@ export function* simulateChanges(
    * predicted.
    */
   const reserved: Task[] = [];
+  const convertedFolders = specs.flatMap((spec) => {
+    const stored = view.services.byName(spec.name);
+    return stored ? listFoldersBecomingVolumes(stored.spec, spec) : [];
+  });
   let replicaBudget: number = limits.preview_replicas_max;
   for (const [index, spec] of specs.entries()) {
     const service = buildProposedService(view, spec, index);
@@ -92,7 +99,8 @@ export function* simulateChanges(
     const change = { service, taskChanges };
     proposed.push(change);
     stopFirstCounts.set(service, countStopFirstTasks(state, change, action));
-    downtimes.push(...predictUpdateDowntime(state, change, action));
+    const paused = predictConversionDowntime(view, service, convertedFolders);
+    downtimes.push(...(paused.length > 0 ? paused : predictUpdateDowntime(state, change, action)));
     reserved.push(...reserveRoom(state, change, action));
     yield;
   }
@@ -119,19 +127,21 @@ export function* simulateChanges(
       state.resetTask(task.id, attachToOwner(task, service, draft, leaving)),
     );
   const decisions = yield* scheduleForPreview(state, now);
-  const unschedulable = proposed
-    .filter((change) => fitsNowhere(change, decisions, view))
-    .map(({ service }) => service.spec.name);
-  /** A service whose new tasks fit on no node is reported without the downtime of its update. */
-  const expected = downtimes.filter(
-    (downtime) => downtime.action !== action || !unschedulable.includes(downtime.service),
+  const unschedulable = new Map(
+    proposed.flatMap((change) => (fitsNowhere(change, decisions, view) ? [[change.service.spec.name, change]] : [])),
   );
+  /** An update whose new tasks fit on no node stops no task, unless it only waits until a node is active again. */
+  const expected = downtimes.flatMap((downtime) => {
+    const blocked = downtime.action === action ? unschedulable.get(downtime.service) : undefined;
+    if (!blocked) return downtime;
+    return waitsForInactiveNode(blocked, view) ? { ...downtime, is_deferred: true } : [];
+  });
   return {
     services: yield* mapInSteps(allChanges, ({ service, taskChanges }) => ({
       ...toServicePreview(service.spec.name, taskChanges, decisions),
       stopped_first_tasks: stopFirstCounts.get(service) ?? 0,
     })),
-    downtimes: addPodMemberDowntimes(view, expected),
+    downtimes: completeDowntimes(view, expected, draft),
   };
 }
 

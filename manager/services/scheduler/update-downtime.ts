@@ -2,10 +2,12 @@
  * Predicts the downtime of a service during an update, while its old tasks still occupy their resources. "Room" means
  * free resources on a node, and a "successor" is the new task that replaces an old one.
  */
+import { mountsOriginal } from '../../../model/host-paths/conversion.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { predictDowntime, listServingTasks } from '../../rules/disruption/downtime.js';
+import { predictDowntime, listExpectedTasks } from '../../rules/disruption/downtime.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
+import { fitsOnInactiveNode } from '../../rules/placement/inactive-nodes.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { findStopFirstReason } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
@@ -51,7 +53,7 @@ export function predictUpdateDowntime(
   // Canaries (trial tasks of the new version) start beside the old tasks, and serve while the others are replaced.
   if (added.length === 0 || (action === 'update' && service.spec.canary)) return [];
   const stopping = new Set(stopped);
-  const serving = listServingTasks(state.view, service).filter((task) => !stopping.has(task));
+  const serving = listExpectedTasks(state.view, service).filter((task) => !stopping.has(task));
   if (serving.length === 0) {
     // No serving task gets a successor, as when a global service moves to other nodes. The counts "1 of 1" stand for
     // all tasks.
@@ -61,6 +63,19 @@ export function predictUpdateDowntime(
   const replaced = leaving.filter((task) => !stopping.has(task));
   const lacksRoom = countWithoutRoom(state, taskChanges) === restarted.length;
   return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
+}
+
+/** Returns the downtime of a service that mounts one of these folders. Their conversion stops it, whatever its order. */
+export function predictConversionDowntime(
+  view: StoreView,
+  service: Service,
+  folders: readonly string[],
+): ServiceDowntime[] {
+  const stored = view.services.get(service.id);
+  const subject = stored && folders.find((path) => mountsOriginal(stored.spec, { path }));
+  if (subject === undefined) return [];
+  const exclusion = { code: 'conversion', subject } as const;
+  return predictDowntime(view, service, 'conversion', listExpectedTasks(view, service), { exclusion, isForced: true });
 }
 
 /** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
@@ -73,6 +88,11 @@ export function fitsNowhere(
   if (stopped.length > 0 || added.some(({ id }) => decisions.get(id)?.node)) return false;
   return !restarted.some((old, index) => added[index] && fitsOnNode(view, added[index], old.node_id, old));
 }
+
+export const waitsForInactiveNode = ({ taskChanges }: PredictedServiceUpdate, view: StoreView): boolean => {
+  const [[old], [successor]] = [taskChanges.restarted, taskChanges.added];
+  return old !== undefined && successor !== undefined && fitsOnInactiveNode(view, successor, old);
+};
 
 /** Returns for how many restarted tasks a successor does not fit beside them. */
 function countWithoutRoom(state: ClusterState, { restarted, added: [first] }: PredictedTaskChanges): number {

@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { describeStackOperationProgress } from '../../../model/stack/operation-text.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { StackOperation } from '../../../proto/types.js';
@@ -49,7 +49,7 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
         plan: createPlan(formatSwarmCommand('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
           changes: [backupSet],
           warnings: [
-            ...downtimes.map(describeDowntime),
+            ...describeDowntimes(downtimes),
             ...(accept ? ['this set counts as good however much the data has shrunk, so older sets may expire'] : []),
           ],
         }),

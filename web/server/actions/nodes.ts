@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { forecastDrain } from '../../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { drainWithMoves } from '../../../model/volume/drain-moves.js';
 import { listDataLeftWarnings } from '../../../model/warnings/data-left.js';
@@ -73,7 +73,7 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
           changes: [createChange('update', 'node', displayName, { differences, effects })],
           notes: [note],
           warnings: [
-            ...[...downtimes.values()].map(describeDowntime),
+            ...describeDowntimes([...downtimes.values()]),
             ...moves.flatMap(({ warnings }) => warnings),
             ...(await listDataLeftWarnings(context, node, spec, movedVolumes.flat())),
           ],

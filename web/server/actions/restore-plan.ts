@@ -4,7 +4,7 @@
  * another name, or as a temporary copy for a test. `target` is the storage that holds the set. Pure.
  */
 import { formatShortList } from '../../../lib/short-list.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
@@ -73,7 +73,7 @@ export function buildRestorePlan(
         ? [`the copy has the secrets of ${set.stack}, and can use them outside, such as to send mail`]
         : []),
       ...warnings,
-      ...downtimes.map(describeDowntime),
+      ...describeDowntimes(downtimes),
     ],
   });
 }

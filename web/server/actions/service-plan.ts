@@ -4,7 +4,7 @@
  */
 import { collectItems } from '../../../lib/listing.js';
 import { maskDifferences } from '../../../model/access/passwords.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
 import { fetchForecast, EMPTY_FORECAST, type ChangeForecast } from '../../../model/service/forecast.js';
@@ -84,7 +84,7 @@ export async function buildServicePlan(context: WebUiCallContext, update: Servic
         : []),
     ],
     warnings: [
-      ...forecast.downtimes.map(describeDowntime),
+      ...describeDowntimes(forecast.downtimes),
       ...specWarnings.map(({ text }) => text),
       ...warnings,
       ...(isTooLarge ? ['there are too many tasks to check whether they fit'] : []),

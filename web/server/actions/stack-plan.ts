@@ -4,7 +4,7 @@
  * refused if that hash has changed, so only what was shown is carried out.
  */
 import { maskDifferences } from '../../../model/access/passwords.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import type { WarningRuleAccess } from '../../../model/warnings/proposal.js';
 import { deploy } from '../../../client/stack/deploy.js';
@@ -46,7 +46,7 @@ export async function buildStackPlan(
     command,
     changes,
     notes: changes.length === 0 ? [] : [...(unchangedCount > 0 ? [unchangedNote] : []), ...notes],
-    warnings: [...downtimes.map(describeDowntime), ...warnings],
+    warnings: [...describeDowntimes(downtimes), ...warnings],
     isNothing: changes.length === 0,
     basis: computeBasis([plan.stack, plan.restores, findLastRequestedRevision(history.revisions)?.request_id, steps]),
   };

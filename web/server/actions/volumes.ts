@@ -7,7 +7,7 @@
 import * as v from 'valibot';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeDowntimes } from '../../../model/disruption/format.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import { getRestorableSpan } from '../../../model/volume/restorable.js';
 import { isStandbyInSync } from '../../../model/volume/standby.js';
@@ -71,7 +71,7 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
           notes: [
             'If the move fails, the tasks stay on their current node. The old copy stays until "swarm volume rm"',
           ],
-          warnings: [...preview.downtimes.map(describeDowntime), ...warnings],
+          warnings: [...describeDowntimes(preview.downtimes), ...warnings],
         }),
         async run() {
           await cluster.moveVolume(request, call);

@@ -1,5 +1,6 @@
 // Original file: proto/downtime.proto
 
+import type { AffectedSiteInput as _swarm_v1_AffectedSiteInput, AffectedSite as _swarm_v1_AffectedSite } from '../../swarm/v1/AffectedSite.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ServiceDowntimeInput {
@@ -15,6 +16,8 @@ export interface ServiceDowntimeInput {
   'hold'?: (number | string | Long);
   'has_published_ports'?: (boolean);
   'members'?: (number);
+  'sites'?: (_swarm_v1_AffectedSiteInput)[];
+  'is_deferred'?: (boolean);
 }
 
 export interface ServiceDowntime {
@@ -30,4 +33,6 @@ export interface ServiceDowntime {
   'hold': (number);
   'has_published_ports': (boolean);
   'members': (number);
+  'sites': (_swarm_v1_AffectedSite)[];
+  'is_deferred': (boolean);
 }

@@ -1,0 +1,17 @@
+// Original file: proto/downtime.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface AffectedSiteInput {
+  'service'?: (string);
+  'route'?: (string);
+  'hold'?: (number | string | Long);
+  'needs_defaults'?: (boolean);
+}
+
+export interface AffectedSite {
+  'service': (string);
+  'route': (string);
+  'hold': (number);
+  'needs_defaults': (boolean);
+}
