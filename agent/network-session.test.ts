@@ -131,7 +131,8 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   const it: NetworkSessionHandler = new NetworkSessionHandler({
     networks: { ...networks, waitUntilApplied: () => after(20, 'kernel').then(() => ({ err: '' })) },
     proxy: {
-      update: () => after(10, 'proxy').then(() => it.reportOpenRequests(['t1'])),
+      update: () =>
+        after(10, 'proxy').then(() => it.reportOpenRequests({ task_ids: ['t1'], long_task_ids: [], cut_task_ids: [] })),
       setAvoidedTasks: () => undefined,
       ownsListener: ({ port }) => port === 'tcp/80',
     },
@@ -141,7 +142,7 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   it.handleAssignments(makeAssignments('full', 1, { networks: createEmptyNetworkChanges() }), send);
   await clock.advance(30);
   it.handleSessionStart();
-  const open = '{"open_requests":{"task_ids":["t1"]}}';
+  const open = '{"open_requests":{"task_ids":["t1"],"long_task_ids":[],"cut_task_ids":[]}}';
   assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
   it.handleCheck({ check_id: 'c', wants_coded_facts: false, peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
   await clock.advance(0);

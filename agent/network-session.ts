@@ -15,6 +15,7 @@ import type { NetworkFact } from '../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkReport } from '../proto/gen/swarm/v1/NetworkReport.js';
 import type { PortListener } from '../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
+import type { OpenRequests } from '../proto/gen/swarm/v1/OpenRequests.js';
 import { isSameMessage } from '../proto/objects.js';
 import type { AttachedContainer } from '../proto/types.js';
 import type { Proxy } from './ingress/proxy.js';
@@ -57,7 +58,7 @@ export class NetworkSessionHandler {
   readonly #send: SessionSender;
   /** The standalone containers that were last reported. Undefined before the first report. */
   #standaloneContainers: readonly AttachedContainer[] | undefined;
-  #tasksWithOpenRequests: readonly string[] = [];
+  #openRequests: OpenRequests | undefined;
   /** Counts the received changes. An error for an earlier count is obsolete. */
   #receivedCount = 0;
   /**
@@ -119,11 +120,11 @@ export class NetworkSessionHandler {
    */
   handleSessionStart(): void {
     if (this.#standaloneContainers) this.#sendStandaloneContainers(this.#standaloneContainers);
-    if (this.#tasksWithOpenRequests.length > 0) this.reportOpenRequests(this.#tasksWithOpenRequests);
+    if (this.#openRequests?.task_ids.length) this.reportOpenRequests(this.#openRequests);
   }
-  reportOpenRequests(taskIds: readonly string[]): void {
-    this.#tasksWithOpenRequests = taskIds;
-    this.#send({ open_requests: { task_ids: [...taskIds] } });
+  reportOpenRequests(requests: OpenRequests): void {
+    this.#openRequests = requests;
+    this.#send({ open_requests: requests });
   }
   /** Reports the standalone containers that are attached to the cluster's networks, if they have changed. */
   reportAttached(containers: readonly AttachedContainer[]): void {

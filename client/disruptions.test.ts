@@ -7,12 +7,13 @@ import { makeService } from '../proto/objects.js';
 import { watchDisruptions } from './disruptions.js';
 
 const web = makeService({ id: 'w', spec: { name: 'web', routes: [{ host: 'a.test', port: 80 }] } });
-const at = (node_id: string, held: number, lost: number, waiting = 0) => ({
+const at = (node_id: string, held: number, lost: number, waiting = 0, cut = 0) => ({
   node_id,
   service_id: 'w',
   held,
   lost,
   waiting,
+  cut,
 });
 
 async function between(...answers: ReturnType<typeof at>[][]) {
@@ -35,19 +36,25 @@ async function between(...answers: ReturnType<typeof at>[][]) {
 test('disruptions: only what is new counts, on the proxies that have answered twice', async () => {
   assert.deepEqual(
     await between([at('n1', 5, 100), at('n2', 0, 0)], [at('n1', 7, 101), at('n2', 3, 0), at('n3', 9, 9)]),
-    [{ service: 'web', held: 5, lost: 1, hasWaiting: false, uncounted: 1 }],
+    [{ service: 'web', held: 5, lost: 1, cut: 0, hasWaiting: false, uncounted: 1 }],
   );
   assert.deepEqual(await between([at('n1', 5, 100)], [at('n1', 5, 100)]), []);
 });
 
 test('disruptions: the count waits for the answers to held requests, but not for ever', async () => {
   assert.deepEqual(await between([at('n1', 0, 0)], [at('n1', 40, 0, 360)], [at('n1', 397, 3)]), [
-    { service: 'web', held: 397, lost: 3, hasWaiting: false, uncounted: 2 },
+    { service: 'web', held: 397, lost: 3, cut: 0, hasWaiting: false, uncounted: 2 },
   ]);
   const stuck = Array.from({ length: 100 }, () => [at('n1', 9, 0, 1)]);
   assert.deepEqual(await between([at('n1', 0, 0)], ...stuck, [at('n1', 10, 0)]), [
-    { service: 'web', held: 9, lost: 0, hasWaiting: true, uncounted: 2 },
+    { service: 'web', held: 9, lost: 0, cut: 0, hasWaiting: true, uncounted: 2 },
   ]);
+});
+
+test('disruptions: a cut request is not also a lost one', async () => {
+  const counted = { service: 'web', held: 0, hasWaiting: false, uncounted: 2 };
+  assert.deepEqual(await between([at('n1', 0, 1, 0, 1)], [at('n1', 0, 4, 0, 3)]), [{ ...counted, lost: 1, cut: 2 }]);
+  assert.deepEqual(await between([at('n1', 0, 0)], [at('n1', 0, 0, 0, 1)]), [{ ...counted, lost: 0, cut: 1 }]);
 });
 
 test('disruptions: a manager that cannot count fails no deploy', async () => {

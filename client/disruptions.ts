@@ -21,7 +21,10 @@ const POLL_INTERVAL: Millis = 500;
 export interface DisruptedRequests {
   service: string;
   held: number;
+  /** Without the cut requests. */
   lost: number;
+  /** Requests that ran out of time at a task that had to stop. */
+  cut: number;
   /** Whether some held requests have no response yet, and so are in neither count. */
   hasWaiting: boolean;
   /** The number of proxies that are too old to count requests, or have not responded. */
@@ -62,15 +65,18 @@ export function watchDisruptions(
           (counter) => counter.service_id === id && baseline.has(getCounterKey(counter)),
         );
         // An increase is never negative, although a swarmd that has restarted counts from 0 again.
-        const sumIncrease = (kind: 'held' | 'lost'): number =>
+        const sumIncrease = (kind: 'held' | 'lost' | 'cut'): number =>
           counters.reduce(
             (sum, counter) => sum + Math.max(0, counter[kind] - (baseline.get(getCounterKey(counter))?.[kind] ?? 0)),
             0,
           );
         const [hasWaiting, uncounted] = [counters.some(isWaiting), proxies - counters.length];
-        return { service: spec.name, held: sumIncrease('held'), lost: sumIncrease('lost'), hasWaiting, uncounted };
+        const cut = sumIncrease('cut');
+        // A proxy also counts a cut request as lost, unless its response had begun.
+        const lost = Math.max(0, sumIncrease('lost') - cut);
+        return { service: spec.name, held: sumIncrease('held'), lost, cut, hasWaiting, uncounted };
       })
-      .filter(({ held, lost, hasWaiting }) => held + lost > 0 || hasWaiting);
+      .filter(({ held, lost, cut, hasWaiting }) => held + lost + cut > 0 || hasWaiting);
   };
 }
 

@@ -8,6 +8,7 @@ import { NetworkRemover } from './services/cleanup/network-remover.js';
 import { PayloadRemover } from './services/cleanup/payload-remover.js';
 import { VariableValueRemover } from './services/cleanup/value-remover.js';
 import { Deployer, type DeployerOptions } from './services/deploys/deployer.js';
+import { DrainingLimiter } from './services/orchestrator/draining-limiter.js';
 import { Evictor } from './services/orchestrator/evictor.js';
 import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/orchestrator.js';
 import { TaskReaper } from './services/orchestrator/task-reaper.js';
@@ -41,6 +42,7 @@ export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new VariableValueRemover(options),
   new GrantRemover(options),
   new Evictor(options),
+  new DrainingLimiter(options),
   new RunReconciler(options),
   new TaskReaper(options),
   new VolumeTracker(options),

@@ -33,6 +33,8 @@ const TASK_REASONS = [
   'never_started', // stopped: the node went down while the task was only prepared
   'evicted', // stopped: the node no longer has the resources that the task reserved
   'stopped_first', // stopped before its replacement starts, although the update order is start-first
+  'draining_ended', // stopped: a replaced task may no longer keep its open requests
+  'requests_cut', // stopped: a proxy has ended open requests that ran out of time
   'service_stopped', // stopped: a user has stopped the service. This reason has no message
   'answered_worse', // stopped: the canaries serve requests worse than the stable tasks
   'awaits_image', // the image pull failed, and the task waits for a copy from another node

@@ -26,6 +26,8 @@ export const createEmptyNetworkChanges = (): NetworkChanges => ({
   remove_certificates: [],
   update_lost: [],
   remove_lost: [],
+  update_stopping: [],
+  remove_stopping: [],
 });
 
 /** Merges the messages into which a manager has split a full set of records. Each record occurs in only one of them. */
@@ -51,5 +53,7 @@ export function mergeNetworkChanges(parts: readonly NetworkChanges[]): NetworkCh
     remove_certificates: parts.flatMap((part) => part.remove_certificates),
     update_lost: parts.flatMap((part) => part.update_lost),
     remove_lost: parts.flatMap((part) => part.remove_lost),
+    update_stopping: parts.flatMap((part) => part.update_stopping),
+    remove_stopping: parts.flatMap((part) => part.remove_stopping),
   };
 }

@@ -16,10 +16,11 @@ function firstAction(state: Partial<ClosedServer>, more = {}): string {
     streams: 0,
     ...state,
   };
-  for (let second = 0; ; second++) {
+  for (let second = 0; second < 3_600; second++) {
     const action = decideDrainAction(closed, records, second * 1_000);
     if (action !== 'wait') return `${action} at ${second}`;
   }
+  return 'none';
 }
 const [LAST, LOST] = [{ update_targets: [] }, { update_lost: [{ key: 't1' }] }];
 
@@ -42,4 +43,26 @@ test('drain: if a reset has no effect, only the requests of a lost task are ende
   assert.equal(firstAction({}, LOST), 'reset at 0');
   assert.equal(firstAction({ resetAt: 0 }, LOST), 'shutdown at 1');
   assert.equal(firstAction({ resetAt: 0 }), 'shutdown at 120');
+});
+
+const [STOPPING, DRAINING] = [
+  { update_stopping: [{ key: 't1' }] },
+  { update_stopping: [{ key: 't1', is_draining: true }] },
+];
+
+test('drain: only a draining task has its time from the last progress, even while its successor restarts', () => {
+  assert.equal(firstAction({ progressAt: 300_000 }, DRAINING), 'reset at 420');
+  assert.equal(firstAction({ progressAt: 300_000 }, { ...DRAINING, ...LAST }), 'reset at 420');
+  assert.equal(firstAction({ progressAt: 300_000 }, STOPPING), 'reset at 120');
+});
+
+test('drain: a task that awaits its signal gets it while its streams are open', () => {
+  assert.equal(firstAction({ streams: 1 }, STOPPING), 'release at 30');
+  assert.equal(firstAction({ streams: 1 }, { ...STOPPING, ...LAST }), 'release at 0');
+  assert.equal(firstAction({ open: 2, streams: 1 }, STOPPING), 'abandon at 120');
+});
+
+test('drain: the streams of a released task are closed for it only while visitors wait', () => {
+  assert.equal(firstAction({ streams: 1, releasedAt: 0 }, { ...STOPPING, ...LAST }), 'shutdown at 5');
+  assert.equal(firstAction({ streams: 1, releasedAt: 0 }, DRAINING), 'none');
 });

@@ -15,6 +15,7 @@ import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin } from '../../lib/timeout.js';
 import type { RequestTotals } from '../../model/route/calls.js';
+import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -72,8 +73,7 @@ export class Haproxy implements LoadedProxy {
    */
   #blockingFirewall: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
-  /** The last reported ids of the removed tasks that still have open requests. */
-  #drainingTaskIds: readonly string[] = [];
+  #reportedRequests: OpenRequests = { task_ids: [], long_task_ids: [], cut_task_ids: [] };
 
   constructor(host: ProxyHost, records: ProxyRecords, events: ProxyEvents) {
     const { signal } = this.#stop;
@@ -220,10 +220,10 @@ export class Haproxy implements LoadedProxy {
   }
 
   #reportOpenRequests(): void {
-    const taskIds = this.#workerController.listDrainingTasks();
-    if (isDeepStrictEqual(taskIds, this.#drainingTaskIds)) return;
-    this.#drainingTaskIds = taskIds;
-    this.#events.onOpenRequests(taskIds);
+    const requests = this.#workerController.listOpenRequests();
+    if (isDeepStrictEqual(requests, this.#reportedRequests)) return;
+    this.#reportedRequests = requests;
+    this.#events.onOpenRequests(requests);
   }
 
   #reportStatus(): void {

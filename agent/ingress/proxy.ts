@@ -6,6 +6,7 @@ import type { RequestTotals } from '../../model/route/calls.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -46,7 +47,7 @@ export interface ProxyEvents {
    * Called when the set of removed tasks that still have open requests has changed. The agent reports them to the
    * managers.
    */
-  onOpenRequests: (taskIds: readonly string[]) => void;
+  onOpenRequests: (requests: OpenRequests) => void;
   /** Called with the request log lines of a service's routes. Their timestamps only increase. */
   onRequests: (
     service: Pick<LogOrigin, 'service_id' | 'service_name' | 'stack'>,

@@ -14,6 +14,7 @@ import type { ProxyRecord } from '../../proto/gen/swarm/v1/ProxyRecord.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { ServedCertificate } from '../../proto/gen/swarm/v1/ServedCertificate.js';
+import type { StoppingTarget } from '../../proto/gen/swarm/v1/StoppingTarget.js';
 import {
   hostCheck,
   pageCheck,
@@ -73,6 +74,7 @@ export class ProxyRecords {
   readonly #targets = new RecordTable(validateTarget);
   readonly #certificates = new RecordTable(validateCertificate);
   readonly #tasksOnDownNodes = new RecordTable((record: LostTarget) => record);
+  readonly #stoppingTasks = new RecordTable((record: StoppingTarget) => record);
   #servicesById = new Map<string, RoutedService>();
   #unreachableTaskIds: ReadonlySet<string> = new Set();
   #sourceAddress = '';
@@ -98,6 +100,7 @@ export class ProxyRecords {
       hasNewServices,
       this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
       this.#tasksOnDownNodes.apply(changes.update_lost, changes.remove_lost, kind),
+      this.#stoppingTasks.apply(changes.update_stopping, changes.remove_stopping, kind),
       this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
       this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
     ];
@@ -173,6 +176,10 @@ export class ProxyRecords {
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {
     return this.#tasksOnDownNodes;
+  }
+  /** The tasks that await their signal, by task id. */
+  get stopping(): ReadonlyMap<string, StoppingTarget> {
+    return this.#stoppingTasks;
   }
   /** The ids of the tasks that this node cannot reach. */
   get avoided(): ReadonlySet<string> {

@@ -24,6 +24,13 @@ export interface WorkerCounts {
   rows: readonly StatsRow[];
   /** The held and lost requests. Undefined if the worker's version or configuration is too old to count them. */
   outcomes?: BackendOutcomes;
+  cuts?: readonly CutRequests[];
+}
+
+/** Requests that ran out of time at a task that had to stop. */
+export interface CutRequests {
+  backend: string;
+  count: number;
 }
 
 interface RequestSums {
@@ -49,6 +56,8 @@ export class RequestCounter {
   #periodStart: Millis;
   /** Held and lost requests, by service id. These counts are cumulative: a new period does not reset them. */
   readonly #disruptions = new Map<string, Required<DisruptionCounts>>();
+  /** Cut requests, by service id. These are cumulative too. */
+  readonly #cutCounts = new Map<string, number>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
     this.#records = records;
@@ -66,8 +75,12 @@ export class RequestCounter {
   /** Adds one reading of all workers. */
   add(workers: readonly WorkerCounts[]): void {
     for (const [serviceId, counted] of this.#disruptions) this.#disruptions.set(serviceId, { ...counted, waiting: 0 });
-    for (const { rows, outcomes } of workers) {
+    for (const { rows, outcomes, cuts = [] } of workers) {
       for (const [backend, delta] of outcomes ?? rows.map(estimateDisruptions)) this.#addDisruptions(backend, delta);
+      for (const { backend, count } of cuts) {
+        const { serviceId } = parseBackendName(backend);
+        this.#cutCounts.set(serviceId, (this.#cutCounts.get(serviceId) ?? 0) + count);
+      }
       this.#addRows(rows);
     }
   }
@@ -101,7 +114,8 @@ export class RequestCounter {
   getRecentTotals(serviceId: string): RequestTotals {
     const sums = createEmptySums();
     for (const period of [this.#previousPeriod, this.#currentPeriod]) addTo(sums, period.get(serviceId)?.all ?? {});
-    return { ...clampTotals(sums), disrupted: this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS };
+    const cut = this.#cutCounts.get(serviceId);
+    return { ...clampTotals(sums), disrupted: this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS, ...(cut && { cut }) };
   }
 
   /** Ends the current period, and returns its samples. */
@@ -126,7 +140,8 @@ export class RequestCounter {
         ...(withCanaries.has(serviceId) ? [toSample(true, canaries)] : []),
       ];
     });
-    for (const id of this.#disruptions.keys()) if (!this.#records.services.has(id)) this.#disruptions.delete(id);
+    for (const counts of [this.#disruptions, this.#cutCounts])
+      for (const id of counts.keys()) if (!this.#records.services.has(id)) counts.delete(id);
     this.#previousPeriod = this.#currentPeriod;
     this.#currentPeriod = new Map();
     this.#canaryServiceIds = new Map();

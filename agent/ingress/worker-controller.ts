@@ -14,12 +14,15 @@ import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import type { RequestTotals } from '../../model/route/calls.js';
+import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
 import type { CommandRunner } from '../network/commands.js';
 import { resetConnections, type TaskConnection } from './reset-connections.js';
 import { ProxyConfigApplier } from './config-applier.js';
+import { measureIdleTime } from './connection-progress.js';
 import type { HaproxyControl } from './container-manager.js';
+import { hasLongRequests, type ClosedServer } from './drain.js';
 import type { ProxyFolder } from './folder.js';
 import { WORKER_SOCKET } from './paths.js';
 import type { ProxyEvents } from './proxy.js';
@@ -101,11 +104,19 @@ export class WorkerController implements HaproxyControl {
     await this.#mutex.run(() => Promise.resolve());
   }
 
-  /** Returns the ids of the removed tasks that a worker still uses, and of the services that still need a dependency. */
-  listDrainingTasks(): string[] {
-    const { proxy, targets } = this.#options.records;
-    const inUse = proxy ? this.#workers.all.flatMap((worker) => [...worker.listTasksInUse()]) : [];
-    return [...new Set(inUse.filter((taskId) => !targets.has(taskId))), ...this.#busyServiceIds].sort();
+  /** Returns the removed tasks that a worker still uses, and the services that still need a dependency. */
+  listOpenRequests(): OpenRequests {
+    const { records, clock } = this.#options;
+    const workers = records.proxy ? this.#workers.all : [];
+    const toIdList = (ids: string[]): string[] => [...new Set(ids)].filter((id) => !records.targets.has(id)).sort();
+    const closedServers = workers.flatMap((worker) => [...worker.closedServers]);
+    const listStopping = (test: (closed: ClosedServer) => boolean): string[] =>
+      toIdList(closedServers.filter(test).map(({ server }) => server.taskId)).filter((id) => records.stopping.has(id));
+    return {
+      task_ids: toIdList([...workers.flatMap((worker) => [...worker.listTasksInUse()]), ...this.#busyServiceIds]),
+      long_task_ids: listStopping((closed) => hasLongRequests(closed, clock.monotonic())),
+      cut_task_ids: listStopping(({ isCut }) => isCut === true),
+    };
   }
 
   collectStats(): Promise<void> {
@@ -175,14 +186,18 @@ export class WorkerController implements HaproxyControl {
       this.#failure = hasCode(error, 'PROXY_GONE') ? '' : getErrorMessage(error);
     }
     await this.#workers.forEach((worker) =>
-      worker.drain(records, (connections) => this.#resetConnections(connections)),
+      worker.drain(records, {
+        reset: (connections) => this.#resetConnections(connections),
+        measureIdleTime: (task) => this.#measureIdleTime(task),
+      }),
     );
     this.#busyServiceIds = await this.#findBusyServices();
     onReconciled();
     if (delay === undefined) return 'idle';
     const untilReload = (this.#configApplier.reloadAt ?? Infinity) - clock.monotonic();
-    if (untilReload > 0)
-      return Math.min(delay, untilReload, this.listDrainingTasks().length > 0 ? DRAIN_POLL_INTERVAL : delay);
+    // A draining task may take minutes, and nobody waits for it.
+    const isStopAwaited = this.listOpenRequests().task_ids.some((id) => !records.stopping.get(id)?.is_draining);
+    if (untilReload > 0) return Math.min(delay, untilReload, isStopAwaited ? DRAIN_POLL_INTERVAL : delay);
     // Queued separately, so that callers who wait for this pass do not wait for the reload.
     void this.#mutex.run(() => this.#reload());
     return 0;
@@ -203,6 +218,14 @@ export class WorkerController implements HaproxyControl {
     await resetConnections(commands, records.source, connections).catch((error: unknown) =>
       log.warn({ err: getErrorMessage(error) }, 'cannot reset connections to tasks'),
     );
+  }
+
+  async #measureIdleTime(task: TaskConnection): Promise<Millis> {
+    const { records, commands, log } = this.#options;
+    return measureIdleTime(commands, records.source, task).catch((error: unknown) => {
+      log.warn({ err: getErrorMessage(error) }, 'cannot tell whether the requests of a task make progress');
+      return Infinity;
+    });
   }
 
   async #reload(): Promise<void> {

@@ -6,7 +6,7 @@
  * Each HAProxy server is a task. A "closed" server is in maintenance mode: it gets no new requests, and is drained.
  * While a service has no task, its backend "holds" requests, that is, lets them wait in its backup server WAITING_ROOM.
  */
-import type { Clock } from '../../lib/clock.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { TaskConnection } from './reset-connections.js';
@@ -21,11 +21,11 @@ import {
   type StatsRow,
 } from './command-output.js';
 import { diffSetups, formatServerPath, type SetupDiff } from './setup-diff.js';
-import { decideDrainAction, type ClosedServer, type DrainRecords } from './drain.js';
+import { decideDrainAction, delaysStop, needsProgressCheck, type ClosedServer, type DrainRecords } from './drain.js';
 import { fitToExistingBackends, withoutObsoleteServers } from './fit.js';
 import { parseOutcomes, SHOW_OUTCOMES, subtractOutcomes, type BackendOutcomes } from './outcomes.js';
 import { HOLDS_FILE, toContainerPath, getRouteMapFile } from './paths.js';
-import type { WorkerCounts } from './request-counts.js';
+import type { CutRequests, WorkerCounts } from './request-counts.js';
 import { STREAMS_TABLE } from './settings-file.js';
 import { HANDED_OVER_VARIABLE, parseBackendName, parseServerName, type WorkerSetup } from './setup.js';
 import type { SendCommand } from './socket.js';
@@ -37,6 +37,12 @@ const COMMAND_LINE_MAX = 8_000;
 /** The flags by which `show stat` selects the types of rows. */
 const [BACKEND_ROWS, SERVER_ROWS] = [2, 4];
 
+/** The proxy's connections to tasks, as the kernel knows them. Neither function rejects. */
+export interface KernelConnections {
+  reset(connections: TaskConnection[]): Promise<void>;
+  measureIdleTime(task: TaskConnection): Promise<Millis>;
+}
+
 export class HaproxyWorker {
   readonly certificates: WorkerCertificates;
   readonly #sendToMaster: SendCommand;
@@ -47,6 +53,8 @@ export class HaproxyWorker {
   #setup: WorkerSetup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
   /** The servers that are being drained, by "backend/server". */
   readonly #closedServers = new Map<string, ClosedServer>();
+  /** The requests that have run out of time since the last `takeCounts`. */
+  readonly #cuts: CutRequests[] = [];
   #isHandedOver = false;
   /**
    * The last reading of the counters of requests that were held, or that the proxy itself has failed. Undefined if this
@@ -85,15 +93,15 @@ export class HaproxyWorker {
     return this.#setup;
   }
 
-  /**
-   * Returns the ids of the tasks that may get requests, or whose stop must still wait for open requests. A closed
-   * server `isReleased` once its task may stop despite them.
-   */
+  get closedServers(): Iterable<ClosedServer> {
+    return this.#closedServers.values();
+  }
+
+  /** Returns the ids of the tasks that may get requests, or whose stop must still wait for open requests. */
   *listTasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield parseServerName(server).taskId;
-    for (const { server, open, isReleased } of this.#closedServers.values())
-      if (open > 0 && !isReleased) yield server.taskId;
+    for (const closed of this.#closedServers.values()) if (delaysStop(closed)) yield closed.server.taskId;
   }
 
   /**
@@ -135,19 +143,20 @@ export class HaproxyWorker {
     );
   }
 
-  /**
-   * Takes the next step of draining for each closed server. The step `release` lets the server's task stop despite its
-   * open requests, `reset` also resets its connections in the kernel, `shutdown` closes them in HAProxy, and `delete`
-   * removes the server. `records` has what the managers have sent about the tasks, such as which are lost.
-   */
-  async drain(records: DrainRecords, reset: (connections: TaskConnection[]) => Promise<void>): Promise<void> {
+  /** Takes the next `DrainAction` for each closed server. */
+  async drain(records: DrainRecords, kernel: KernelConnections): Promise<void> {
     await this.#countOpenRequests();
     const now = this.#clock.monotonic();
+    for (const closed of this.#closedServers.values())
+      if (needsProgressCheck(closed, records, now))
+        closed.progressAt = now - (await kernel.measureIdleTime(closed.server));
     const serversByAction = groupBy([...this.#closedServers], ([, closed]) => decideDrainAction(closed, records, now));
-    const overdue = new Map(serversByAction.get('reset'));
-    await reset(await this.#listConnections(overdue, records));
-    for (const closed of overdue.values()) closed.resetAt = now;
-    for (const [, closed] of [...overdue, ...(serversByAction.get('release') ?? [])]) closed.isReleased = true;
+    const toReset = new Map(serversByAction.get('reset'));
+    await kernel.reset(await this.#listConnections(toReset, records));
+    for (const closed of toReset.values()) closed.resetAt = now;
+    const overdue = [...toReset, ...(serversByAction.get('abandon') ?? [])];
+    for (const [, closed] of overdue) if (!records.lost.has(closed.server.taskId)) this.#countCutRequests(closed);
+    for (const [, closed] of [...overdue, ...(serversByAction.get('release') ?? [])]) closed.releasedAt ??= now;
     await this.#runCommands(
       (serversByAction.get('shutdown') ?? []).map(([serverKey]) => `shutdown sessions server ${serverKey}`),
     );
@@ -176,14 +185,19 @@ export class HaproxyWorker {
   async takeCounts(): Promise<WorkerCounts> {
     const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS, `; ${this.#commandPrefix}clear counters all`);
     const before = this.#lastOutcomeCounters;
-    if (!before) return { rows };
+    if (!before) return { rows, cuts: this.#cuts.splice(0) };
     const current = await this.#readOutcomeCounters().catch((error: unknown) => {
       // The rows of a worker that has just exited still count.
       if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
       throw error;
     });
     this.#lastOutcomeCounters = current ?? before;
-    return { rows, outcomes: current ? subtractOutcomes(current, before) : new Map() };
+    return { rows, cuts: this.#cuts.splice(0), outcomes: current ? subtractOutcomes(current, before) : new Map() };
+  }
+
+  #countCutRequests(closed: ClosedServer): void {
+    if (!closed.isCut) this.#cuts.push({ backend: closed.backend, count: closed.open - (closed.streams ?? 0) });
+    closed.isCut = true;
   }
 
   async #readOutcomeCounters(): Promise<BackendOutcomes | undefined> {

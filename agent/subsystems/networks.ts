@@ -50,7 +50,7 @@ export class NetworkSubsystem {
     this.controller = this.#createController();
     this.proxy = options.proxy?.({
       onStatus: onChange,
-      onOpenRequests: (taskIds) => this.sessionHandler.reportOpenRequests(taskIds),
+      onOpenRequests: (requests) => this.sessionHandler.reportOpenRequests(requests),
       onRequests: (service, lines) => logKeeper?.addRequests(service, lines),
     });
     this.sessionHandler = new NetworkSessionHandler({ networks: this.controller, proxy: this.proxy, clock, send });

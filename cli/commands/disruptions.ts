@@ -27,16 +27,22 @@ export async function runAndReportDisruptions(
   const code = await change();
   if (code === exitCodes.interrupted) return code;
   const formatRequests = (count: number): string => `${count} ${pluralize(count, 'request')}`;
-  for (const { service, held, lost, hasWaiting, uncounted } of await collectDisruptions()) {
+  for (const { service, held, lost, cut, hasWaiting, uncounted } of await collectDisruptions()) {
     const uncountedNote = uncounted > 0 ? ` (not counted on ${uncounted} ${pluralize(uncounted, 'node')})` : '';
     const suffix = uncountedNote + (hasWaiting ? '. Other held requests still wait for an answer' : '');
+    if (cut > 0)
+      app.warn([
+        `${service} had ${formatRequests(cut)} cut, since an old task had to stop before the end of the transfer. For more time, raise stop_grace_period above the longest request`,
+      ]);
     if (lost > 0) {
       const heldNote = held > 0 ? `. The proxy held and then served ${held} more` : '';
       app.warn([
         `${service} lost ${formatRequests(lost)} during this change, since no task answered${heldNote}${suffix}`,
       ]);
-    } else if (!quiet)
-      app.io.err(`The proxy held ${formatRequests(held)} while ${service} restarted, and lost none${suffix}\n`);
+    } else if (!quiet && (held > 0 || hasWaiting)) {
+      const lostNote = cut > 0 ? '' : ', and lost none';
+      app.io.err(`The proxy held ${formatRequests(held)} while ${service} restarted${lostNote}${suffix}\n`);
+    }
   }
   return code;
 }

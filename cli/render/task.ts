@@ -1,6 +1,7 @@
 /** The rows and columns of task lists, such as `swarm service ps`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
+import { isDraining } from '../../model/route/drain.js';
 import { isRunningButNotReady } from '../../model/task/readiness.js';
 import {
   capitalize,
@@ -74,9 +75,14 @@ function formatImage(task: Task, trunc: boolean): string {
   return trunc ? formatFamiliarImage(image) : image;
 }
 
-function formatCurrentState({ status }: Task, now: Millis): string {
-  const since = parseTime(status.timestamp);
-  const state = isRunningButNotReady({ status }) ? 'Not ready' : capitalize(status.state);
+function formatCurrentState(task: Task, now: Millis): string {
+  const { status, draining } = task;
+  if (draining && isDraining(task)) return formatStateSince('Draining', draining.since, now);
+  return formatStateSince(isRunningButNotReady(task) ? 'Not ready' : capitalize(status.state), status.timestamp, now);
+}
+
+function formatStateSince(state: string, timestamp: string, now: Millis): string {
+  const since = parseTime(timestamp);
   return Number.isNaN(since) ? state : `${state} ${formatHumanDuration(now - since).toLowerCase()} ago`;
 }
 

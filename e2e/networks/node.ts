@@ -94,7 +94,7 @@ const proxy = new ProxyOnDemand(
   { nodeId, proxyDir: '/run/proxy', engine, commands, clock, random, log },
   {
     onStatus: () => undefined,
-    onOpenRequests: (taskIds) => (open = taskIds),
+    onOpenRequests: ({ task_ids }) => (open = task_ids),
     onRequests: ({ service_name }, lines) =>
       logged.push(...lines.map(({ data }) => `${service_name} ${data.toString()}`)),
   },

@@ -40,6 +40,7 @@ export async function deadlineTests(t: TestContext, it: ProxyStage): Promise<voi
       agent.destroy();
       browser.close();
       assert.deepEqual(answers, [502, 502, 502, 502]);
+      assert.equal((await it.countRequests('long')).cut, 4);
       assert.ok((await it.state()).open.includes('longer.c'));
       it.site('c').say('release');
       assert.match((await patient).body, /last/);

@@ -140,8 +140,11 @@ export class ProxyStage {
     return all.filter(({ service_id: id }) => id === service);
   }
 
+  countRequests(serviceId: string): Promise<RequestTotals> {
+    return this.stage.node('h1').ask({ do: 'latest', serviceId });
+  }
   async countDisrupted(serviceId: string): Promise<DisruptionCounts> {
-    return must((await this.stage.node('h1').ask<RequestTotals>({ do: 'latest', serviceId })).disrupted, 'its counts');
+    return must((await this.countRequests(serviceId)).disrupted, 'its counts');
   }
 
   shell(script: string): Promise<string> {

@@ -100,11 +100,14 @@ export class Visitor {
     return name;
   }
 
-  /** Opens a connection that leaves HTTP as a WebSocket does. Returns a function that has a word sent back. */
+  /**
+   * Opens a connection that leaves HTTP as a WebSocket does. Returns a function that has a word sent back.
+   * `closed` resolves to the code of the close frame, which is 1006 if there was none, as in browsers.
+   */
   async webSocket(
     host: string,
     more: Visit['headers'] = {},
-  ): Promise<{ echo: (word: string) => Promise<string>; close: () => void; closed: Promise<void> }> {
+  ): Promise<{ echo: (word: string) => Promise<string>; close: () => void; closed: Promise<number> }> {
     const headers = {
       ...more,
       host,
@@ -120,7 +123,9 @@ export class Visitor {
         socket.once('data', (data: Buffer) => resolve(data.toString())).write(word, (error) => error && resolve(''));
         socket.once('close', () => resolve(''));
       });
-    const closed = new Promise<void>((resolve) => socket.resume().on('close', () => resolve()));
+    let code = 1006;
+    socket.on('data', (data: Buffer) => void (data[0] === 0x88 && (code = data.readUInt16BE(2))));
+    const closed = new Promise<number>((resolve) => socket.on('close', () => resolve(code)));
     return { echo, close: () => socket.destroy(), closed };
   }
 

@@ -35,6 +35,11 @@ export const routeLimits = {
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
   /**
+   * Milliseconds for which a replaced task keeps requests that make progress. It holds its reservations meanwhile, and
+   * runs an old version.
+   */
+  route_transfer_ms_max: 600_000,
+  /**
    * Milliseconds for which a proxy holds the requests of a service without a task. Load balancers commonly wait as
    * long.
    */

@@ -272,6 +272,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     excused: task.excused,
     move_failure: task.move_failure,
     awaited_member: task.awaited_member,
+    draining: task.draining,
     expects_image: task.expects_image,
     data_epoch: task.data_epoch,
     data_switch: task.data_switch,

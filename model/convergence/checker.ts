@@ -12,6 +12,7 @@ import { isJob } from '../service/mode.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
 import { isUpdateDeferred, isUpdating } from '../service/update-state.js';
 import { isDesiredToRun, isTerminal } from '../task/state.js';
+import { isDraining } from '../route/drain.js';
 import { isUpToDate } from '../task/up-to-date.js';
 import { failStuckServices } from './blocked.js';
 import { evaluateConvergence, listSlotErrors } from './converge.js';
@@ -192,7 +193,8 @@ export function describeServiceWait(observed: ObservedState, service: Service): 
   const taskOnDownNode = desired.find((task) => isOnDownNode(observed, task));
   if (taskOnDownNode) return `waiting for a task${formatLocation(taskOnDownNode)}, which is down`;
   const stopping = active.find(
-    (task) => !isDesiredToRun(task) && task.status.state === 'running' && !isOnDownNode(observed, task),
+    (task) =>
+      !isDesiredToRun(task) && task.status.state === 'running' && !isDraining(task) && !isOnDownNode(observed, task),
   );
   if (stopping) return `waiting for an old task${formatLocation(stopping)} to stop`;
   const upToDate = desired.filter((task) => isUpToDate(task, service, observed.nodes));

@@ -1,7 +1,7 @@
 /**
  * Decides whether a service has reached its desired state. A service has converged when every desired task runs the
- * current specification, no other task of the service runs, and no update is in progress. The caller checks that the
- * verdict stays stable for a short time.
+ * current specification, no other task of the service runs unless it is draining, and no update is in progress. The
+ * caller checks that the verdict stays stable for a short time.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { isUpdateOnlyMonitoring } from '../service/update-state.js';
@@ -9,6 +9,7 @@ import { compareStates, isTerminal, isDesiredToRun } from '../task/state.js';
 import { isUpToDate, type NodeGetter } from '../task/up-to-date.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
 import { getTaskReason } from '../reasons.js';
+import { isDraining } from '../route/drain.js';
 import { isInCanaryTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { getApparentState, isRunningAndReady } from '../task/readiness.js';
@@ -58,7 +59,10 @@ export function evaluateConvergence(
   const running = slots.filter((slot) => bySlot.get(slot)?.running).length;
   const countedIds = new Set([...bySlot.values()].map(({ best }) => best.id));
   const hasSurplusTasks = relevantTasks.some(
-    (task) => task.status.state === 'running' && !(countedIds.has(task.id) && slots.includes(getSlotKey(task))),
+    (task) =>
+      task.status.state === 'running' &&
+      !isDraining(task) &&
+      !(countedIds.has(task.id) && slots.includes(getSlotKey(task))),
   );
   const update = summarizeUpdate(
     endsEarly && isUpdateOnlyMonitoring(service) ? { ...service, update_status: null } : service,

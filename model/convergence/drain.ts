@@ -2,6 +2,7 @@
 import { formatCount } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { explainMemberWait, FORCE_DRAIN_ADVICE } from '../disruption/member-wait.js';
+import { isDraining } from '../route/drain.js';
 import { formatTaskName } from '../task/name.js';
 import { isTerminal, isDesiredToRun } from '../task/state.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -58,6 +59,8 @@ function describeDrainWait(
   getNodeName: (nodeId: string) => string,
   deadline: string,
 ): string | undefined {
+  if (isDraining(task))
+    return `it was replaced, and finishes its open requests${deadline && `, at the latest by ${deadline}`}`;
   if (!isDesiredToRun(task)) return 'is being stopped';
   if (task.move_failure !== '') return `it stays, since its replacement could not run: ${task.move_failure}`;
   if (task.awaited_member) return `it waits for ${explainMemberWait(task.awaited_member, FORCE_DRAIN_ADVICE)}`;

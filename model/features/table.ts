@@ -222,6 +222,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
   { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
   { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
+  { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */
@@ -361,6 +362,8 @@ export const REPLACEMENTS_LEVEL = 20;
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a task says that the other users of its tmpfs volumes may be moved to its node. */
 export const TMPFS_GROUPS_LEVEL = 22;
+/** From this level on, a replaced task may be draining. An older manager would stop it at the usual time. */
+export const DRAINING_LEVEL = 22;
 /**
  * From this level on, a specification says whether its update order (start-first or stop-first) was chosen by the user,
  * or is a default.

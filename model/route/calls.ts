@@ -7,6 +7,8 @@ import type { RequestTally } from '../usage/requests.js';
 export interface RequestTotals extends Pick<RequestTally, 'requests' | 'errors'> {
   /** Counted since swarmd started. Nodes older than version 0.17.0 omit it. */
   disrupted?: DisruptionCounts;
+  /** Requests that ran out of time at a task that had to stop, counted since swarmd started. Omitted if 0. */
+  cut?: number;
 }
 /** Requests that arrived while a service had no task. The proxy holds (queues) them until a task is back. */
 export interface DisruptionCounts {

@@ -5,6 +5,7 @@
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
+import { isTerminal } from '../task/state.js';
 import { getMaxStopGracePeriod } from '../service/defaults.js';
 
 /** A long stop grace period suggests that requests may take long, so it extends the drain timeout. */
@@ -18,6 +19,13 @@ export const getServiceDrainTimeout = ({ task_template }: ServiceSpec): Millis =
  * field. It then reads as 0, which results in the default timeout.
  */
 export const decodeDrainTimeout = ({ drain }: { drain: Nanos }): Millis => computeDrainTimeout(nanosToMillis(drain));
+
+/**
+ * Whether the task was replaced, and runs on for the sake of its open requests. Whatever waits for old tasks to stop
+ * must leave it out, or be a reason for the leader to end its draining.
+ */
+export const isDraining = ({ draining, status }: Pick<Task, 'draining' | 'status'>): boolean =>
+  draining !== null && !draining.has_ended && !isTerminal(status.state);
 
 /**
  * Returns the longest time that one of these tasks may need to stop: its grace period, plus the time by which that

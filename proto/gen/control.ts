@@ -415,6 +415,7 @@ import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as 
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
+import type { StoppingTargetInput as _swarm_v1_StoppingTargetInput, StoppingTarget as _swarm_v1_StoppingTarget } from './swarm/v1/StoppingTarget.js';
 import type { StoredUsageBlockInput as _swarm_v1_StoredUsageBlockInput, StoredUsageBlock as _swarm_v1_StoredUsageBlock } from './swarm/v1/StoredUsageBlock.js';
 import type { StoredVariableInput as _swarm_v1_StoredVariableInput, StoredVariable as _swarm_v1_StoredVariable } from './swarm/v1/StoredVariable.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
@@ -424,6 +425,7 @@ import type { SystemImageInput as _swarm_v1_SystemImageInput, SystemImage as _sw
 import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from './swarm/v1/TakeDnsNameRequest.js';
 import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from './swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
+import type { TaskDrainingInput as _swarm_v1_TaskDrainingInput, TaskDraining as _swarm_v1_TaskDraining } from './swarm/v1/TaskDraining.js';
 import type { TaskMoveInput as _swarm_v1_TaskMoveInput, TaskMove as _swarm_v1_TaskMove } from './swarm/v1/TaskMove.js';
 import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm_v1_TaskSample } from './swarm/v1/TaskSample.js';
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
@@ -918,6 +920,7 @@ export interface ProtoGrpcType {
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
+      StoppingTarget: MessageTypeDefinition<_swarm_v1_StoppingTargetInput, _swarm_v1_StoppingTarget>
       StoredUsageBlock: MessageTypeDefinition<_swarm_v1_StoredUsageBlockInput, _swarm_v1_StoredUsageBlock>
       StoredVariable: MessageTypeDefinition<_swarm_v1_StoredVariableInput, _swarm_v1_StoredVariable>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
@@ -927,6 +930,7 @@ export interface ProtoGrpcType {
       TakeDnsNameRequest: MessageTypeDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameRequest>
       TakeDnsNameResponse: MessageTypeDefinition<_swarm_v1_TakeDnsNameResponseInput, _swarm_v1_TakeDnsNameResponse>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
+      TaskDraining: MessageTypeDefinition<_swarm_v1_TaskDrainingInput, _swarm_v1_TaskDraining>
       TaskMove: MessageTypeDefinition<_swarm_v1_TaskMoveInput, _swarm_v1_TaskMove>
       TaskSample: MessageTypeDefinition<_swarm_v1_TaskSampleInput, _swarm_v1_TaskSample>
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>

@@ -240,12 +240,14 @@ import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as 
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
+import type { StoppingTargetInput as _swarm_v1_StoppingTargetInput, StoppingTarget as _swarm_v1_StoppingTarget } from './swarm/v1/StoppingTarget.js';
 import type { StoreIndexInput as _swarm_v1_StoreIndexInput, StoreIndex as _swarm_v1_StoreIndex } from './swarm/v1/StoreIndex.js';
 import type { StoredVariableInput as _swarm_v1_StoredVariableInput, StoredVariable as _swarm_v1_StoredVariable } from './swarm/v1/StoredVariable.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { SystemImageInput as _swarm_v1_SystemImageInput, SystemImage as _swarm_v1_SystemImage } from './swarm/v1/SystemImage.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
+import type { TaskDrainingInput as _swarm_v1_TaskDrainingInput, TaskDraining as _swarm_v1_TaskDraining } from './swarm/v1/TaskDraining.js';
 import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm_v1_TaskSample } from './swarm/v1/TaskSample.js';
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
 import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm_v1_TaskStatus } from './swarm/v1/TaskStatus.js';
@@ -537,12 +539,14 @@ export interface ProtoGrpcType {
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
+      StoppingTarget: MessageTypeDefinition<_swarm_v1_StoppingTargetInput, _swarm_v1_StoppingTarget>
       StoreIndex: MessageTypeDefinition<_swarm_v1_StoreIndexInput, _swarm_v1_StoreIndex>
       StoredVariable: MessageTypeDefinition<_swarm_v1_StoredVariableInput, _swarm_v1_StoredVariable>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       SystemImage: MessageTypeDefinition<_swarm_v1_SystemImageInput, _swarm_v1_SystemImage>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
+      TaskDraining: MessageTypeDefinition<_swarm_v1_TaskDrainingInput, _swarm_v1_TaskDraining>
       TaskSample: MessageTypeDefinition<_swarm_v1_TaskSampleInput, _swarm_v1_TaskSample>
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>
       TaskStatus: MessageTypeDefinition<_swarm_v1_TaskStatusInput, _swarm_v1_TaskStatus>

@@ -65,7 +65,16 @@ export interface TaskSummary {
 }
 
 /** `waiting`: for a node, other services, data, or the end of a restart delay. `lost`: the task's node is down. */
-export type TaskDisplayPhase = 'waiting' | 'starting' | 'running' | 'unready' | 'stopping' | 'lost' | 'failed' | 'done';
+export type TaskDisplayPhase =
+  | 'waiting'
+  | 'starting'
+  | 'running'
+  | 'unready'
+  | 'draining'
+  | 'stopping'
+  | 'lost'
+  | 'failed'
+  | 'done';
 
 export interface TableChange<Row> {
   put: Row[];

@@ -15,11 +15,15 @@ import { until } from '../../lab/run.js';
 import { launchBrowser } from '../../page/browser.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
 import { releaseToShortQueue } from '../../routes/short-queue.js';
+import { beginDownload, beginUpload } from '../../routes/transfers.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Vault } from '../sets/vault.js';
+
+/** More than twice the time that a stopping task has for a request without progress. */
+const TRANSFER_SECONDS = 70;
 
 test('restarts: visitors of a single task see no error', async (t) => {
   const images = await available(t, Promise.all([haproxyImage(), resticImage(), plainAppImage()]));
@@ -112,13 +116,21 @@ test('restarts: visitors of a single task see no error', async (t) => {
     async () => (await visitor.certificate('notes.internal').catch(String)) === 'notes.internal',
   );
 
-  await chapter('a deploy without a volume starts the new task first', () =>
-    unnoticed('blog', async () => assert.doesNotMatch(await deploy('blog'), /held|lost|Warning/)),
-  );
+  // Each transfer has a task of its own, so that none is kept by another's progress. They end during later chapters.
+  const upload = await beginUpload(visitor, 'blog.test', TRANSFER_SECONDS);
+  const webSocket = await visitor.webSocket('blog.test');
+
+  await chapter('a deploy without a volume starts the new task first, and does not wait for an upload', async () => {
+    await unnoticed('blog', async () => assert.doesNotMatch(await deploy('blog'), /held|lost|Warning/));
+    assert.match(await cluster.swarm('stack', 'ps', 'blog'), /Shutdown +Draining /);
+  });
+
+  const uploaded = upload.finish();
+  const download = await beginDownload(visitor, `http://blog.test/download?${TRANSFER_SECONDS}`);
 
   await chapter('a deploy with a volume holds requests, says so, and names the program that ignores SIGTERM', () =>
     unnoticed('notes', async () => {
-      const said = await deploy('notes');
+      const [said] = await Promise.all([deploy('notes'), deploy('blog')]);
       assert.match(said, /The proxy held \d+ requests while notes_web restarted, and lost none/);
       assert.match(said, /notes_web: its program did not exit on SIGTERM, and was killed after 10s/);
     }),
@@ -129,6 +141,8 @@ test('restarts: visitors of a single task see no error', async (t) => {
     assert.deepEqual({ served, overflows }, { served: 400, overflows: 0 });
     assert.match(said, /The proxy held 400 requests while httpd restarted, and lost none\n/);
   });
+
+  const stalled = { ...(await beginDownload(visitor, 'http://blog.test/stall')), taskId: taskOf('blog').id };
 
   await chapter('a release that crashes at its start fails, and the one before serves', async () => {
     const breakIt = async (site: string) => assert.equal((await tryDeploy(site, { BROKEN: 1, START_MS: 500 })).code, 1);
@@ -173,6 +187,23 @@ test('restarts: visitors of a single task see no error', async (t) => {
     }
   });
 
+  await chapter(
+    'the transfers have survived the deploys, but for one without progress, which is reported',
+    async () => {
+      assert.deepEqual(await Promise.all([uploaded, download.result, webSocket.closed]), [0, TRANSFER_SECONDS, 1001]);
+      assert.match(String(await stalled.result), /aborted/);
+      await cluster.until(
+        'the old tasks have stopped',
+        () => cluster.tasks('blog_web').filter(({ status }) => status.state === 'running').length === 1,
+      );
+      const { status } = must(
+        cluster.tasks('blog_web').find(({ id }) => id === stalled.taskId),
+        'the task',
+      );
+      assert.match(status.err, /open requests were cut after 30s without progress.*stop_grace_period/);
+    },
+  );
+
   await chapter('a lost host', () => survived('blog', () => lab.cut('h2')).then(() => lab.powerOff('h2')));
 
   await chapter('a deploy with an open WebSocket, a health check every 30 s, and a reload of the proxy', async () => {
@@ -182,6 +213,7 @@ test('restarts: visitors of a single task see no error', async (t) => {
     await unnoticed('notes', () =>
       Promise.all([stopped('notes').then(reload), deploy('notes', {}, { healthcheck }), closed]),
     );
+    assert.equal(await closed, 1001);
   });
 
   await chapter('a stopped service and a crash loop answer 503 at once', async () => {

@@ -11,6 +11,7 @@ import { NO_MESSAGE } from '../../../model/reasons.js';
 import type { FieldViolation } from '../../../proto/check.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { Sample } from '../../../proto/gen/swarm/v1/Sample.js';
+import type { OpenRequests } from '../../../proto/gen/swarm/v1/OpenRequests.js';
 import type { SessionArrival } from '../../../proto/gen/swarm/v1/SessionArrival.js';
 import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDeparture.js';
 import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
@@ -74,14 +75,16 @@ export class SessionHandler {
   }
   /**
    * Handles one message of an agent: task statuses, a resource usage sample, a shutdown notice (`farewell`), the
-   * standalone containers that are `attached` to overlay networks, or the node's description.
+   * standalone containers that are `attached` to overlay networks, its proxy's open requests, or the node's
+   * description.
    */
   handleMessage(session: RegisteredSession, message: AgentMessage): void {
     const { writer, nodes, onSample } = this.#options;
     const { nodeId } = session;
-    const { status_report, sample, farewell, description, attached } = message;
+    const { status_report, sample, farewell, description, attached, open_requests } = message;
     if (!this.#checkPlausibility(session, message)) return;
     if (status_report) this.#endOnError(session, this.#storeStatusReport(session, status_report));
+    else if (open_requests) this.#endOnError(session, this.#storeOpenRequests(open_requests));
     else if (sample) onSample(nodeId, sample);
     else if (farewell) nodes.recordShutdownNotice(nodeId, farewell);
     else if (attached) this.#endOnError(session, writer.writeNodePatch(nodeId, { attached: attached.containers }));
@@ -175,6 +178,13 @@ export class SessionHandler {
       ),
     );
     if (registry.isCurrent(session)) sendToSession(session, { stored: { sequence } });
+  }
+  async #storeOpenRequests({ long_task_ids, cut_task_ids }: OpenRequests): Promise<void> {
+    const { writer, clock } = this.#options;
+    await Promise.all([
+      ...long_task_ids.map((id) => writer.writeRequestFate(id, 'long', clock.now())),
+      ...cut_task_ids.map((id) => writer.writeRequestFate(id, 'cut', clock.now())),
+    ]);
   }
 
   /** Returns whether the message is plausible. If it is not, refuses the node. */

@@ -1,3 +1,4 @@
+import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
@@ -7,6 +8,7 @@ import { parseAddr } from '../../../proto/rpc/address.js';
 import type { AttachedContainer, NodeDescription, NodeStatus, Task, TaskStatus } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { AttachedContainerFilter } from '../../rules/networks/attached-containers.js';
+import { beginDraining, recordCutRequests } from '../../rules/placement/draining.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
 export interface NodePatch {
@@ -16,8 +18,12 @@ export interface NodePatch {
   attached?: AttachedContainer[];
 }
 
+/** What a proxy reports of the open requests of a task that is to stop. */
+type RequestFate = 'long' | 'cut';
+
 type StatusUpdate =
   | { kind: 'task'; nodeId: string; taskId: string; status: TaskStatus }
+  | { kind: 'requests'; taskId: string; fate: RequestFate; now: Millis }
   | { kind: 'node'; nodeId: string; patch: NodePatch };
 
 interface QueueEntry {
@@ -44,13 +50,17 @@ export class StatusWriter {
   }
   /**
    * Resolves when the status, or a later one of the same task, is stored or was dropped by the checks in
-   * `#buildChange`.
+   * `#applyStatus`.
    */
   writeTaskStatus(nodeId: string, taskId: string, status: TaskStatus): Promise<void> {
     const key = `task ${taskId} of ${nodeId}`;
     const queued = this.#queue.get(key)?.update;
     if (queued?.kind === 'task' && !isAtLeast(status.state, queued.status.state)) return this.#enqueue(key, queued);
     return this.#enqueue(key, { kind: 'task', nodeId, taskId, status });
+  }
+  /** Resolves when the task is marked, or needs no mark. */
+  writeRequestFate(taskId: string, fate: RequestFate, now: Millis): Promise<void> {
+    return this.#enqueue(`requests of ${taskId}`, { kind: 'requests', taskId, fate, now });
   }
   /** Resolves when the patch is stored, or the node no longer exists. */
   writeNodePatch(nodeId: string, patch: NodePatch): Promise<void> {
@@ -94,21 +104,33 @@ export class StatusWriter {
   }
   #buildChanges(view: StoreView, entries: readonly QueueEntry[]): StoreChange[] {
     const filter = new AttachedContainerFilter(view);
-    return entries.flatMap(({ update }) => this.#buildChange(view, update, filter) ?? []);
+    // A task's own node and a proxy may both report on it. The second change builds on the first, and replaces it.
+    const tasks = new Map<string, Task>();
+    const changes: StoreChange[] = [];
+    for (const { update } of entries) {
+      if (update.kind === 'node') {
+        const change = buildNodeChange(view, update.nodeId, update.patch, filter);
+        if (change) changes.push(change);
+        continue;
+      }
+      const task = tasks.get(update.taskId) ?? view.tasks.get(update.taskId);
+      const changed =
+        task && (update.kind === 'task' ? this.#applyStatus(task, update) : applyRequestFate(task, update, view));
+      if (changed) tasks.set(changed.id, changed);
+    }
+    for (const object of tasks.values()) changes.push({ action: 'update', kind: 'task', object });
+    return changes;
   }
-  #buildChange(view: StoreView, update: StatusUpdate, filter: AttachedContainerFilter): StoreChange | undefined {
-    if (update.kind === 'node') return buildNodeChange(view, update.nodeId, update.patch, filter);
-    const task = view.tasks.get(update.taskId);
-    if (task && task.node_id !== update.nodeId) {
+  #applyStatus(task: Task, update: { nodeId: string; status: TaskStatus }): Task | undefined {
+    if (task.node_id !== update.nodeId) {
       this.#log.warn(
         { node: update.nodeId, task: task.id, owner: task.node_id },
         "a node reported the status of another node's task",
       );
       return undefined;
     }
-    // Agents may repeat reports. So a report about a removed task, or one that is older than what is stored, is not an
-    // error.
-    if (!task || !isAtLeast(update.status.state, task.status.state)) return undefined;
+    // Agents may repeat reports. So one that is older than what is stored is not an error.
+    if (!isAtLeast(update.status.state, task.status.state)) return undefined;
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;
@@ -122,9 +144,15 @@ export class StatusWriter {
     const status = { ...toShutdownIfRequested(task, update.status), err, reason_code, unheard, awaited_services: [] };
     if (isSameMessage(task.status, status)) return undefined;
     const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // "": the store fills in the current time
-    return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
+    return { ...task, status, oom_killed_at };
   }
 }
+
+const applyRequestFate = (
+  task: Task,
+  { fate, now }: { fate: RequestFate; now: Millis },
+  view: StoreView,
+): Task | undefined => (fate === 'long' ? beginDraining(task, { view, now }) : recordCutRequests(task, view));
 
 /**
  * Returns `reported`, but with the state `shutdown` if the task's exit must not count as a failure, for an update or

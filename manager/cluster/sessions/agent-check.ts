@@ -333,7 +333,13 @@ const agentMessageRule = fields<AgentMessage>({
   ),
   withdrawal_request: anything,
   sample: optional(usageSampleRules),
-  open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),
+  open_requests: optional(
+    fields<OpenRequests>({
+      task_ids: list(id, limits.session_queue_max),
+      long_task_ids: list(id, limits.session_queue_max),
+      cut_task_ids: list(id, limits.session_queue_max),
+    }),
+  ),
 });
 
 function combineChecks<T>(...checks: FieldCheck<T>[]): FieldCheck<T> {

@@ -42,5 +42,6 @@ function withoutManagerFields(task: Task): object {
     move_failure: '',
     relocation: null,
     awaited_member: null,
+    draining: null,
   };
 }

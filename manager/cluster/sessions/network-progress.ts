@@ -46,9 +46,9 @@ export class NetworkAckTracker {
     this.#tasksWithOpenRequests = new Set(taskIds);
     this.#advanceTo(this.#acknowledgedRevision);
   }
-  /** Releases all waiters, because the session has ended. */
-  abandon(): void {
-    this.#tasksWithOpenRequests = new Set();
+  /** Releases the waiters, because the session has ended, except those for the open requests of tasks that `isKept`. */
+  abandon(isKept: (taskId: string) => boolean): void {
+    this.#tasksWithOpenRequests = new Set([...this.#tasksWithOpenRequests].filter(isKept));
     this.#advanceTo(Infinity);
   }
 

@@ -22,6 +22,7 @@ import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { OpenRequests } from '../../../proto/gen/swarm/v1/OpenRequests.js';
 import type { SessionArrival } from '../../../proto/gen/swarm/v1/SessionArrival.js';
 import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDeparture.js';
 import type { SessionEnd } from '../../../proto/gen/swarm/v1/SessionEnd.js';
@@ -98,6 +99,8 @@ interface SessionEntry {
   arrival?: SessionArrival;
   /** The agent's announcement that it is shutting down. */
   shutdownNotice?: Farewell;
+  /** The agent's last report of open requests, if a new leader needs it. */
+  longRequests?: OpenRequests | undefined;
   /** The heartbeat period in the session's last welcome message. */
   period?: Millis;
   /** What the leader is told when the session ends. */
@@ -263,7 +266,7 @@ export class SessionServer {
     const message = truncateAgentTexts(received);
     if (message.hello) return this.#handleHello(entry, message.hello);
     if (message.network_ack) return this.#networks.handleAck(session, message.network_ack);
-    if (message.open_requests) return session.networkAcks.setOpenRequests(message.open_requests.task_ids);
+    if (message.open_requests) return this.#handleOpenRequests(entry, message.open_requests);
     if (message.withdrawal_request) return this.#networks.withdrawNode(session);
     if (message.network_report) {
       const report = message.network_report;
@@ -273,6 +276,13 @@ export class SessionServer {
     if (message.description && arrival) arrival.description = message.description;
     if (message.farewell) entry.shutdownNotice = message.farewell;
     this.#sendToLeader(entry, { agent_message: message });
+  }
+  /** Most requests end within moments, and concern only this manager. The leader stores what becomes of the others. */
+  #handleOpenRequests(entry: SessionEntry, open_requests: OpenRequests): void {
+    const isForLeader = open_requests.long_task_ids.length + open_requests.cut_task_ids.length > 0;
+    entry.longRequests = isForLeader ? open_requests : undefined;
+    if (isForLeader) this.#sendToLeader(entry, { agent_message: { open_requests } });
+    entry.session.networkAcks.setOpenRequests(open_requests.task_ids);
   }
   /**
    * Starts to expect heartbeats at `period`. The agent keeps its earlier period until the welcome message arrives,
@@ -308,9 +318,10 @@ export class SessionServer {
    * missing, but its host answers.
    */
   #announce(entry: SessionEntry): void {
-    const { session, arrival, shutdownNotice } = entry;
+    const { session, arrival, shutdownNotice, longRequests } = entry;
     if (arrival) this.#sendToLeader(entry, { arrival: { ...arrival, continues: session.isStarted } });
     if (shutdownNotice) this.#sendToLeader(entry, { agent_message: { farewell: shutdownNotice } });
+    if (longRequests) this.#sendToLeader(entry, { agent_message: { open_requests: longRequests } });
     if (this.#monitor.isSilent(session.id)) this.#sendToLeader(entry, { busy: { is_busy: true } });
   }
   /** If the link does not work, the message is lost. The agent repeats what matters after the next `welcome`. */

@@ -3,6 +3,7 @@
  * counters (the call `route-answers`).
  * - `held`: requests that had to wait for a task, and were then answered.
  * - `lost`: requests that were answered with 502, 503 or 504.
+ * - `cut`: requests that ran out of time at a task that had to stop.
  * - `waiting`: requests that wait for a task now.
  */
 import { runsProxy } from '../../../model/route/settings.js';
@@ -26,7 +27,8 @@ export async function countDisruptions(
       const counted = counts[index]?.disrupted;
       if (!counted) return [];
       const { held, lost, waiting = 0 } = counted;
-      return { node_id: node.id, service_id, held, lost: Math.max(0, lost), waiting: Math.max(0, waiting) };
+      const cut = counts[index]?.cut ?? 0;
+      return { node_id: node.id, service_id, held, cut, lost: Math.max(0, lost), waiting: Math.max(0, waiting) };
     }),
   );
   return { disruptions, proxies: proxyNodeIds.size };

@@ -57,8 +57,9 @@ const assessSlots = (service: Service, view: StoreView): SlotState[] =>
 
 function assessSlot(slotTasks: readonly Task[], service: Service, view: StoreView): SlotState {
   const tasks = slotTasks.filter((task) => !task.run && !task.prepared_ahead && !isExcludedFromTraffic(task, view));
+  // A task that has drained was not the last to serve, however late it ends.
   const lastEnded = tasks
-    .filter((task) => task.running_since !== '' && !isDesiredToRun(task) && !task.canary)
+    .filter((task) => task.running_since !== '' && !isDesiredToRun(task) && !task.canary && !task.draining)
     .reduce<Task | undefined>((a, b) => (a && a.version.index > b.version.index ? a : b), undefined);
   // Only a program that has listened before is awaited: a worker never listens.
   const hasServed = ({ running_since, status }: Task): boolean =>

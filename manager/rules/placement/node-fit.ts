@@ -16,13 +16,13 @@ export function buildNodeInfoWithout(view: StoreView, node: Node, ids: readonly 
 }
 
 /**
- * Whether the node has room for the task, once the task `leaving`, if given, has left it. The resources of the task's
+ * Whether the node has room for the task, once the `leaving` tasks have left it. The resources of the task's
  * predecessor (`follows` is its id) count as free too.
  */
-export function fitsOnNode(view: StoreView, task: Task, nodeId: string, leaving?: Task): boolean {
+export function fitsOnNode(view: StoreView, task: Task, nodeId: string, ...leaving: Task[]): boolean {
   const node = view.nodes.get(nodeId);
   if (!node) return false;
   return TaskRequirements.forTask(task, view).fits(
-    buildNodeInfoWithout(view, node, [task.id, task.follows, leaving?.id ?? '']),
+    buildNodeInfoWithout(view, node, [task.id, task.follows, ...leaving.map(({ id }) => id)]),
   );
 }

@@ -149,7 +149,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   #isRelevant(event: EventOf<'task'>): boolean {
     if (event.action !== 'update') return event.action === 'remove' && isDesiredToRun(event.object);
     const { old, object: task } = event;
-    if (task.desired_state !== old.desired_state) return true;
+    if (task.desired_state !== old.desired_state || task.draining?.since !== old.draining?.since) return true;
     if (HEALTH_FIELDS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;

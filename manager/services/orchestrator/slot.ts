@@ -13,13 +13,14 @@ import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { computeMaxStopTime } from '../../../model/route/drain.js';
+import { computeMaxStopTime, isDraining } from '../../../model/route/drain.js';
 import { isCompletedInCurrentRun, isJobService, isInCurrentRun } from '../../../model/service/job-runs.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { findOlderDataError } from '../../rules/placement/older-data-requirement.js';
+import { mayRunBesideSuccessors } from '../../rules/placement/draining.js';
 import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
@@ -133,7 +134,7 @@ function createSlotTask(
   { startAfter, prepared }: FillOptions,
 ): void {
   const { view } = plan;
-  const alive = tasks.filter((task) => mayHaveContainer(task, view) && !isStuckStarting(task, service, view));
+  const alive = tasks.filter((task) => delaysSuccessor(task, service, view));
   // The new task takes the place of the serving task, which keeps running until the new one is prepared. A later task
   // may already be stopping.
   const old = alive.findLast((task) => isRunningAsDesired(task, view)) ?? alive.at(-1);
@@ -383,11 +384,7 @@ function findMostAdvanced(tasks: readonly Task[]): Task | undefined {
 function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlot, task: Task): void {
   const { view, now } = plan;
   const stopping = slot.tasks.filter(
-    (other) =>
-      other !== task &&
-      !isDesiredToRun(other) &&
-      mayHaveContainer(other, view) &&
-      !isStuckStarting(other, service, view),
+    (other) => other !== task && !isDesiredToRun(other) && delaysSuccessor(other, service, view),
   );
   /** Even on a node that is down, which may learn of this start before that stop. */
   const onSameNode = slot.tasks.filter(
@@ -410,6 +407,12 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
   const olderData = task.follows !== '' && task.node_id !== '' ? findOlderDataError(task, view) : undefined;
   plan.setDesiredState(task, olderData ? 'shutdown' : 'running', olderData);
 }
+
+/** Whether a later task of the slot must take this task's container into account. */
+const delaysSuccessor = (task: Task, service: Service, view: StoreView): boolean =>
+  mayHaveContainer(task, view) &&
+  !isStuckStarting(task, service, view) &&
+  !(isDraining(task) && mayRunBesideSuccessors(task, service, view));
 
 /** Returns until when a stopping task may delay its successors. */
 export function computeStopDeadline(task: Task, now: Millis): Millis {

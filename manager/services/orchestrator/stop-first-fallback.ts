@@ -11,7 +11,9 @@ import { getTaskReason } from '../../../model/reasons.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
+import { holdsResourcesForDraining, isBlockedByDraining } from '../../rules/placement/draining.js';
 import { STOPPED_FIRST, type ReconcilePlan } from '../../rules/tasks/plan.js';
+import { isOnLostNode } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import type { StoreView } from '../../store/types.js';
 import { stopVoluntarily } from './voluntary-stop.js';
@@ -29,6 +31,7 @@ export function fallBackToStopFirst(plan: ReconcilePlan, service: Service, old: 
   const gapsMax = parallelism === Infinity ? 1 : parallelism;
   if (
     !blocksSuccessor(view, old, successor) ||
+    awaitsDrainingTask(view, successor) ||
     countSlotsWithoutRunningTask(service, view) + plan.stopFirstCount >= gapsMax
   )
     return plan.scheduleWakeup(plan.now + RECHECK_MS);
@@ -43,6 +46,13 @@ function blocksSuccessor(view: StoreView, old: Task, successor: Task): boolean {
   const isOnAnotherNode = successor.node_id !== '' && successor.node_id !== old.node_id;
   return !isOnAnotherNode && fitsOnNode(view, successor, old.node_id, old);
 }
+
+/** Whether an earlier task that is draining has to make room, which costs visitors less than a gap. */
+const awaitsDrainingTask = (view: StoreView, successor: Task): boolean =>
+  [...view.tasks.byService(successor.service_id)].some(
+    (task) =>
+      holdsResourcesForDraining(task) && !isOnLostNode(task, view) && isBlockedByDraining(successor, task, view),
+  );
 
 /** Returns how many slots have no running task, or soon will have none, because their old task stops first. */
 function countSlotsWithoutRunningTask(service: Service, view: StoreView): number {

@@ -13,6 +13,7 @@ import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { servesAsMember } from '../../../model/disruption/availability.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { getUpdateReason, type UpdateMessage } from '../../../model/reasons.js';
+import { isDraining } from '../../../model/route/drain.js';
 import { hasCustomMonitor } from '../../../model/service/monitor.js';
 import { isTraefikRoutingToTasks } from '../../../model/service/traefik.js';
 import {
@@ -153,7 +154,7 @@ function updateNextSlots(
   const limitsOverlap = rules.isStartFirst && isTraefikRoutingToTasks(service.spec.labels);
   let overlapLeft = limitsOverlap ? Math.max(rules.parallelism, Math.ceil(slotProgress.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean =>
-    !isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
+    !isDesiredToRun(task) && task.status.state === 'running' && !isDraining(task) && !isOnLostNode(task, view);
   // If the user lets the update ignore the quorum, a member that cannot start takes no turn. The update would otherwise
   // wait for it forever.
   const isSkippedMember = ({ tasks }: TaskSlot): boolean =>

@@ -10,6 +10,7 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
+import { isDraining } from '../../../model/route/drain.js';
 import { getApparentState } from '../../../model/task/readiness.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../../proto/types.js';
@@ -53,7 +54,8 @@ export class RevisionRecorder extends KeyedLoop {
       const { view } = this.options.store;
       if (event.action !== 'update' || !supportsRevisions(view)) return;
       const { old, object: task } = event;
-      if (getApparentState(old) === getApparentState(task) && old.desired_state === task.desired_state) return;
+      const isSameState = getApparentState(old) === getApparentState(task) && isDraining(old) === isDraining(task);
+      if (isSameState && old.desired_state === task.desired_state) return;
       if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.enqueue(task.service_id);
     },
   };

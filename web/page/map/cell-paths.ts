@@ -41,6 +41,7 @@ function drawOutline({ phase, version }: CellAppearance): string {
       return drawBox(0, corner) + drawBox(1.75, corner);
     case 'starting':
     case 'unready':
+    case 'draining':
     case 'stopping':
       return drawBox(0, corner) + drawBox(1.25, corner, { isUpperHalf: true });
     case 'failed':

@@ -165,6 +165,7 @@ export const TASK_PHASE_STATUSES: Record<TaskDisplayPhase, DisplayStatus> = {
   starting: { tone: 'busy', word: 'Starting' },
   waiting: { tone: 'warn', word: 'Waiting' },
   unready: { tone: 'warn', word: 'Not ready' },
+  draining: { tone: 'idle', word: 'Draining' },
   stopping: { tone: 'idle', word: 'Stopping' },
   done: { tone: 'idle', word: 'Done' },
   failed: { tone: 'bad', word: 'Failed' },

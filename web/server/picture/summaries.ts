@@ -14,6 +14,7 @@ import { isAwaitingPromotion, getCanaryTrafficPercent, isTaskUp } from '../../..
 import { isJob, getJobSize, getServiceMode } from '../../../model/service/mode.js';
 import { countServiceTasks } from '../../../model/service/task-counts.js';
 import { isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { isDraining } from '../../../model/route/drain.js';
 import { isAtLeast, isTerminal, isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import type { Node, PortConfig, Service, Task } from '../../../proto/types.js';
 import type { NodeSummary, TaskDisplayPhase, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
@@ -111,7 +112,7 @@ export function getTaskPhase(task: Task, state: MirrorState): TaskDisplayPhase {
   if (isTerminal(taskState)) return taskState === 'failed' || taskState === 'rejected' ? 'failed' : 'done';
   if (!isAtLeast(taskState, 'assigned')) return isCancelledBeforeAssignment(task) ? 'done' : 'waiting';
   if (isOnLostNode(task, state)) return 'lost';
-  if (!isDesiredToRun(task)) return 'stopping';
+  if (!isDesiredToRun(task)) return isDraining(task) ? 'draining' : 'stopping';
   if (taskState === 'running') return isTaskUp(task) ? 'running' : 'unready';
   // The desired state `ready` means that the task may not start yet. In a crash loop, the replacement task spends most
   // of its time in the restart delay, so it is shown as failed.

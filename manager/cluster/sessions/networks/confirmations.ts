@@ -9,6 +9,7 @@
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
+import { isTaskDraining } from '../../../rules/placement/draining.js';
 import type { StoreView } from '../../../store/types.js';
 import type { AppliedIndexNotifier } from '../index-waiters.js';
 import type { SessionOutbox } from '../session.js';
@@ -50,7 +51,8 @@ export class NetworkConfirmer {
     };
     const onTimeout = (): void => {
       const nodes = [...pendingSessions].map(({ nodeId }) => nodeId);
-      log.warn({ networks: network_ids, nodes }, 'some nodes have not confirmed a change of their networks');
+      if (!task_ids.some((taskId) => isTaskDraining(taskId, view)))
+        log.warn({ networks: network_ids, nodes }, 'some nodes have not confirmed a change of their networks');
       cleanUp();
     };
     const waitForNodes = (): void => {

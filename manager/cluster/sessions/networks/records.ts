@@ -27,6 +27,7 @@ import type { PublishedPort } from '../../../../proto/gen/swarm/v1/PublishedPort
 import type { RouteTarget } from '../../../../proto/gen/swarm/v1/RouteTarget.js';
 import type { RoutedService } from '../../../../proto/gen/swarm/v1/RoutedService.js';
 import type { ServedCertificate } from '../../../../proto/gen/swarm/v1/ServedCertificate.js';
+import type { StoppingTarget } from '../../../../proto/gen/swarm/v1/StoppingTarget.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
 import { listValidAttachedContainers } from '../../../rules/networks/attached-containers.js';
 import { getDataPathPort } from '../../../rules/networks/reserved-ports.js';
@@ -50,7 +51,7 @@ export const PROXY: RecordGroup = 'proxy';
 
 /**
  * For an endpoint, `own` is the variant of `value` that goes to the endpoint's own node, and `isLocal` means that other
- * nodes do not need the endpoint yet. The last five kinds are for the HTTP reverse proxy, and are built elsewhere.
+ * nodes do not need the endpoint yet. The last six kinds are for the HTTP reverse proxy, and are built elsewhere.
  */
 export type ProjectedRecord = { group: RecordGroup } & (
   | { kind: 'endpoints'; value: NetworkEndpoint; own: NetworkEndpoint; isLocal: boolean }
@@ -61,6 +62,7 @@ export type ProjectedRecord = { group: RecordGroup } & (
   | { kind: 'routes'; value: RoutedService }
   | { kind: 'targets'; value: RouteTarget }
   | { kind: 'lost'; value: LostTarget }
+  | { kind: 'stopping'; value: StoppingTarget }
   | { kind: 'certificates'; value: ServedCertificate }
 );
 export type ProjectedRecordKind = ProjectedRecord['kind'];

@@ -18,7 +18,7 @@ import { NodeNetworkCursor } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
 
 const HOST = 'shop.example.com';
-const KINDS = ['proxies', 'routes', 'targets', 'certificates', 'lost'] as const;
+const KINDS = ['proxies', 'routes', 'targets', 'certificates', 'lost', 'stopping'] as const;
 const changesCodec = getCodec<object, NetworkChanges>('NetworkChanges');
 
 type Records = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
@@ -28,6 +28,7 @@ const nothing = (): Records => ({
   targets: new Map(),
   certificates: new Map(),
   lost: new Map(),
+  stopping: new Map(),
 });
 
 function receive(has: Records, sent: NodeNetworkCursor): Records {
@@ -228,4 +229,20 @@ test('route records: no task is expected of a service that is stopped, has no re
   assert.equal(await isExpected(), true);
   await w.setService('web', { mode: { replicated: { replicas: 0 } } });
   assert.equal(await isExpected(), false);
+});
+
+test('proxies learn that a task awaits its signal only once the swarm has the defaults of 0.23', async () => {
+  const { w, n1 } = await world();
+  const setDefaults = (defaults: string): Promise<void> => {
+    const cluster = w.store.view.cluster()!;
+    return w.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
+  };
+  await setDefaults('0.22');
+  const task = w.wanted('web')[0]!;
+  await w.write({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } });
+  assert.equal(n1().stopping.size, 0);
+  await setDefaults('0.23');
+  assert.deepEqual([...n1().stopping.values()], [{ key: task.id, is_draining: false }]);
+  await w.report(w.store.view.tasks.get(task.id)!, 'shutdown');
+  assert.equal(n1().stopping.size, 0);
 });

@@ -4,9 +4,10 @@
  * record's `group` selects the nodes that get it. Pure.
  */
 import { millisToNanos } from '../../../../lib/clock.js';
+import { hasDefault } from '../../../../model/defaults.js';
 import { findSystemImage } from '../../../../model/image/system-images.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { getServiceDrainTimeout } from '../../../../model/route/drain.js';
+import { getServiceDrainTimeout, isDraining } from '../../../../model/route/drain.js';
 import { findFormerSitePem, readSitePemFromSecret } from '../../../../model/route/former-certificate.js';
 import { isWildcard, listHostRoutes, getServedRoutes } from '../../../../model/route/hosts.js';
 import { getMaintenanceHosts, needsRuleSupport } from '../../../../model/route/maintenance.js';
@@ -15,7 +16,7 @@ import { findAcmeAccount, getProxyImage } from '../../../../model/route/settings
 import { readUsersFromSecret } from '../../../../model/route/users.js';
 import { getCanaryTrafficPercent } from '../../../../model/service/canary.js';
 import { isWaitingForPort } from '../../../../model/task/readiness.js';
-import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
+import { isAtLeast, isDesiredToRun, isTerminal } from '../../../../model/task/state.js';
 import type { UserList } from '../../../../proto/gen/swarm/v1/UserList.js';
 import type { Route, Service, Task } from '../../../../proto/types.js';
 import { isTaskExpected } from '../../../rules/disruption/expected-task.js';
@@ -90,10 +91,13 @@ function buildUserLists(routes: readonly Route[], view: StoreView): UserList[] {
 
 /**
  * Returns the address at which proxies reach the task, if it should get requests. `port` is 0, unless the task listens
- * on the port of an earlier version of the route. For a task on a node that is down, returns a `lost` record.
+ * on the port of an earlier version of the route. For a task on a node that is down, returns a `lost` record, and for
+ * one that awaits its signal, a `stopping` record.
  */
 export function buildTargetRecords(task: Task, view: StoreView): ProjectedRecord[] {
   if (isLostTarget(task, view)) return [{ group: PROXY, kind: 'lost', value: { key: task.id } }];
+  if (isStoppingTarget(task, view))
+    return [{ group: PROXY, kind: 'stopping', value: { key: task.id, is_draining: isDraining(task) } }];
   const service = view.services.get(task.service_id);
   const routes = service ? getServedRoutes(service) : [];
   if (!routes.some(leadsToTasks) || !isServing(task, view) || isWaitingForPort(task)) return [];
@@ -118,6 +122,12 @@ const isLostTarget = (task: Task, view: StoreView): boolean =>
   isAtLeast(task.status.state, 'running') &&
   !isTerminal(task.status.state) &&
   isRouted(task, view);
+
+function isStoppingTarget(task: Task, view: StoreView): boolean {
+  if (task.route_ports.length === 0 || isDesiredToRun(task) || task.status.state !== 'running') return false;
+  const cluster = view.cluster();
+  return cluster !== undefined && hasDefault(cluster, 'transfers_survive_deploys') && !isServing(task, view);
+}
 
 /**
  * Whether proxies may have sent requests to the task. `route_ports` are the ports to which its service's routes led

@@ -22,6 +22,7 @@ import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQues
 import type { NetworkAck } from '../../../../proto/gen/swarm/v1/NetworkAck.js';
 import type { ToLeader } from '../../../../proto/gen/swarm/v1/ToLeader.js';
 import type { Task } from '../../../../proto/types.js';
+import { isTaskDraining } from '../../../rules/placement/draining.js';
 import type { Commit, StoreEvent, StoreView } from '../../../store/types.js';
 import type { AppliedIndexNotifier } from '../index-waiters.js';
 import type { SessionOutbox } from '../session.js';
@@ -134,7 +135,8 @@ export class NetworkDistributor {
       for (const { id } of this.#options.view.tasks.byNode(session.nodeId)) this.#withdrawals.cancel(id);
     }
     for (const group of session.networks.groups) this.#subscribe(session, group, false);
-    session.networkAcks.abandon();
+    // The node's proxy outlives the session. The next question about a draining task reaches the node's next session.
+    session.networkAcks.abandon((id) => isTaskDraining(id, this.#options.view));
   }
 
   /** Processes a commit. Returns the sessions that have something to send. */
@@ -243,7 +245,8 @@ export class NetworkDistributor {
     const spec = view.services.get(task.service_id)?.spec;
     const drain = spec ? millisToNanos(getServiceDrainTimeout(spec)) : 0;
     const timeout = computeWithdrawalTimeout({ task_ids: routedIds, drain }, view);
-    return { id: task.id, networkIds, routedIds, drain, linger, timeout, onWithdrawn };
+    const mayWaitLonger = (): boolean => isTaskDraining(task.id, view);
+    return { id: task.id, networkIds, routedIds, drain, linger, timeout, mayWaitLonger, onWithdrawn };
   }
   /**
    * Returns what must be settled before these tasks stop. If sites wait for a task's service, that includes all

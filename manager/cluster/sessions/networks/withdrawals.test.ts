@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { must } from '../../../../lib/assert.js';
 import { limits } from '../../../../lib/limits.js';
-import { makeNetwork, makeService, makeTask } from '../../../../proto/objects.js';
+import { FEATURE_LEVEL } from '../../../../lib/version.js';
+import { isDraining } from '../../../../model/route/drain.js';
+import { makeCluster, makeNetwork, makeService, makeTask } from '../../../../proto/objects.js';
 import type { StoreChange } from '../../../store/types.js';
 import { change, cluster, newNode, type Agent } from '../../../testing/dispatcher.js';
 
@@ -14,14 +17,14 @@ const network: StoreChange = {
     state: { vni: 7, ipam: [{ subnet: '10.0.7.0/24', gateway: '10.0.7.1' }] },
   }),
 };
-const taskOn = (slot: number, route_ports: number[] = []): StoreChange => ({
+const taskOn = (node: number, route_ports: number[] = [], slot = node): StoreChange => ({
   action: 'create',
   kind: 'task',
   object: makeTask({
-    ...{ id: `t${slot}`, service_id: 'web', slot, node_id: `n${slot}`, route_ports },
+    ...{ id: `t${node}`, service_id: 'web', slot, node_id: `n${node}`, route_ports },
     status: { state: 'running' },
     desired_state: 'running',
-    networks: [{ network_id: 'a', addresses: [`10.0.7.${slot + 1}/24`] }],
+    networks: [{ network_id: 'a', addresses: [`10.0.7.${node + 1}/24`] }],
   }),
 });
 
@@ -78,7 +81,8 @@ async function draining(stop_grace_period = 10e9) {
   for (const agent of agents) acknowledge(agent);
   await change(store, 't1', { desired_state: 'shutdown' });
   await clock.advance(100);
-  const open = (...task_ids: string[]) => agents[1].session.receive({ open_requests: { task_ids } });
+  const open = (...task_ids: string[]) =>
+    agents[1].session.receive({ open_requests: { task_ids, long_task_ids: [], cut_task_ids: [] } });
   open('t1', 'other');
   for (const agent of agents) acknowledge(agent);
   const wait = async (seconds: number) => {
@@ -116,5 +120,69 @@ test('a longer grace period lengthens the wait, which still ends with the last r
   open();
   await wait(3);
   assert.ok(isStopped());
+  await dispatcher.stop();
+});
+
+/** t1 was replaced by t2, and the proxy of n2 reports that its requests take long. */
+async function replaced(defaults: string) {
+  const settings = makeCluster({ id: 'c', feature_level: FEATURE_LEVEL, spec: { defaults } });
+  const { dispatcher, store, clock, join } = await cluster(
+    { action: 'create', kind: 'cluster', object: settings },
+    network,
+    taskOn(1, [80]),
+    taskOn(2, [80], 1),
+  );
+  const object = makeService({
+    ...store.view.services.get('web'),
+    spec: { name: 'web', update_config: { order: 'start_first' } },
+  });
+  await store.update(() => [{ action: 'update', kind: 'service', object }]);
+  const agents = [await join('n1'), await join('n2')];
+  await change(store, 't1', { desired_state: 'shutdown' });
+  await clock.advance(100);
+  const report = (task_ids: string[], cut_task_ids: string[] = []): void =>
+    agents[1]?.session.receive({ open_requests: { task_ids, long_task_ids: task_ids, cut_task_ids } });
+  report(['t1']);
+  /** Returns whether the task was told to stop within this time. */
+  const stopsWithin = async (seconds: number): Promise<boolean> => {
+    for (let second = 0; second < seconds; second++) {
+      for (const agent of agents) acknowledge(agent);
+      await clock.advance(1_000);
+    }
+    const sent = agents[0]?.got.flatMap(({ assignments }) => assignments?.update_tasks ?? []) ?? [];
+    return sent.some(({ desired_state }) => desired_state === 'shutdown');
+  };
+  const task = () => must(store.view.tasks.get('t1'), 'the task');
+  return { dispatcher, store, agents, join, report, stopsWithin, task };
+}
+
+test('a replaced task is not told to stop while it drains, also if a node connects again', async () => {
+  const { dispatcher, agents, join, report, stopsWithin, task } = await replaced('0.23');
+  assert.ok(!(await stopsWithin(100)));
+  assert.ok(isDraining(task()));
+  for (const index of [0, 1]) {
+    agents[index]?.session.onClose();
+    agents[index] = await join(`n${index + 1}`);
+    report(['t1']);
+    assert.ok(!(await stopsWithin(100)));
+  }
+  report([], ['t1']);
+  assert.ok(await stopsWithin(3));
+  assert.match(task().status.err, /cut after 30s without progress/);
+  await dispatcher.stop();
+});
+
+test('a node cannot keep a task whose draining has ended', async () => {
+  const { dispatcher, store, stopsWithin, task } = await replaced('0.23');
+  assert.ok(!(await stopsWithin(100)));
+  await change(store, 't1', { draining: { ...must(task().draining, 'its draining'), has_ended: true } });
+  assert.ok(await stopsWithin(46));
+  await dispatcher.stop();
+});
+
+test('with the defaults of 0.22, a replaced task does not drain', async () => {
+  const { dispatcher, stopsWithin, task } = await replaced('0.22');
+  assert.ok(await stopsWithin(46));
+  assert.equal(task().draining, null);
   await dispatcher.stop();
 });

@@ -4,7 +4,7 @@
  * 1. All nodes are told to remove the task from their load balancing.
  * 2. This manager asks the leader whether that change is in force everywhere (a "question").
  * 3. The leader answers once all nodes have confirmed it. For a routed task (one behind the HTTP proxies), the proxies
- *    must also have no open request to it.
+ *    must also have no open request to it. The question has a timeout, and is asked again while the task is draining.
  * 4. SIGTERM follows a moment later, so that connections which are still opening succeed.
  *
  * The state is only in this manager's memory: another manager starts over, and an agent that has received a stop order
@@ -44,6 +44,8 @@ export interface EndpointWithdrawal {
   /** The shortest time to wait. `timeout` is the longest. */
   linger: Millis;
   timeout: Millis;
+  /** Asked at the timeout. If true, the wait begins again. */
+  mayWaitLonger?: () => boolean;
   /** Called when the stop may begin. */
   onWithdrawn: () => void;
 }
@@ -88,7 +90,7 @@ export class WithdrawalTracker {
       const question = { id: ++this.#lastQuestionId, index, network_ids: networkIds, task_ids: routedIds, drain };
       this.#questions.set(question.id, {
         question,
-        waiting: new Set(sameQuestion.map((withdrawal) => this.#startWaiting(withdrawal, question.id))),
+        waiting: new Set(sameQuestion.map((withdrawal) => this.#startWaiting(withdrawal, question))),
       });
       this.#options.sendQuestion(question);
     }
@@ -131,11 +133,12 @@ export class WithdrawalTracker {
     if (others?.delete(waiting) && others.size === 0) this.#questions.delete(waiting.questionId);
   }
 
-  #startWaiting(withdrawal: EndpointWithdrawal, questionId: number): PendingWithdrawal {
+  #startWaiting(withdrawal: EndpointWithdrawal, { id: questionId, index }: InForceQuestion): PendingWithdrawal {
     const { clock, log } = this.#options;
     const { id, linger, timeout } = withdrawal;
     this.cancel(id);
     const cancel = clock.after(Math.max(timeout, linger), () => {
+      if (withdrawal.mayWaitLonger?.()) return this.begin([{ ...withdrawal, linger: 0 }], index);
       log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
       this.complete(id);
     });

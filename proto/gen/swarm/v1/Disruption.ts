@@ -8,6 +8,7 @@ export interface DisruptionInput {
   'held'?: (number | string | Long);
   'lost'?: (number | string | Long);
   'waiting'?: (number);
+  'cut'?: (number | string | Long);
 }
 
 export interface Disruption {
@@ -16,4 +17,5 @@ export interface Disruption {
   'held': (number);
   'lost': (number);
   'waiting': (number);
+  'cut': (number);
 }

@@ -1,7 +1,7 @@
-// Original file: proto/objects.proto
+// Original file: proto/task-stop.proto
 
 
-// Original file: proto/objects.proto
+// Original file: proto/task-stop.proto
 
 export const _swarm_v1_MemberWait_State = {
   starting: 'starting',

@@ -10,6 +10,7 @@ import type { RoutedServiceInput as _swarm_v1_RoutedServiceInput, RoutedService 
 import type { RouteTargetInput as _swarm_v1_RouteTargetInput, RouteTarget as _swarm_v1_RouteTarget } from '../../swarm/v1/RouteTarget.js';
 import type { ServedCertificateInput as _swarm_v1_ServedCertificateInput, ServedCertificate as _swarm_v1_ServedCertificate } from '../../swarm/v1/ServedCertificate.js';
 import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from '../../swarm/v1/LostTarget.js';
+import type { StoppingTargetInput as _swarm_v1_StoppingTargetInput, StoppingTarget as _swarm_v1_StoppingTarget } from '../../swarm/v1/StoppingTarget.js';
 
 export interface NetworkChangesInput {
   'update_networks'?: (_swarm_v1_NodeNetworkInput)[];
@@ -32,6 +33,8 @@ export interface NetworkChangesInput {
   'remove_certificates'?: (string)[];
   'update_lost'?: (_swarm_v1_LostTargetInput)[];
   'remove_lost'?: (string)[];
+  'update_stopping'?: (_swarm_v1_StoppingTargetInput)[];
+  'remove_stopping'?: (string)[];
 }
 
 export interface NetworkChanges {
@@ -55,4 +58,6 @@ export interface NetworkChanges {
   'remove_certificates': (string)[];
   'update_lost': (_swarm_v1_LostTarget)[];
   'remove_lost': (string)[];
+  'update_stopping': (_swarm_v1_StoppingTarget)[];
+  'remove_stopping': (string)[];
 }

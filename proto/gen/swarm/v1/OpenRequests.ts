@@ -3,8 +3,12 @@
 
 export interface OpenRequestsInput {
   'task_ids'?: (string)[];
+  'long_task_ids'?: (string)[];
+  'cut_task_ids'?: (string)[];
 }
 
 export interface OpenRequests {
   'task_ids': (string)[];
+  'long_task_ids': (string)[];
+  'cut_task_ids': (string)[];
 }

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/task-stop.proto
 
 
 export interface RelocationInput {

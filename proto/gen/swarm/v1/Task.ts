@@ -12,6 +12,7 @@ import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../..
 import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from '../../swarm/v1/OwnerTask.js';
 import type { MemberWaitInput as _swarm_v1_MemberWaitInput, MemberWait as _swarm_v1_MemberWait } from '../../swarm/v1/MemberWait.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
+import type { TaskDrainingInput as _swarm_v1_TaskDrainingInput, TaskDraining as _swarm_v1_TaskDraining } from '../../swarm/v1/TaskDraining.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -131,6 +132,7 @@ export interface TaskInput {
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
   'shares_tmpfs'?: (boolean);
   'reports_listener'?: (boolean);
+  'draining'?: (_swarm_v1_TaskDrainingInput | null);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -182,4 +184,5 @@ export interface Task {
   'data_switch': (_swarm_v1_DataSwitch | null);
   'shares_tmpfs': (boolean);
   'reports_listener': (boolean);
+  'draining': (_swarm_v1_TaskDraining | null);
 }
