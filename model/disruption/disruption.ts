@@ -67,12 +67,16 @@ export function assessDisruption(
     return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // Queuing does not help in three cases. A stopped node stays away for longer than the proxy queues a request. A
-  // stack's restore marks the service itself as stopped, not just its tasks. And no task is expected without a node.
-  const expectsTask = action !== 'node_stop' && action !== 'restore' && reason.code !== 'no_node_for_copy';
-  const areRequestsQueued = expectsTask && queuesRequests(spec);
+  const areRequestsQueued = isSuccessorExpected(action, reason) && queuesRequests(spec);
   return { kind: areRequestsQueued ? 'held' : 'outage', reason };
 }
+
+/**
+ * Queuing does not help in three cases. A stopped node stays away for longer than the proxy queues a request, unless
+ * the task starts elsewhere. A stack's restore marks the service itself as stopped. And a task may have no node at all.
+ */
+const isSuccessorExpected = (action: DisruptiveAction, { code }: DisruptionReason): boolean =>
+  action === 'node_stop' ? code === 'deadline' : action !== 'restore' && code !== 'no_node_for_copy';
 
 export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';
 

@@ -34,9 +34,9 @@ export function listDependentSites(
   );
 }
 
-/** The action `drain` stands for tasks that stop without a successor. A stack's restore stops the sites too. */
+/** The action `drain` stops tasks that can run nowhere else, or that only its deadline has kept from moving first. */
 const isExpectedBack = ({ action, reason }: ServiceDowntime): boolean =>
-  action !== 'drain' && action !== 'restore' && reason !== 'no_node_for_copy';
+  action === 'drain' ? reason === 'deadline' : action !== 'restore' && reason !== 'no_node_for_copy';
 
 function listSites(spec: ServiceSpec, assess: (route: Route) => Partial<AffectedSite>): AffectedSite[] {
   const failing = { service: spec.name, route: '', hold: 0, needs_defaults: false };

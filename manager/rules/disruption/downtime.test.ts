@@ -8,8 +8,10 @@ import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { findBackupRemedy } from '../../../model/disruption/backups.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
+import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import { makeNetwork } from '../../../proto/objects.js';
+import { canRunAfterChoice } from '../../data/volumes/choice.js';
 import { predictRebootDowntimes } from '../../services/reboots/services.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
@@ -192,6 +194,38 @@ test('downtime of a dependency: a site fails if any service that it needs lets i
   await addRoute(cluster, 'web');
   const reboot = describe(predictRebootDowntimes(cluster.view, cluster.view.nodes.get('h1')!, false));
   assert.deepEqual(listSiteLines(reboot), ['a.test fail, since they need web']);
+});
+
+test('downtime of a deadline of 0: requests wait, since the task starts elsewhere', async () => {
+  const cluster = await deploy(STATELESS);
+  await takeLatestDefaults(cluster);
+  await cluster.deploy('web', { ...needs('app'), routes: parseRoutes('b.test:80') });
+  const node = cluster.view.nodes.get(cluster.task('app').node_id)!;
+  await addRoute(cluster, 'app');
+  const { downtimes } = runToCompletion(previewDrain(cluster.view, node, cluster.clock.now(), 0));
+  assert.deepEqual(listSiteLines(describe(downtimes)), ['a.test, b.test wait for up to 60 s, since they need app']);
+});
+
+test('downtime of a conversion: it stops all tasks, whatever their order', async () => {
+  const mounting = (mount: MountInput, path = ''): SpecOverrides => {
+    const project_mounts = path === '' ? [] : [{ path, volume: 'files' }];
+    const container_spec = { image: 'app:1', mounts: [{ ...mount, target: '/files' }], project_mounts };
+    return { ...START_FIRST, task_template: { container_spec } };
+  };
+  const cluster = await deploy(mounting({ type: 'bind', source: '/srv/shop/uploads' }));
+  const forecast = (path: string): string =>
+    forecastChange(cluster, { app: mounting({ type: 'volume', source: 'files' }, path) });
+  assert.match(forecast('./uploads'), /^Downtime: app is down during the conversion: .* \/srv\/shop\/uploads /);
+  assert.equal(forecast('./other'), '');
+});
+
+test('downtime of a choice of data: an empty volume needs a suitable node without a copy', async () => {
+  const canStartEmpty = async (overrides: SpecOverrides): Promise<boolean> => {
+    const { view } = await deploy(overrides);
+    return canRunAfterChoice(view, [...view.volumes.values()][0]!, '');
+  };
+  assert.equal(await canStartEmpty({}), true);
+  assert.equal(await canStartEmpty({ constraints: ['node.hostname==h1'] }), false);
 });
 
 test('downtime of a task that is still starting: it is announced too', async () => {

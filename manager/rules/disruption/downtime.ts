@@ -7,10 +7,8 @@ import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
 import type { DisruptionReason, ReplacingAction } from '../../../model/disruption/order.js';
-import { CRASH_LOOP_MIN } from '../../../model/health/tasks.js';
 import { isTaskUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
@@ -20,8 +18,9 @@ import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntim
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { listPodMembers } from '../tasks/pods.js';
-import { hasTerminated, isOnLostNode, isUnschedulable } from '../tasks/task.js';
+import { hasTerminated, isOnLostNode } from '../tasks/task.js';
 import { gatherOrderInput } from '../volumes/task-order.js';
+import { isStuck } from './expected-task.js';
 import { withAffectedSites } from './sites.js';
 
 /** Whether the task is up and can have clients. One-off tasks of `swarm run` (`task.run`) have none. */
@@ -43,8 +42,7 @@ export function listExpectedTasks(view: StoreView, service: Service): Task[] {
 
 function isStarting(task: Task, view: StoreView): boolean {
   if (!isDesiredToRun(task) || hasTerminated(task) || task.run || task.prepared_ahead || task.canary) return false;
-  const isStuck = isUnschedulable(task) || isRunningButNotReady(task) || task.crashes >= CRASH_LOOP_MIN;
-  return !isStuck && !isOnLostNode(task, view);
+  return !isStuck(task) && !isOnLostNode(task, view);
 }
 
 /**
