@@ -8,6 +8,7 @@ import { hasFailed, cannotBeScheduled } from '../health/slots.js';
 import { describeTaskFailure, CRASH_LOOP_MIN } from '../health/tasks.js';
 import { getTaskReason } from '../reasons.js';
 import { isDesiredToRun } from '../task/state.js';
+import { listRemainingTasks } from './drain.js';
 
 export interface DrainObstacle {
   /** The reason, for users. It never contains output of a task. */
@@ -68,6 +69,14 @@ export function findDrainObstacle(
     task: failed ?? replacement,
     text: `its replacement fails${failed ? `: ${describeTaskFailure(failed)}` : ''}`,
   };
+}
+
+/** Returns the tasks that still run on the drained node, and whose services will leave it without a user's help. */
+export function listMovingTasks(nodeId: string, tasks: readonly Task[], nodes: readonly Node[]): Task[] {
+  const running = listRemainingTasks(nodeId, tasks).filter((task) => isDesiredToRun(task) && isReplacedByDrain(task));
+  // A service's tasks move in turn, so one that is blocked keeps the others too.
+  const blocked = running.filter((task) => findDrainObstacle(task, tasks, nodes));
+  return running.filter((task) => !blocked.some(({ service_id }) => service_id === task.service_id));
 }
 
 /** Whether the task's image is being copied to some node (`arriving`), so that the wait ends by itself. */

@@ -139,6 +139,30 @@ for (const [old, next, reason] of blocked)
     assert.ok(err.includes(`cannot finish: web.1 ${reason}. `), err);
   });
 
+test('--deadline 0s, added to a drain, waits for the tasks that can move, but not for ever', async () => {
+  const force = ['node', 'update', '--availability', 'drain', '--deadline', '0s', 'n2'];
+  /** Returns when the deadline was sent. web.1 has moved after `moveTime`, and db.1 can go nowhere. */
+  const measure = async (moveTime: Millis, availability: 'active' | 'drain', ...flags: string[]): Promise<Millis> => {
+    const clock = new LeapingClock();
+    const db = { service_id: 'db-id', service_name: 'db' };
+    fake.nodes.set('n2', makeNode({ id: 'n2', status: { state: 'ready' }, spec: { availability } }));
+    fake.tasks.set('t1', task('t1')).set('t2', task('t2', { node_id: 'n1', status: { state: 'starting' } }));
+    fake.tasks.set('d1', task('d1', db));
+    fake.tasks.set('d2', task('d2', { ...db, node_id: '', status: { state: 'pending', err: 'no suitable node' } }));
+    fake.onRequest = () => {
+      if (clock.monotonic() >= moveTime) fake.tasks.set('t1', task('t1', STOPPED));
+    };
+    const { code, err } = await fake.swarm([...force, ...flags], { clock });
+    assert.deepEqual([code, sentTime()], [0, 0]);
+    assert.equal(/^Waiting for the tasks that can move: (web\.1[,.] )+To stop/.test(err), clock.monotonic() > 0, err);
+    return clock.monotonic();
+  };
+  assert.equal(await measure(30_000, 'drain'), 30_000);
+  assert.equal(await measure(Infinity, 'drain'), 120_000);
+  assert.equal(await measure(Infinity, 'drain', '--detach'), 0);
+  assert.equal(await measure(Infinity, 'active'), 0);
+});
+
 test('--wait --deadline gives tasks their grace period to stop', async () => {
   const minute = 60e9;
   const clock = new LeapingClock();

@@ -3,15 +3,17 @@ import type { Command } from 'commander';
 import { nanosToMillis, parseTime, formatRfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
-import type { NodeSpec, Task } from '../../../proto/types.js';
+import type { Node, NodeSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { formatDrainProgress, listRemainingTasks } from '../../../model/convergence/drain.js';
-import { adviseOnBlockedDrain } from '../../../model/convergence/drain-obstacles.js';
+import { adviseOnBlockedDrain, listMovingTasks } from '../../../model/convergence/drain-obstacles.js';
 import { DrainMonitor } from '../../../model/convergence/drain-watch.js';
 import { formatTaskName } from '../../../model/task/name.js';
+import { PlainDisplay } from '../../progress/display.js';
 import { poll, type PollResult } from '../../progress/poll.js';
 import { listTasksOfServices } from '../service-tasks.js';
 import { chooseDisplay } from '../await-services.js';
@@ -29,6 +31,9 @@ export interface DrainFlags {
  * period, so this margin must be longer.
  */
 const STOP_MARGIN_MS: Millis = 90_000;
+
+/** A successor may hang without failing, and `--deadline 0s` is the user's way out of that too. */
+const MOVES_WAIT_MS: Millis = 120_000;
 
 export function addDrainOptions(command: Command): Command {
   return command
@@ -68,6 +73,33 @@ export function applyDrainFlags(
 /** Returns the tasks that have yet to leave the node with this id. */
 export const fetchRemainingTasks = async (app: App, id: string): Promise<Task[]> =>
   listRemainingTasks(id, await listTasks(app, { filters: { node: { values: [id] } } }));
+
+/** Whether the command adds `--deadline 0s` to a drain that is under way, as warnings and errors advise. */
+export const isForcingDrain = ({ spec, status }: Node, { deadline }: DrainFlags): boolean =>
+  spec.availability === 'drain' &&
+  spec.drain_deadline === '' &&
+  status.state === 'ready' &&
+  deadline !== undefined &&
+  parseDuration('--deadline', deadline) === 0;
+
+/**
+ * Waits until the node has only tasks that cannot move, since a deadline would also stop those whose successors are
+ * starting. Returns false after Ctrl-C.
+ */
+export async function waitForMovingTasks(app: App, { id }: Node): Promise<boolean> {
+  const check = async (): Promise<PollResult> => {
+    const serviceIds = (await fetchRemainingTasks(app, id)).map(({ service_id }) => service_id);
+    const tasks = await listTasksOfServices(app, serviceIds);
+    const names = listMovingTasks(id, tasks, (await app.cluster.listNodes({})).nodes).map((task) =>
+      formatTaskName(task),
+    );
+    const line = `Waiting for the tasks that can move: ${formatShortList(names.sort())}. To stop them too, add --detach`;
+    return { done: names.length === 0, lines: names.length === 0 ? [] : [line] };
+  };
+  const { clock } = app.io;
+  const display = new PlainDisplay((line) => app.io.err(line), clock);
+  return (await poll(app, display, check, { deadline: clock.monotonic() + MOVES_WAIT_MS })) !== 'interrupted';
+}
 
 interface DrainWaitOptions {
   ref: string;

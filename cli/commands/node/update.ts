@@ -14,7 +14,15 @@ import { addFlags, applyFlags, listFlag, textFlag, type FlagDefinition } from '.
 import { parsePairs } from '../../flags/pairs.js';
 import { parseDuration, parseChoice } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
-import { addDrainOptions, applyDrainFlags, waitForDrain, fetchRemainingTasks, type DrainFlags } from './drain.js';
+import {
+  addDrainOptions,
+  applyDrainFlags,
+  isForcingDrain,
+  waitForDrain,
+  waitForMovingTasks,
+  fetchRemainingTasks,
+  type DrainFlags,
+} from './drain.js';
 import { waitForVolumeMoves, warnAboutMoves } from './move-volumes.js';
 import { addForceOption, addRoleOptions, waitForRoleChange, updateNode, type RoleChangeFlags } from './role.js';
 import { findNode } from './self.js';
@@ -55,7 +63,14 @@ export const addCommand: AddCommand = (command, app) => {
     );
   addDrainOptions(addRoleOptions(addForceOption(addFlags(command, flags)))).action(
     app.action<RoleChangeFlags & DrainFlags & { availability?: string }>(async ([ref = ''], options) => {
-      const node = await findNode(app, ref);
+      let node = await findNode(app, ref);
+      if ((options.availability ?? 'drain') === 'drain' && !options.detach && isForcingDrain(node, options)) {
+        if (!(await waitForMovingTasks(app, node))) {
+          app.io.err('The deadline was not set.\n');
+          return exitCodes.interrupted;
+        }
+        node = await app.cluster.getNode({ ref: node.id });
+      }
       const spec = structuredClone(node.spec);
       applyFlags(command, flags, spec);
       const drainTime = applyDrainFlags(spec, options, options.availability !== undefined, app.io.clock.now());
