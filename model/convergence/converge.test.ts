@@ -358,3 +358,12 @@ test('while an old task stops to make room for its successor, the progress says 
   world.task('old', 1, 'shutdown', { version: 5, desired: 'shutdown', err }).task('new', 1, 'starting');
   assert.deepEqual(listSlotErrors(world.verdict), []);
 });
+
+test('an old task delays the wait, except while it is draining', () => {
+  const world = new World().service(1).synced();
+  world.task('b', 1, 'running');
+  assert.equal(world.task('a', 1, 'running', { desired: 'shutdown' }).phase, 'waiting');
+  const task = makeTask(world.seen.tasks.get('s')?.get('a') ?? {});
+  assert.equal(world.send({ task: makeTask({ ...task, draining: {} }) }).phase, 'converged');
+  assert.equal(world.send({ task: makeTask({ ...task, draining: { has_ended: true } }) }).phase, 'waiting');
+});

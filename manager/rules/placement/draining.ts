@@ -14,10 +14,12 @@ import type { TaskError } from '../../../model/reasons.js';
 import { getServiceDrainTimeout, isDraining } from '../../../model/route/drain.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
+import { writesToVolume } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { fitsOnNode } from './node-fit.js';
+import { listVolumeNeeds } from '../volumes/needs.js';
 import { findVolumeStopReason } from '../volumes/slot-volumes.js';
 import { movesStartFirst, updatesStartFirst } from '../volumes/task-order.js';
 import type { StoreMoment } from '../tasks/plan.js';
@@ -108,6 +110,9 @@ function findEndReason(task: Task, moment: StoreMoment, unplaced: readonly Task[
 /** Whether the service's tasks of today may run beside this earlier one. */
 export function mayRunBesideSuccessors(task: Task, service: Service, view: StoreView): boolean {
   if (findQuorumGroup(service.spec, view.cluster()) || listKeptDirectories(task, view).length > 0) return false;
+  // The scheduler makes later writers of such a volume wait for one that is stopping.
+  if (listVolumeNeeds(task, service, view).some(({ name, isShared }) => !isShared && writesToVolume(task, name)))
+    return false;
   return (isTaskOutdated(task, service, view) ? updatesStartFirst : movesStartFirst)(task, service, view);
 }
 

@@ -76,6 +76,14 @@ test('a task does not drain while it serves, or while its successor waits for it
   assert.ok(!(await reportLongRequests()));
 });
 
+test('the only writer of a volume does not drain, even if its successor has started on another copy', async () => {
+  const { c, deploy, reportLongRequests } = await serving({ mounts: ['data'], constraints: [] });
+  await c.setOnLoss('empty');
+  await deploy();
+  assert.match(c.shown('web'), /^running on h\d$/);
+  assert.ok(!(await reportLongRequests()));
+});
+
 test('neither a second deploy nor the restart of its successor waits for a draining task', async () => {
   const { c, deploy, pass, old } = await draining();
   await deploy();
