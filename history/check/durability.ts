@@ -83,12 +83,22 @@ function findMisses(answers: readonly Answer[], isIgnored: (miss: Miss) => boole
     const missingBits = owedBits & ~read.numbers;
     for (const write of missingBits === 0n ? [] : owed) {
       if ((toBit(write) & missingBits) === 0n || isIgnored({ write, read })) continue;
-      misses.push({ write, read });
+      misses.push({ write, read: findEarliestMiss(answers, { write, read }, isIgnored) });
       owed.delete(write);
       owedBits &= ~toBit(write);
     }
   }
   return misses;
+}
+
+/** A held read may be answered after reads that began later, and by a later server. */
+function findEarliestMiss(answers: readonly Answer[], miss: Miss, isIgnored: (miss: Miss) => boolean): Answer {
+  const { write } = miss;
+  const lacksNumber = (read: Answer): boolean =>
+    read.numbers !== undefined && write.end < read.start && (read.numbers & toBit(write)) === 0n;
+  return answers
+    .filter((read) => read.end < miss.read.end && lacksNumber(read) && !isIgnored({ write, read }))
+    .reduce((a, b) => (b.end < a.end ? b : a), miss.read);
 }
 
 /** The switch is to the last server that has started during the command, or else to the first one after it. */
