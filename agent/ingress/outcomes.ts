@@ -9,13 +9,20 @@
  * counted.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
+import { addDisruptions, NO_DISRUPTIONS, subtractDisruptions } from '../../model/route/disruption-counts.js';
 import { formatCommonSection } from './syntax.js';
 
 /**
- * Both stick tables are keyed by backend name. The first has running totals. The second tracks the requests that are in
+ * These stick tables are keyed by backend name. The first has running totals. The second tracks the requests that are in
  * the waiting room.
  */
 const [TOTALS_TABLE, UNANSWERED_TABLE] = ['outcomes', 'unanswered'];
+/**
+ * Counts held requests by backend and by the seconds until their response. Unlike a maximum, these counts show the
+ * longest wait between any two readings.
+ */
+const WAITS_TABLE = 'waits';
+const WAITED_INFIX = '/waited/';
 /** The indexes of the general purpose counters in TOTALS_TABLE. */
 const [SERVED_AFTER_HOLD, ERRORS_SENT_TO_CLIENTS, ERRORS_FROM_TASKS] = [0, 1, 2];
 /**
@@ -29,8 +36,9 @@ export const OUTCOME_TABLES = [
   formatCommonSection(`backend ${UNANSWERED_TABLE}`, [
     'stick-table type string len 176 size 10k expire 1s store conn_cur',
   ]),
+  formatCommonSection(`backend ${WAITS_TABLE}`, ['stick-table type string len 176 size 10k store gpc(1)']),
 ];
-export const SHOW_OUTCOMES = [TOTALS_TABLE, UNANSWERED_TABLE].map((table) => `show table ${table}`);
+export const SHOW_OUTCOMES = [TOTALS_TABLE, UNANSWERED_TABLE, WAITS_TABLE].map((table) => `show table ${table}`);
 
 const buildIncrement = (counter: number): string =>
   `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS_TABLE})`;
@@ -42,6 +50,8 @@ const buildIncrement = (counter: number): string =>
 export const buildOutcomeRules = (waitingRoom: string): string[] => [
   'acl is_second_pass var(txn.visits) -m found',
   `acl is_from_room srv_name -m str ${waitingRoom}`,
+  'http-response set-var(txn.waited) res.timer.hdr,add(500),div(1000) if is_from_room !is_second_pass',
+  `http-response set-var(txn.counted) be_name,concat(${WAITED_INFIX},txn.waited),table_inc_gpc(0,${WAITS_TABLE}) if is_from_room !is_second_pass`,
   // Unlike the last rule, these two do not see the responses that the proxy generates itself.
   `http-response ${buildIncrement(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
   `http-response ${buildIncrement(ERRORS_FROM_TASKS)} if { status ge 500 } !is_from_room`,
@@ -63,22 +73,25 @@ export function parseOutcomes(text: string): BackendOutcomes | undefined {
   const outcomes = new Map<string, Required<DisruptionCounts>>();
   for (const [, key = '', fields = ''] of text.matchAll(/ key=(\S+) (.*)/g)) {
     const readField = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
-    const backend = key.replace(ANSWERED_SUFFIX, '');
-    const { held, lost, waiting } = outcomes.get(backend) ?? { held: 0, lost: 0, waiting: 0 };
-    outcomes.set(backend, {
-      held: held + readField(`gpc${SERVED_AFTER_HOLD}`),
-      lost: lost + readField(`gpc${ERRORS_SENT_TO_CLIENTS}`) - readField(`gpc${ERRORS_FROM_TASKS}`),
-      waiting: waiting + (backend === key ? 1 : -1) * readField('conn_cur'),
-    });
+    const [name = '', seconds] = key.split(WAITED_INFIX);
+    const backend = name.replace(ANSWERED_SUFFIX, '');
+    const errors = readField(`gpc${ERRORS_FROM_TASKS}`);
+    const row =
+      seconds === undefined
+        ? {
+            held: readField(`gpc${SERVED_AFTER_HOLD}`),
+            lost: readField(`gpc${ERRORS_SENT_TO_CLIENTS}`) - errors,
+            waiting: (backend === key ? 1 : -1) * readField('conn_cur'),
+            errors,
+          }
+        : { waits: { [seconds]: readField('gpc0') } };
+    outcomes.set(backend, addDisruptions(outcomes.get(backend) ?? NO_DISRUPTIONS, { ...NO_DISRUPTIONS, ...row }));
   }
   return outcomes;
 }
 
-/** Returns the requests that were held and lost between two readings, and those waiting at the second reading. */
+/** Returns what was counted between two readings, and the requests that wait at the second. */
 export const subtractOutcomes = (now: BackendOutcomes, before: BackendOutcomes | undefined): BackendOutcomes =>
   new Map(
-    [...now].map(([backend, { held, lost, waiting }]) => {
-      const earlier = before?.get(backend) ?? { held: 0, lost: 0 };
-      return [backend, { held: held - earlier.held, lost: lost - earlier.lost, waiting }];
-    }),
+    [...now].map(([backend, counts]) => [backend, subtractDisruptions(counts, before?.get(backend) ?? NO_DISRUPTIONS)]),
   );

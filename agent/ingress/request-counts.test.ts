@@ -48,7 +48,7 @@ test("request counts: a held request counts once, and only the proxy's own error
   assert.deepEqual(counts.getRecentTotals('web'), {
     requests: 6,
     errors: 3,
-    disrupted: { held: 3, lost: 2, waiting: 0 },
+    disrupted: { held: 3, lost: 2, waiting: 0, errors: 0, waits: {} },
   });
   assert.equal(counts.takeSamples(10_000)[0]?.latency, 0.01);
 });
@@ -62,14 +62,29 @@ test("request counts: a worker's tables replace its statistics, and only the las
 # table: unanswered, type: string, size:10240, used:2
 0x7f4b9b510888: key=web:80:http:turns use=0 exp=558 shard=0 conn_cur=${inRoom}
 0x7f4b9b59a188: key=web:80:http:turns/answered use=0 exp=536 shard=0 conn_cur=${answered}
+
+# table: waits, type: string, size:10240, used:1
+0x7f4b9b59a288: key=web:80:http:turns/waited/12 use=0 exp=0 shard=0 gpc0=4
 `),
       'the outcomes',
     );
   const counts = new RequestCounter(recordsOf({ update_routes: [service('web', 'a.test:80')] }), 0);
   const [first, second] = [read('gpc0=4 gpc1=3 gpc2=1', 9, 2), read('gpc0=10 gpc1=4 gpc2=1', 2, 2)];
   counts.add([{ rows: [row(undefined, { answers: 20, errors: 6 })], outcomes: first }]);
-  assert.deepEqual(counts.getRecentTotals('web').disrupted, { held: 4, lost: 2, waiting: 7 });
+  assert.deepEqual(counts.getRecentTotals('web').disrupted, {
+    held: 4,
+    lost: 2,
+    waiting: 7,
+    errors: 1,
+    waits: { 12: 4 },
+  });
   counts.add([{ rows: [], outcomes: subtractOutcomes(second, first) }]);
-  assert.deepEqual(counts.getRecentTotals('web').disrupted, { held: 10, lost: 3, waiting: 0 });
+  assert.deepEqual(counts.getRecentTotals('web').disrupted, {
+    held: 10,
+    lost: 3,
+    waiting: 0,
+    errors: 1,
+    waits: { 12: 4 },
+  });
   assert.equal(parseOutcomes('No such table\n\nNo such table\n'), undefined);
 });

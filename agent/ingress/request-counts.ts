@@ -9,6 +9,7 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
+import { addDisruptions, NO_DISRUPTIONS } from '../../model/route/disruption-counts.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { StatsRow } from './command-output.js';
 import type { BackendOutcomes } from './outcomes.js';
@@ -41,8 +42,6 @@ interface RequestSums {
   totalLatency: Millis;
 }
 const createEmptySums = (): RequestSums => ({ requests: 0, errors: 0, answers: 0, totalLatency: 0 });
-
-const NO_DISRUPTIONS: Required<DisruptionCounts> = { held: 0, lost: 0, waiting: 0 };
 
 export class RequestCounter {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
@@ -102,12 +101,7 @@ export class RequestCounter {
 
   #addDisruptions(backend: string, delta: Required<DisruptionCounts>): void {
     const { serviceId } = parseBackendName(backend);
-    const { held, lost, waiting } = this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS;
-    this.#disruptions.set(serviceId, {
-      held: held + delta.held,
-      lost: lost + delta.lost,
-      waiting: waiting + delta.waiting,
-    });
+    this.#disruptions.set(serviceId, addDisruptions(this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS, delta));
   }
 
   /** Returns a service's totals of the current and the previous period, without ending the current period. */
@@ -158,7 +152,7 @@ export class RequestCounter {
  */
 function estimateDisruptions({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
-  return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
+  return [backend, { ...NO_DISRUPTIONS, held, lost: server === undefined ? errors : -errors }];
 }
 
 /**

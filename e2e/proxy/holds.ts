@@ -7,6 +7,7 @@ import { parseStats } from '../../agent/ingress/command-output.js';
 import { WAITING_ROOM } from '../../agent/ingress/waiting-room.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
+import { NO_DISRUPTIONS, subtractDisruptions } from '../../model/route/disruption-counts.js';
 import { until } from '../lab/run.js';
 import { pemOf } from './certificate.js';
 import type { ProxyStage } from './stage.js';
@@ -139,6 +140,8 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await held(0);
     const after = await it.countDisrupted('held');
     assert.deepEqual([after.held - before.held, after.lost - before.lost], [5, 6]);
+    const { errors, waits } = subtractDisruptions({ ...NO_DISRUPTIONS, ...after }, { ...NO_DISRUPTIONS, ...before });
+    assert.deepEqual([errors, Object.values(waits).reduce((sum, count) => sum + count, 0)], [5, 11]);
   });
 
   await t.test('held requests that get no answer do not keep the others from being sent', async () => {

@@ -18,6 +18,10 @@ export interface DisruptionCounts {
   lost: number;
   /** Held requests that have no answer yet. Nodes older than version 0.21.0 omit it. */
   waiting?: number;
+  /** Responses of tasks with a 5xx status. Nodes older than version 0.23.0 omit it, and `waits`. */
+  errors?: number;
+  /** By whole seconds: how many held requests got their response after that time. */
+  waits?: Record<string, number>;
 }
 
 export interface ProxyNodeCalls {

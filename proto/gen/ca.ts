@@ -39,6 +39,7 @@ import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping 
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceInput, DiscreteGenericResource as _swarm_v1_DiscreteGenericResource } from './swarm/v1/DiscreteGenericResource.js';
 import type { DisruptionInput as _swarm_v1_DisruptionInput, Disruption as _swarm_v1_Disruption } from './swarm/v1/Disruption.js';
+import type { DisruptionScopeInput as _swarm_v1_DisruptionScopeInput, DisruptionScope as _swarm_v1_DisruptionScope } from './swarm/v1/DisruptionScope.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
 import type { DnsProofInput as _swarm_v1_DnsProofInput, DnsProof as _swarm_v1_DnsProof } from './swarm/v1/DnsProof.js';
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from './swarm/v1/Downtime.js';
@@ -258,6 +259,7 @@ export interface ProtoGrpcType {
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DiscreteGenericResource: MessageTypeDefinition<_swarm_v1_DiscreteGenericResourceInput, _swarm_v1_DiscreteGenericResource>
       Disruption: MessageTypeDefinition<_swarm_v1_DisruptionInput, _swarm_v1_Disruption>
+      DisruptionScope: MessageTypeDefinition<_swarm_v1_DisruptionScopeInput, _swarm_v1_DisruptionScope>
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
       DnsProof: MessageTypeDefinition<_swarm_v1_DnsProofInput, _swarm_v1_DnsProof>
       Downtime: MessageTypeDefinition<_swarm_v1_DowntimeInput, _swarm_v1_Downtime>

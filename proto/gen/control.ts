@@ -88,6 +88,7 @@ import type { DiskFillInput as _swarm_v1_DiskFillInput, DiskFill as _swarm_v1_Di
 import type { DiskFillerInput as _swarm_v1_DiskFillerInput, DiskFiller as _swarm_v1_DiskFiller } from './swarm/v1/DiskFiller.js';
 import type { DispatcherClient as _swarm_v1_DispatcherClient, DispatcherDefinition as _swarm_v1_DispatcherDefinition } from './swarm/v1/Dispatcher.js';
 import type { DisruptionInput as _swarm_v1_DisruptionInput, Disruption as _swarm_v1_Disruption } from './swarm/v1/Disruption.js';
+import type { DisruptionScopeInput as _swarm_v1_DisruptionScopeInput, DisruptionScope as _swarm_v1_DisruptionScope } from './swarm/v1/DisruptionScope.js';
 import type { DnsAccessInput as _swarm_v1_DnsAccessInput, DnsAccess as _swarm_v1_DnsAccess } from './swarm/v1/DnsAccess.js';
 import type { DnsAddressInput as _swarm_v1_DnsAddressInput, DnsAddress as _swarm_v1_DnsAddress } from './swarm/v1/DnsAddress.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
@@ -591,6 +592,7 @@ export interface ProtoGrpcType {
       DiskFiller: MessageTypeDefinition<_swarm_v1_DiskFillerInput, _swarm_v1_DiskFiller>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _swarm_v1_DispatcherClient> & { service: _swarm_v1_DispatcherDefinition }
       Disruption: MessageTypeDefinition<_swarm_v1_DisruptionInput, _swarm_v1_Disruption>
+      DisruptionScope: MessageTypeDefinition<_swarm_v1_DisruptionScopeInput, _swarm_v1_DisruptionScope>
       DnsAccess: MessageTypeDefinition<_swarm_v1_DnsAccessInput, _swarm_v1_DnsAccess>
       DnsAddress: MessageTypeDefinition<_swarm_v1_DnsAddressInput, _swarm_v1_DnsAddress>
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>

@@ -8,6 +8,7 @@ import { getNodeName } from '../../../model/node/name.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 import { collectValues } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
 import { HostPool } from '../../hosts/host-pool.js';
@@ -95,7 +96,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
       io.err('Nothing was changed. To reboot without the question, add --yes.\n');
       return exitCodes.failed;
     }
-    return runInterruptibly(app, plan.steps, {
+    const rebootContext: Omit<RebootContext, 'signal'> = {
       hosts: new Map([...hosts].map(([id, host]) => [id, toRebootableHost(host)])),
       begin: (ref, time) => callPlanReboot({ ref, action: 'begin', time: millisToNanos(time), ...force }),
       cancel: (ref) => callPlanReboot({ ref, action: 'cancel' }),
@@ -104,7 +105,12 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
       fetchView,
       unlockKey,
       timeout,
-    });
+    };
+    // Nothing can be reported once this host itself reboots.
+    const detach = plan.steps.some(({ endsCommand }) => endsCommand);
+    return runAndReportDisruptions(app, { node_ids: nodes.map(({ id }) => id) }, { detach }, () =>
+      runInterruptibly(app, plan.steps, rebootContext),
+    );
   });
 }
 

@@ -5,14 +5,17 @@
  * `former_manager` marks a node that was a manager until the cluster was rebuilt without it. Setting a role explicitly
  * clears that mark.
  */
+import type { Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { makeVolumesLeftError, drainWithMoves } from '../../../model/volume/drain-moves.js';
-import type { NodeSpec } from '../../../proto/types.js';
+import type { Node, NodeSpec } from '../../../proto/types.js';
+import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
-import { exitCodes } from '../../exit-codes.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { addFlags, applyFlags, listFlag, textFlag, type FlagDefinition } from '../../flags/define.js';
 import { parsePairs } from '../../flags/pairs.js';
 import { parseDuration, parseChoice } from '../../flags/units.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 import type { AddCommand } from '../shared.js';
 import {
   addDrainOptions,
@@ -74,32 +77,43 @@ export const addCommand: AddCommand = (command, app) => {
       const spec = structuredClone(node.spec);
       applyFlags(command, flags, spec);
       const drainTime = applyDrainFlags(spec, options, options.availability !== undefined, app.io.clock.now());
-      const initialTasks = options.wait ? await fetchRemainingTasks(app, node.id) : [];
-      const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
-      if (options.moveVolumes) await warnAboutMoves(app, node);
-      /**
-       * With --move-volumes, `drainWithMoves` runs `update` and starts the moves. It returns a plan with the started
-       * `moves` and the `unmovable` volumes. A move's `answer` is the volume's record, as the managers have returned
-       * it. Without the flag, there is no plan.
-       */
-      const volumeMovePlan = options.moveVolumes
-        ? await drainWithMoves(createClusterContext(app), node, update)
-        : void (await update());
-      const moves = (volumeMovePlan?.moves ?? []).map(({ answer, ref }) => ({ volume: answer, ref }));
-      app.io.out(`${ref}\n`);
-      const moveCode = await waitForVolumeMoves(app, ref, moves, options);
-      if (moveCode !== exitCodes.done) return moveCode;
-      const roleCode =
-        spec.role === node.spec.role
-          ? exitCodes.done
-          : await waitForRoleChange(app, { ...options, ref, id: node.id, role: spec.role });
-      const code =
-        options.wait && roleCode === exitCodes.done
-          ? await waitForDrain(app, { ref, id: node.id, drainTime, initialTasks })
-          : roleCode;
-      // Fail if volumes stay behind, so that a script does not go on to remove a host that still has data.
-      if (code === exitCodes.done && volumeMovePlan?.unmovable.length) throw makeVolumesLeftError(node, volumeMovePlan);
-      return code;
+      const scope = options.wait || options.moveVolumes ? { node_ids: [node.id] } : {};
+      return runAndReportDisruptions(app, scope, options, () =>
+        applyAndWait(app, { ref, node, spec, drainTime }, options),
+      );
     }),
   );
 };
+
+async function applyAndWait(
+  app: App,
+  { ref, node, spec, drainTime }: { ref: string; node: Node; spec: NodeSpec; drainTime: Nanos | undefined },
+  options: RoleChangeFlags & DrainFlags,
+): Promise<ExitCode> {
+  const initialTasks = options.wait ? await fetchRemainingTasks(app, node.id) : [];
+  const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
+  if (options.moveVolumes) await warnAboutMoves(app, node);
+  /**
+   * With --move-volumes, `drainWithMoves` runs `update` and starts the moves. It returns a plan with the started
+   * `moves` and the `unmovable` volumes. A move's `answer` is the volume's record, as the managers have returned
+   * it. Without the flag, there is no plan.
+   */
+  const volumeMovePlan = options.moveVolumes
+    ? await drainWithMoves(createClusterContext(app), node, update)
+    : void (await update());
+  const moves = (volumeMovePlan?.moves ?? []).map(({ answer, ref }) => ({ volume: answer, ref }));
+  app.io.out(`${ref}\n`);
+  const moveCode = await waitForVolumeMoves(app, ref, moves, options);
+  if (moveCode !== exitCodes.done) return moveCode;
+  const roleCode =
+    spec.role === node.spec.role
+      ? exitCodes.done
+      : await waitForRoleChange(app, { ...options, ref, id: node.id, role: spec.role });
+  const code =
+    options.wait && roleCode === exitCodes.done
+      ? await waitForDrain(app, { ref, id: node.id, drainTime, initialTasks })
+      : roleCode;
+  // Fail if volumes stay behind, so that a script does not go on to remove a host that still has data.
+  if (code === exitCodes.done && volumeMovePlan?.unmovable.length) throw makeVolumesLeftError(node, volumeMovePlan);
+  return code;
+}

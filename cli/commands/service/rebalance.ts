@@ -9,6 +9,7 @@ import { poll } from '../../progress/poll.js';
 import { classifyMoves, type MovesByOutcome } from '../../../model/convergence/moves.js';
 import { renderList, type ListColumn } from '../../render/list.js';
 import { toRawOutput } from '../../render/escape.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 import { announceDowntimes } from '../downtime.js';
 import { listTasksOfServices } from '../service-tasks.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
@@ -47,7 +48,8 @@ export const addCommand: AddCommand = (command, app) => {
           toRawOutput(renderList(moves, createColumns(names), { format: options.format ?? '', quiet: false })),
         );
       if (plan_only || options.detach || moves.length === 0) return exitCodes.done;
-      return waitForMoves(app, moves, options);
+      const scope = { services: downtimes.map(({ service }) => service) };
+      return runAndReportDisruptions(app, scope, options, () => waitForMoves(app, moves, options));
     }),
   );
 };

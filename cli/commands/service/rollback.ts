@@ -75,7 +75,9 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
     app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
   const waitOptions = { services: [{ id, name: spec.name }], hint, rollback: true };
-  return runAndReportDisruptions(app, [service], options, () => waitForConvergence(app, waitOptions, options));
+  return runAndReportDisruptions(app, { updated: [service] }, options, () =>
+    waitForConvergence(app, waitOptions, options),
+  );
 }
 
 function parseRevisionNumber(value: string): number {

@@ -136,7 +136,7 @@ async function updateService(app: App, command: Command, ref: string, options: O
   const send = (spec: ServiceSpec, olderDataConsent: OlderDataConsent): Promise<Service> =>
     updateServiceWithRetry(createClusterContext(app), service, spec, olderDataConsent);
   const resolveImage = options.resolveImage && isFlagGiven(command, imageFlag);
-  return runAndReportDisruptions(app, [service], options, () =>
+  return runAndReportDisruptions(app, { updated: [service] }, options, () =>
     submitService(app, { draft, current: service, send, ref }, { ...options, resolveImage }),
   );
 }

@@ -47,7 +47,7 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
   const updatedServices = operations.flatMap((operation) =>
     operation.kind === 'service' && operation.action === 'update' ? operation.current : [],
   );
-  return runAndReportDisruptions(app, updatedServices, flags, () =>
+  return runAndReportDisruptions(app, { updated: updatedServices }, flags, () =>
     deployAndWait(app, planned, isBrief ? { ...flags, focus: changedServiceNames } : flags),
   );
 }

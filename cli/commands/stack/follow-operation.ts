@@ -17,13 +17,17 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { renderOperation } from '../../progress/operation.js';
 import { poll, type PollResult } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 import { createOperationError, toOperationFields, type FollowFlags } from '../volume/follow.js';
 
 /**
  * Shows progress until the operation has finished, and then its result. After Ctrl-C, the operation continues in the
  * background.
  */
-export async function followStackOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
+export const followStackOperation = (app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> =>
+  runAndReportDisruptions(app, { stack }, flags, () => waitForResult(app, stack, id, flags));
+
+async function waitForResult(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const latest: { result?: StackOperation | undefined } = {};
   const check = async (): Promise<PollResult> => {

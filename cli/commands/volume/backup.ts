@@ -12,7 +12,7 @@ import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { renderBackupPreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
+import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addFollowOptions(command, app)
@@ -39,7 +39,7 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
         const volume = await app.cluster.backupVolume({ ref, accept }, { checkCommand: 'swarm volume backups' });
         if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
           throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });
-        return followVolumeOperations(app, [{ volume, ref }], flags);
+        return followVolumeOperation(app, { volume, ref }, flags);
       }),
     );
 };

@@ -17,6 +17,7 @@ import { renderOperation } from '../../progress/operation.js';
 import { poll, type PollResult } from '../../progress/poll.js';
 import { describeOperationProgress, describeOperationOutcome } from '../../../model/volume/operation-text.js';
 import { chooseDisplay } from '../await-services.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 
 export interface FollowFlags {
   detach?: boolean;
@@ -55,6 +56,16 @@ export const toOperationFields = ({ id, state, message, paused }: VolumeOperatio
 
 export const createOperationError = ({ state }: VolumeOperation | StackOperation, reason: string): SwarmError =>
   swarmError(state === 'cancelled' ? 'OPERATION_CANCELLED' : 'OPERATION_FAILED', { why: reason });
+
+/** Follows one operation, and then reports what the visitors of its services have met. */
+export const followVolumeOperation = (
+  app: App,
+  started: StartedVolumeOperation,
+  flags: FollowFlags,
+): Promise<ExitCode> =>
+  runAndReportDisruptions(app, { services: started.volume.services }, flags, () =>
+    followVolumeOperations(app, [started], flags),
+  );
 
 /**
  * Shows progress until the operations have finished, and then their results. After Ctrl-C, the operations continue in

@@ -13,7 +13,7 @@ import { renderMovePreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
+import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 
 /** Adds the command. The error MOVE_NEEDLESS means that the volume is already on that node, which counts as success. */
 export const addVolumeMove: AddCommand = (command, app) => {
@@ -58,7 +58,7 @@ Example:
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewMove(request)));
         app.warn(await fetchMoveWarnings(createClusterContext(app), [request]));
         const volume = await app.cluster.moveVolume(request);
-        return await followVolumeOperations(app, [{ volume, ref }], flags);
+        return await followVolumeOperation(app, { volume, ref }, flags);
       } catch (error) {
         if (!hasCode(error, 'MOVE_NEEDLESS')) throw error;
         app.result.add({ operation: null, message: getErrorMessage(error) });

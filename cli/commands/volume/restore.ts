@@ -22,7 +22,7 @@ import { formatLocalTime } from '../../render/timeline.js';
 import { announceDowntimes } from '../downtime.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
-import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
+import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 
 interface Options extends FollowFlags {
@@ -111,7 +111,7 @@ Examples:
           if (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) return requestRestore(true);
           throw swarmError('RESTORE_UNCONFIRMED', {});
         });
-        return followVolumeOperations(app, [{ volume, ref }], options);
+        return followVolumeOperation(app, { volume, ref }, options);
       }),
     );
 };

@@ -16,7 +16,7 @@ import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
 import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import { confirm, fetchNodeNames, type AddCommand } from '../shared.js';
-import { followVolumeOperations } from './follow.js';
+import { followVolumeOperation } from './follow.js';
 import { VOLUME_OPERAND_HELP } from './records.js';
 
 interface Options {
@@ -95,7 +95,7 @@ async function useVolume(
     throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty, or --standby' });
   if (standby) {
     const volume = await requestWithConsent(app, force, (force) => app.cluster.promoteStandby({ ref, force }));
-    return volume ? followVolumeOperations(app, [{ volume, ref }], {}) : reportUnconfirmed(app);
+    return volume ? followVolumeOperation(app, { volume, ref }, {}) : reportUnconfirmed(app);
   }
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
   announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeReplacement({ ref, node: nodeId })));

@@ -9,6 +9,9 @@ export interface DisruptionInput {
   'lost'?: (number | string | Long);
   'waiting'?: (number);
   'cut'?: (number | string | Long);
+  'service_name'?: (string);
+  'errors'?: (number | string | Long);
+  'waits'?: ({[key: string]: number | string | Long});
 }
 
 export interface Disruption {
@@ -18,4 +21,7 @@ export interface Disruption {
   'lost': (number);
   'waiting': (number);
   'cut': (number);
+  'service_name': (string);
+  'errors': (number);
+  'waits': ({[key: string]: number});
 }
