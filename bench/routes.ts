@@ -4,7 +4,7 @@ import { loadImage } from '../e2e/images/load.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { getErrorMessage } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
-import { measureBacklog, measureHolds } from './routes/holds.js';
+import { measureBacklog, measureDependencyHolds, measureHolds } from './routes/holds.js';
 import { measureLosses } from './routes/losses.js';
 import { addRuleRoutes, createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
@@ -34,6 +34,7 @@ try {
   await createBackend(cluster);
   if (values.holds) {
     await measureHolds(cluster, rounds);
+    await measureDependencyHolds(cluster, rounds);
     await measureBacklog(cluster, rounds);
   } else if (values.rules) {
     const throughput = await Throughput.beside(cluster);

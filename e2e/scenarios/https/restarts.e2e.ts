@@ -10,12 +10,15 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
+import { mariadbImage } from '../../images/mariadb.js';
 import { resticImage } from '../../images/restic.js';
+import { wordpressImage } from '../../images/wordpress.js';
 import { until } from '../../lab/run.js';
 import { launchBrowser } from '../../page/browser.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
 import { releaseToShortQueue } from '../../routes/short-queue.js';
 import { beginDownload, beginUpload } from '../../routes/transfers.js';
+import { WORDPRESS_REPOSITORIES, WordpressSite } from '../../routes/wordpress-site.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -31,7 +34,7 @@ test('restarts: visitors of a single task see no error', async (t) => {
   const cluster = await Cluster.up(t, 2);
   const { lab } = cluster;
   for (const image of images) await loadImage(lab, image);
-  await new Vault(t).addTo(cluster, ['notes_data']);
+  await new Vault(t).addTo(cluster, ['notes_data', ...WORDPRESS_REPOSITORIES]);
   const customers = await Customers.at(t, lab);
   const { visitor } = customers;
   const [chapter, write] = [chapters(t), folder(t)];
@@ -139,7 +142,10 @@ test('restarts: visitors of a single task see no error', async (t) => {
   await chapter('400 held requests do not overflow a short listen queue, and the update counts them', async () => {
     const { served, overflows, said } = await releaseToShortQueue(cluster, visitor, { host: 'h2', count: 400 });
     assert.deepEqual({ served, overflows }, { served: 400, overflows: 0 });
-    assert.match(said, /The proxy held 400 requests while httpd restarted, and lost none\n/);
+    assert.match(
+      said,
+      /The proxy held 400 requests while httpd restarted, and lost none\nThe longest wait for httpd was \d+s\n/,
+    );
   });
 
   const stalled = { ...(await beginDownload(visitor, 'http://blog.test/stall')), taskId: taskOf('blog').id };
@@ -156,6 +162,15 @@ test('restarts: visitors of a single task see no error', async (t) => {
   await chapter('a backup that stops it', () =>
     unnoticed('notes', () => cluster.swarm('volume', 'backup', 'notes_data')),
   );
+
+  await chapter('WordPress waits for MariaDB during its update, and during a backup of the stack', async () => {
+    for (const image of [await mariadbImage(), await wordpressImage()]) await loadImage(lab, image, ['h2']);
+    const site = new WordpressSite(t, cluster, visitor, ['h2']);
+    await site.install();
+    await site.assertUnnoticed(['db'], ...site.prepareDeploy());
+    await site.assertUnnoticed(['db', 'wordpress'], 'stack', 'backup', 'press');
+    await cluster.swarm('service', 'rm', 'press_wordpress', 'press_db');
+  });
 
   await chapter('a crash', () =>
     survived('notes', () =>
