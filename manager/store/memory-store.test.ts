@@ -271,6 +271,8 @@ test('an update of a task can change each field that may change, to any value an
     assigned_generic_resources: [{ named_resource_spec: { kind: 'gpu', value: '1' } }],
     relocation: { reason: 'drain', requested_at: '2026-01-01T00:00:03Z', node_id: 'n2' },
     replaces: 't0',
+    draining: { since: '2026-01-01T00:00:04Z', has_ended: true },
+    reports_listener: true,
     crashes: 5,
     ran_well: true,
     stop_grace_period: 6,
