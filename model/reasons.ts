@@ -15,7 +15,7 @@ import type { NodeStatus, TaskStatus, UpdateStatus } from '../proto/types.js';
 /** Why a task waits, was stopped, or failed. A task that progresses normally has no reason code. */
 const TASK_REASONS = [
   'awaits_addresses', // `new`: waits only for the address allocator
-  'awaits_dependencies', // `new`: waits for other services
+  'awaits_dependencies', // `new` or `ready`: waits for other services
   'no_node', // the scheduler finds no node for the task
   'node_down', // the task's node is down, and no other node may run it
   'awaits_node', // the task's node is down, and the task waits a while before it moves

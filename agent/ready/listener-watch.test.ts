@@ -26,10 +26,13 @@ test('listener: it is awaited until the program listens on more than loopback', 
   assert.deepEqual(reported, ['open']);
 });
 
-test('listener: the wait for a program that never listens ends', async () => {
-  const { clock, reported } = watch();
-  await clock.advance(limits.listener_watch_ms);
-  assert.deepEqual(reported, ['unknown']);
+test('listener: a program is silent after the time of a hold, until it listens after all', async () => {
+  const { clock, fake, reported } = watch();
+  await clock.advance(limits.route_hold_ms);
+  assert.deepEqual(reported, ['silent']);
+  fake.listeners = () => [{ host: '::', port: 3306 }];
+  await clock.advance(limits.route_hold_ms);
+  assert.deepEqual(reported, ['silent', 'open']);
 });
 
 test('listener: nothing is awaited with a health check, or if no route waits', () => {

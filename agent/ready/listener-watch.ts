@@ -27,7 +27,7 @@ export class ListenerWatcher {
   /** Starts watching a running container, if the managers have asked for that. Later calls do nothing. */
   start(task: Task, { health, pid }: ContainerDetails): void {
     if (this.#loop || this.#status === 'open' || !task.reports_listener || task.spec.ready || health !== 'none') return;
-    this.#status = 'awaited';
+    if (this.#status === 'unknown') this.#status = 'awaited';
     this.#loop = this.#run(task, pid);
   }
   /** Stops permanently, and keeps the last status. */
@@ -38,15 +38,13 @@ export class ListenerWatcher {
 
   async #run(task: Task, pid: number): Promise<void> {
     const { signal } = this.#stopController;
-    let isOverdue = false;
-    const cancel = this.#deps.clock.after(limits.listener_watch_ms, () => {
-      isOverdue = true;
-      this.#stopController.abort();
-    });
+    const cancel = this.#deps.clock.after(limits.route_hold_ms, () => this.#setStatus('silent'));
     await waitUntilListening(this.#deps, task, pid, signal);
     cancel();
-    if (signal.aborted && !isOverdue) return;
-    this.#status = isOverdue ? 'unknown' : 'open';
+    if (!signal.aborted) this.#setStatus('open');
+  }
+  #setStatus(status: TaskStatus['listener']): void {
+    this.#status = status;
     this.#onChange();
   }
 }

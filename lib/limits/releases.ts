@@ -110,8 +110,10 @@ export const releaseLimits = {
    * interval). The delay is needed because that port may belong to a helper process, such as Erlang's epmd.
    */
   listener_settle_ms: 1_000,
-  /** Milliseconds for which a node watches whether a task that routes wait for begins to listen. */
-  listener_watch_ms: 300_000,
+  /** Milliseconds for which a prepared task lets its dependencies start first, after a planned stop. */
+  restart_order_wait_ms: 120_000,
+  /** The same in a rollback, whose service may be down meanwhile. */
+  rollback_order_wait_ms: 30_000,
   /**
    * How long a node waits for a starting task's program to listen on a port, before it runs checks anyway. Equals the
    * engine's default health check interval.

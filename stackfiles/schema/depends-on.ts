@@ -31,7 +31,10 @@ const dependencyKeys = record({
     oneOf('service_started', 'service_healthy', 'service_completed_successfully'),
     'What the other service must have reached. Default: `service_started`.',
   ),
-  required: field(withZero(flag), 'If false, the other service may be missing from the stack. Default: true.'),
+  required: field(
+    withZero(flag),
+    'If false, the other service may be missing, and no request waits for it. Default: true.',
+  ),
   restart: ignored(flag, 'A service of a stack restarts only when it changes itself.'),
 });
 const DEFAULT_DEPENDENCY: DependsOnConfig = { condition: 'service_started', required: true, restart: false };

@@ -244,7 +244,7 @@ const taskStatusRule = fields<TaskStatus>({
   withdrawn: anything,
   not_ready: anything,
   awaits_port: anything,
-  listener: oneOf(['unknown', 'awaited', 'open']),
+  listener: oneOf(['unknown', 'awaited', 'open', 'silent']),
   driver_volumes: list(statusText, limits.task_driver_volumes_max),
   written_volumes: list(statusText, limits.project_mounts_max),
   start_overrun: nonNegative,

@@ -21,6 +21,8 @@ export interface PlannedGap {
    * stop, so that their clients can finish, and then their successors, so that all nodes know them before they serve.
    */
   readonly interimTasks: readonly Task[];
+  /** The other services of its quorum group, if they keep its majority. Their clients need not wait. */
+  readonly alternatives: readonly Service[];
 }
 
 type SlotState =
@@ -34,14 +36,16 @@ export function findPlannedGap(service: Service, view: StoreView): PlannedGap | 
   const members = group.reduce((sum, { spec }) => sum + (spec.mode.replicated?.replicas ?? 0), 0);
   const needed = Math.floor(members / 2) + 1;
   const own = assessSlots(service, view);
-  const all = [...own, ...group.filter(({ id }) => id !== service.id).flatMap((other) => assessSlots(other, view))];
+  const others = group.filter(({ id }) => id !== service.id);
+  const all = [...own, ...others.flatMap((other) => assessSlots(other, view))];
   const count = (state: SlotState['is']): number => all.filter(({ is }) => is === state).length;
-  // Clients name one service of a group, so the others cannot serve in its place.
   const isServed = own.some(({ is }) => is === 'serving') && count('serving') >= needed;
   const willServe = own.some(({ is }) => is !== 'down') && count('serving') + count('restarting') >= needed;
-  return isServed || !willServe
-    ? undefined
-    : { interimTasks: own.flatMap((slot) => findInterimTask(slot, view) ?? []) };
+  if (isServed || !willServe) return undefined;
+  return {
+    interimTasks: own.flatMap((slot) => findInterimTask(slot, view) ?? []),
+    alternatives: count('serving') >= needed ? others : [],
+  };
 }
 
 /** Returns the task that shows that its slot is restarting, and so must stay stored. */
@@ -61,9 +65,10 @@ function assessSlot(slotTasks: readonly Task[], service: Service, view: StoreVie
   const lastEnded = tasks
     .filter((task) => task.running_since !== '' && !isDesiredToRun(task) && !task.canary && !task.draining)
     .reduce<Task | undefined>((a, b) => (a && a.version.index > b.version.index ? a : b), undefined);
-  // Only a program that has listened before is awaited: a worker never listens.
+  // A worker never listens, and is not awaited.
+  const mayListen = lastEnded !== undefined && lastEnded.status.listener !== 'silent';
   const hasServed = ({ running_since, status }: Task): boolean =>
-    running_since !== '' && !(status.listener === 'awaited' && lastEnded?.status.listener === 'open');
+    running_since !== '' && !(status.listener === 'awaited' && mayListen);
   const desired = tasks.filter(isDesiredToRun);
   if (desired.some((task) => hasServed(task) && isUp(task, view))) return { is: 'serving' };
   const stopped = desired.find(hasServed) ?? lastEnded;

@@ -94,6 +94,7 @@ function findEndReason(task: Task, moment: StoreMoment, unplaced: readonly Task[
   if (!service) return 'its service was removed';
   if (service.stopped) return 'its service was stopped';
   if (task.desired_state === 'remove' || !listSlotTasks(view, task).some(isDesiredToRun)) return 'it has no successor';
+  if (wasRolledBack(task, service, view)) return 'its version was rolled back';
   if (isOnLostNode(task, view)) return 'its node is down';
   if (view.nodes.get(task.node_id)?.reboot) return 'its host reboots';
   if (task.status.withdrawn) return 'its host or its container shuts down';
@@ -106,6 +107,10 @@ function findEndReason(task: Task, moment: StoreMoment, unplaced: readonly Task[
   const blocked = unplaced.find((other) => isBlockedByDraining(other, task, view));
   return blocked && `${formatTaskName(blocked)} needs its resources`;
 }
+
+/** A version that was rolled back may do harm besides its requests, as by background jobs. */
+const wasRolledBack = (task: Task, service: Service, view: StoreView): boolean =>
+  (service.update_status?.state.startsWith('rollback') ?? false) && isTaskOutdated(task, service, view);
 
 /** Whether the service's tasks of today may run beside this earlier one. */
 export function mayRunBesideSuccessors(task: Task, service: Service, view: StoreView): boolean {

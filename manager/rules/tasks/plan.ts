@@ -130,6 +130,7 @@ export class ReconcilePlan implements ReconcileContext {
   #saferTaskCount: number | undefined;
   #lastStarted: { task: Task | undefined } | undefined;
   #outage: { waits: StartBlocker | undefined } | undefined;
+  #starting: { waits: StartBlocker | undefined } | undefined;
 
   constructor({ view, now, newId, requestStats }: ReconcileContext, template?: TaskSpec) {
     this.view = view;
@@ -168,6 +169,10 @@ export class ReconcilePlan implements ReconcileContext {
   findDependencyOutage(compute: () => StartBlocker | undefined): StartBlocker | undefined {
     return (this.#outage ??= { waits: compute() }).waits;
   }
+  /** Returns the dependencies that prepared tasks let start first. Caches `compute`. */
+  findStartingDependencies(compute: () => StartBlocker | undefined): StartBlocker | undefined {
+    return (this.#starting ??= { waits: compute() }).waits;
+  }
 
   updateService(service: Service): void {
     this.changes.push({ action: 'update', kind: 'service', object: service });
@@ -184,6 +189,11 @@ export class ReconcilePlan implements ReconcileContext {
   setWaitingStatus(task: Task, state: 'new' | 'pending', blocker?: StartBlocker): void {
     this.#update(task, { status: { ...buildWaitingStatus(task, state, blocker), timestamp: formatRfc3339(this.now) } });
   }
+  /** Shows what a prepared task waits for. */
+  reportWait(task: Task, { message, services }: StartBlocker): void {
+    const wait = { err: message, reason_code: 'awaits_dependencies', awaited_services: services };
+    this.#update(task, { status: { ...task.status, ...wait } });
+  }
   /** Shuts down a failed task without counting the failure as a restart attempt. */
   excuseFailure(task: Task): void {
     this.#update(task, { desired_state: 'shutdown', excused: true });
@@ -194,7 +204,8 @@ export class ReconcilePlan implements ReconcileContext {
     const reason = getTaskReason(task.status);
     const wasStranded = reason === 'node_down' || reason === 'awaits_node';
     const wasWaitingForVolume = state !== 'running' && (reason === 'awaits_volume' || reason === 'volume_held');
-    const error = cause ?? (wasStranded || wasWaitingForVolume ? NO_ERROR : {});
+    const wasWaitingToStart = reason === 'awaits_dependencies' && task.status.state === 'ready';
+    const error = cause ?? (wasStranded || wasWaitingForVolume || wasWaitingToStart ? NO_ERROR : {});
     // If an update lengthens the stop grace period, the tasks that it stops get the longer one too.
     const grace = this.#template ? getStopGracePeriod(this.#template) : 0;
     const graceChange =

@@ -3,6 +3,8 @@
  * would keep failing until its database is up. So a replacement task waits for its service's dependencies. The same
  * happens when a stopped stack is started, and after a planned stop. Pure.
  */
+import { parseTime } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -14,6 +16,7 @@ import { isTaskExpected } from '../../rules/disruption/expected-task.js';
 import { findPlannedGap } from '../../rules/disruption/planned-gap.js';
 import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
 import { wasStoppedWithService, hasTerminated, isOnLostNode, isUnschedulable } from '../../rules/tasks/task.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
@@ -34,6 +37,10 @@ export function findDependencyOutage(service: Service, view: StoreView): StartBl
   const down = listRunningDependencies(isStartingAgain ? addJobDependencies(direct, view) : direct, view).filter(
     (dependency) => !isConditionMet(dependency, view) && isAwaited(dependency),
   );
+  return toStartBlocker(down);
+}
+
+function toStartBlocker(down: readonly RunningDependency[]): StartBlocker | undefined {
   if (down.length === 0) return undefined;
   const summary = down
     .map(
@@ -44,17 +51,36 @@ export function findDependencyOutage(service: Service, view: StoreView): StartBl
   return { message: `waiting for ${summary}`, summary, services: down.map(({ name }) => name) };
 }
 
+/** Returns the required dependencies that are down and about to serve, and makes the plan watch them. */
+export function findStartingDependencies(plan: ReconcilePlan, service: Service): StartBlocker | undefined {
+  return plan.findStartingDependencies(() => {
+    const { view } = plan;
+    const required = addJobDependencies(service.spec.depends_on, view).filter((dependency) => dependency.required);
+    const awaited = listRunningDependencies(required, view).filter(
+      (dependency) => !isConditionMet(dependency, view) && isAboutToServe(dependency, service, view),
+    );
+    plan.watchedServices.push(...awaited.map(({ name }) => name));
+    return toStartBlocker(awaited);
+  });
+}
+
 /**
- * Whether the service's prepared tasks must not start yet, since a dependency is down and about to serve.
- * If so, the plan watches that dependency.
+ * Whether a task with the desired state `ready` must let its dependencies start first. That wait is limited, and counts
+ * from when the task is prepared: a service may be useful without them, and nothing else would end it.
  */
-export function awaitsStartingDependency(plan: ReconcilePlan, service: Service): boolean {
-  const { view } = plan;
-  const awaited = listRunningDependencies(addJobDependencies(service.spec.depends_on, view), view).filter(
-    (dependency) => !isConditionMet(dependency, view) && isAboutToServe(dependency, service, view),
-  );
-  plan.watchedServices.push(...awaited.map(({ name }) => name));
-  return awaited.length > 0;
+export function waitsForStartingDependencies(plan: ReconcilePlan, service: Service, task: Task): boolean {
+  const blocker = findStartingDependencies(plan, service);
+  if (!blocker) return false;
+  plan.watchesOwnTasks = true;
+  if (task.status.state !== 'ready') return true;
+  if (task.status.err !== blocker.message) {
+    plan.reportWait(task, blocker);
+    return true;
+  }
+  const limit = isRollingBack(service) ? limits.rollback_order_wait_ms : limits.restart_order_wait_ms;
+  const until = computeWaitEnd(parseTime(task.updated_at), limit, plan.now);
+  if (until > plan.now) plan.scheduleWakeup(until);
+  return until > plan.now;
 }
 
 function isConditionMet({ condition, tasks }: RunningDependency, view: StoreView): boolean {
@@ -65,15 +91,17 @@ function isConditionMet({ condition, tasks }: RunningDependency, view: StoreView
 }
 
 /**
- * Whether the dependency returns from a planned stop, or starts for the first time, as when a rollback has created it
- * again. Members of one quorum group do not wait for each other, since none may get healthy alone.
+ * Whether the dependency returns from a planned stop, or a rollback has just created it again. A deploy waits
+ * for new dependencies elsewhere. Members of one quorum group do not wait for each other, since none may get healthy alone.
  */
 function isAboutToServe({ service }: RunningDependency, dependent: Service, view: StoreView): boolean {
   if (listGroupServices(view, service).some(({ id }) => id === dependent.id)) return false;
+  if (findPlannedGap(service, view)) return true;
+  if (!isRollingBack(dependent)) return false;
   const tasks = [...view.tasks.byService(service.id)];
   if (tasks.length === 0) return !isGlobal(service) && !shouldHaveNoTasks(service);
   const isFirstStart = tasks.every(({ running_since, ran_well }) => running_since === '' && !ran_well);
-  return (isFirstStart && isTaskExpected(service, view)) || findPlannedGap(service, view) !== undefined;
+  return isFirstStart && isTaskExpected(service, view);
 }
 
 /**

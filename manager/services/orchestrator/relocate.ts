@@ -45,7 +45,7 @@ import { movesStartFirst } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { findMoveOrigin } from './move-back.js';
-import { awaitsStartingDependency } from './outage.js';
+import { findStartingDependencies, waitsForStartingDependencies } from './outage.js';
 import { chooseQuickChecks } from './quick-checks.js';
 import { computeReadinessDeadline } from './unready.js';
 import { stopVoluntarily } from './voluntary-stop.js';
@@ -228,7 +228,7 @@ function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: T
   const startsFirst = movesStartFirst(old, service, plan.view);
   const task = createTask(plan, service, place, {
     desired_state:
-      startAfter === undefined && startsFirst && !awaitsStartingDependency(plan, service) ? 'running' : 'ready',
+      startAfter === undefined && startsFirst && !findStartingDependencies(plan, service) ? 'running' : 'ready',
     start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
     crashes: countConsecutiveCrashes(failed, service),
     extra_start_time: computeExtraStartTime(plan, slot.tasks, service),
@@ -249,7 +249,7 @@ function advanceSuccessor(plan: ReconcilePlan, service: Service, old: Task, succ
   if (waitUntil > plan.now) return plan.scheduleWakeup(waitUntil);
   if (isRunningButNotReady(successor)) plan.setDesiredState(successor, 'shutdown'); // the move starts over
   else if (movesStartFirst(old, service, plan.view)) {
-    if (successor.desired_state === 'ready' && !awaitsStartingDependency(plan, service))
+    if (successor.desired_state === 'ready' && !waitsForStartingDependencies(plan, service, successor))
       plan.setDesiredState(successor, 'running');
   } else if (isAtLeast(successor.status.state, 'ready')) stopVoluntarily(plan, old);
 }

@@ -59,7 +59,12 @@ import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
 import { fallBackToStopFirst } from './stop-first-fallback.js';
 import { moveBack } from './move-back.js';
-import { awaitsStartingDependency, isFailureExcused, findDependencyOutage } from './outage.js';
+import {
+  findDependencyOutage,
+  findStartingDependencies,
+  isFailureExcused,
+  waitsForStartingDependencies,
+} from './outage.js';
 import { findPodStopReason } from './pods.js';
 import { chooseQuickChecks } from './quick-checks.js';
 import { continueMove } from './relocate.js';
@@ -145,7 +150,7 @@ function createSlotTask(
     (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
   /** The node of such a task may return before the new task is placed, so the scheduler's wait is not enough. */
   const hasWriter = tasks.some((task) => listKeptDirectories(task, view).length > 0);
-  const mustWait = !blocker && awaitsStartingDependency(plan, service);
+  const mustWait = !blocker && findStartingDependencies(plan, service) !== undefined;
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   /**
    * Quick checks are health checks ahead of their interval. A canary (a trial task of a new version) gets none.
@@ -402,7 +407,7 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
     ...stopping.map((other) => computeStopDeadline(other, now)),
   );
   if (startTime > now) return plan.scheduleWakeup(startTime);
-  if (awaitsStartingDependency(plan, service)) return;
+  if (waitsForStartingDependencies(plan, service, task)) return;
   // The old task may have written since this one got its node. The scheduler then holds the next task.
   const olderData = task.follows !== '' && task.node_id !== '' ? findOlderDataError(task, view) : undefined;
   plan.setDesiredState(task, olderData ? 'shutdown' : 'running', olderData);

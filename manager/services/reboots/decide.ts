@@ -22,6 +22,7 @@ import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
 import { listServingTasks } from '../../rules/disruption/downtime.js';
+import { findPlannedGap } from '../../rules/disruption/planned-gap.js';
 import { mayHaveContainer, isOnLostNode } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
@@ -149,6 +150,8 @@ function findRecoveryBlocker(view: StoreView, node: Node, { services, had_proxy 
     ];
     if (servingCount < desiredCount)
       return `${service.spec.name} has ${servingCount} of ${formatCount(desiredCount, 'task')}`;
+    // The end of the reboot would end the gap, and release the requests that wait for the service.
+    if (findPlannedGap(service, view)) return `${service.spec.name} does not listen yet`;
   }
   const hasRoutes = (): boolean => [...view.services.values()].some((service) => getServedRoutes(service).length > 0);
   if (had_proxy && node.description?.proxy?.state !== 'serving' && hasRoutes()) return 'its proxy does not serve yet';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../../lib/clock.js';
+import { limits } from '../../../../lib/limits.js';
 import { LATEST_DEFAULTS } from '../../../../model/defaults.js';
 import type { ServiceSpecInput } from '../../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task, TaskStatus } from '../../../../proto/types.js';
@@ -119,9 +120,11 @@ test('a site waits for a dependency on a rebooting node, but not on a lost one',
 
 for (const [before, expected] of [
   ['open', ['db']],
-  ['unknown', []],
+  ['awaited', ['db']],
+  ['unknown', ['db']],
+  ['silent', []],
 ] as const)
-  test(`a running successor without a check is awaited only if its predecessor has listened: ${before}`, async () => {
+  test(`a running successor without a check is awaited unless its predecessor was silent: ${before}`, async () => {
     const { w, awaited, report, stop } = await shop();
     await w.keepTasks(0);
     assert.ok(w.wanted('db')[0]?.reports_listener, 'it was created before the site');
@@ -145,4 +148,34 @@ test('services that stop together start in the order of depends_on, also with ol
   assert.deepEqual(states(), ['running', 'starting', 'ready']);
   await rest(w);
   assert.deepEqual(states(), ['running', 'running', 'running']);
+});
+
+test('a prepared task says which dependency it waits for, and starts without it after a time', async () => {
+  const { w, stop, startSlowly } = await shop();
+  for (const id of ['api', 'db']) await stop(w.wanted(id)[0]!);
+  await startSlowly('db');
+  assert.equal(w.wanted('api')[0]?.status.err, 'waiting for service db to be healthy again');
+  await w.clock.advance(limits.restart_order_wait_ms);
+  await startSlowly('db');
+  assert.deepEqual([w.wanted('api')[0]?.status.state, w.wanted('api')[0]?.status.err], ['running', '']);
+});
+
+test('no task waits for an optional dependency after a planned stop', async () => {
+  const { w, stop, startSlowly } = await shop({ api: { depends_on: [needs('db', false)] } });
+  for (const id of ['api', 'db']) await stop(w.wanted(id)[0]!);
+  await startSlowly('db');
+  assert.equal(w.wanted('api')[0]?.status.state, 'running');
+});
+
+test('a site that can use other members of a quorum group waits only without their majority', async () => {
+  const member = { ...runs('v1'), quorum: { group: 'g' }, mode: { replicated: { replicas: 1 } } };
+  const { w, awaited, stop } = await shop({ db: member });
+  for (const id of ['db2', 'db3']) await w.addService(id, member);
+  await w.settle();
+  await stop(w.wanted('db')[0]!);
+  assert.deepEqual(awaited(), ['db']);
+  await w.setService('web', { depends_on: ['db', 'db2', 'db3'].map((id) => needs(id)) });
+  assert.deepEqual(awaited(), []);
+  await stop(w.wanted('db2')[0]!);
+  assert.deepEqual(awaited(), ['db', 'db2', 'db3']);
 });

@@ -89,9 +89,11 @@ export class DependencyWaits {
     const sites = service ? listWaitingSites(service, this.#view) : [];
     const gap = service && sites.length > 0 ? findPlannedGap(service, this.#view) : undefined;
     if (!service || !gap) return undefined;
+    const hasAlternative = ({ spec }: Service): boolean =>
+      listRequiredServices(spec, this.#view.services).some((other) => gap.alternatives.includes(other));
     return {
       name: service.spec.name,
-      siteIds: sites.map(({ id }) => id),
+      siteIds: sites.filter((site) => !hasAlternative(site)).map(({ id }) => id),
       interimTaskIds: gap.interimTasks.map(({ id }) => id),
     };
   }

@@ -11,6 +11,7 @@ export const _swarm_v1_TaskStatus_Listener = {
   unknown: 'unknown',
   awaited: 'awaited',
   open: 'open',
+  silent: 'silent',
 } as const;
 
 export type _swarm_v1_TaskStatus_ListenerInput =
@@ -20,6 +21,8 @@ export type _swarm_v1_TaskStatus_ListenerInput =
   | 1
   | 'open'
   | 2
+  | 'silent'
+  | 3
 
 export type _swarm_v1_TaskStatus_Listener = typeof _swarm_v1_TaskStatus_Listener[keyof typeof _swarm_v1_TaskStatus_Listener]
 
