@@ -79,7 +79,7 @@ export const historyMutations: readonly HistoryMutation[] = [
       'task.run ? [] : listWritableMounts(task).filter((each) => !buildWriteRecord(task, each).is_project_folder)',
     rule: 'lost numbers',
     isPromising: (plan) => hasStorage(plan, 'existing project folder') && draws(plan, 'stack deploy', 'leave'),
-    seed: 2432,
+    seed: 3826,
   },
   {
     title: 'rolls back across a renamed volume without asking',
@@ -89,7 +89,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'lost numbers',
     isPromising: (plan) =>
       hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && draws(plan, 'stack rollback'),
-    seed: 143,
+    seed: 1177,
   },
   {
     title: 'forecasts no downtime for a reboot',
