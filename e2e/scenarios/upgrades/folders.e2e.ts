@@ -1,7 +1,7 @@
 // Tier: rest
 /** Earlier releases write project folders and backup sets, and this version takes them over. */
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { postgresImage } from '../../images/postgres.js';
 import { releaseOf } from '../../lab/release.js';
@@ -13,6 +13,27 @@ import { addTarget, ConvertedShop } from '../compose/older-data.js';
 import { siteWithFolders } from '../compose/site.js';
 import { DatabaseProject, definePostgres, locateVolume } from '../data/database-project.js';
 import { clusterWith } from '../data/postgres-stack.js';
+
+async function upgradeManager(cluster: Cluster): Promise<void> {
+  const { lab } = cluster;
+  lab.install('h1');
+  await lab.kill('h1', 'swarmd', 'SIGTERM');
+  await lab.startSwarmd('h1');
+  await until('the level has risen', async () =>
+    (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
+  );
+}
+
+/** Returns a swarm of one host that runs the release, with the target "vault". */
+async function startRelease(t: TestContext, commit: string): Promise<Cluster | undefined> {
+  const old = await available(t, releaseOf(commit));
+  const cluster = old && (await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1, 0)));
+  if (!cluster) return undefined;
+  cluster.lab.install('h1', old);
+  await cluster.form(1, 1);
+  await addTarget(t, cluster);
+  return cluster;
+}
 
 test('the folders and sets of a78100d7 open whole', async (t) => {
   const old = await available(t, releaseOf('a78100d7'));
@@ -30,12 +51,7 @@ test('the folders and sets of a78100d7 open whole', async (t) => {
   await chapter('the upgrade restarts nothing, nor does a deploy by either command', async () => {
     const containers = () => lab.must('h1', ['docker', 'ps', '--quiet']);
     const before = await containers();
-    lab.install('h1');
-    await lab.kill('h1', 'swarmd', 'SIGTERM');
-    await lab.startSwarmd('h1');
-    await until('the level has risen', async () =>
-      (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
-    );
+    await upgradeManager(cluster);
     await type('swarm stack deploy');
     lab.install('h2');
     await type('rm files/tls.key; swarm stack deploy');
@@ -59,13 +75,8 @@ test('the folders and sets of a78100d7 open whole', async (t) => {
 });
 
 test('the databases of 33a02e38 run on, and get the rules for data directories', async (t) => {
-  const old = await available(t, releaseOf('33a02e38'));
-  const cluster = old && (await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1, 0)));
+  const cluster = await startRelease(t, '33a02e38');
   if (!cluster) return;
-  const { lab } = cluster;
-  lab.install('h1', old);
-  await cluster.form(1, 1);
-  await addTarget(t, cluster);
   const chapter = chapters(t);
 
   const shop = new ConvertedShop(cluster);
@@ -86,12 +97,7 @@ test('the databases of 33a02e38 run on, and get the rules for data directories',
 
   await chapter('the upgrade replaces no container, and the status reports two servers on one volume', async () => {
     const before = await cluster.containers('h1');
-    lab.install('h1');
-    await lab.kill('h1', 'swarmd', 'SIGTERM');
-    await lab.startSwarmd('h1');
-    await until('the level has risen', async () =>
-      (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
-    );
+    await upgradeManager(cluster);
     await books.waitForStatus(/books_postgres is a second server on the volume books_db.*--prune/);
     assert.match(await books.type('! swarm status --format json'), /directory_conflict/);
     await shop.deployAndVerify();
@@ -106,6 +112,35 @@ test('the databases of 33a02e38 run on, and get the rules for data directories',
 
   await chapter('the old set brings back the rows that it has', async () => {
     await shop.type('swarm stack restore --replace shop');
+    shop.revertLedger(rowsInSet);
+    await shop.verifyAndWrite(shop.volume, 'shop_db');
+  });
+
+  await chapter('the old backup of the managers opens, and starts no task on the converted folder', async () => {
+    await shop.leaveAndRestore();
+    await shop.assertHeld();
+    await shop.deployAndVerify();
+  });
+});
+
+test('the sets, volumes and write records of 2c51e60d4 open whole', async (t) => {
+  const cluster = await startRelease(t, '2c51e60d4');
+  if (!cluster) return;
+  const chapter = chapters(t);
+  const shop = new ConvertedShop(cluster);
+  await shop.deployAndConvert();
+  await shop.type('swarm stack backup shop');
+  const rowsInSet = shop.confirmed.length;
+
+  await chapter('the upgrade replaces no container', async () => {
+    const before = await cluster.containers('h1');
+    await upgradeManager(cluster);
+    await shop.deployAndVerify();
+    assert.deepEqual(await cluster.containers('h1'), before);
+  });
+
+  await chapter('the old set brings back the removed stack, with the rows that it has', async () => {
+    await shop.type('swarm stack rm shop; swarm stack restore --replace shop');
     shop.revertLedger(rowsInSet);
     await shop.verifyAndWrite(shop.volume, 'shop_db');
   });
