@@ -106,6 +106,16 @@ export function listOwnWrites(view: StoreView, spec: ServiceSpec, formerName: st
   );
 }
 
+/** Whether the mount has another path for the record's host folder, through a symbolic link on the record's node. */
+export function leadsToRecordedFolder(view: StoreView, mount: TrackedMount, record: NodeWriteRecord): boolean {
+  if (record.isOutOfReach || mount.data_folder !== record.data_folder) return false;
+  const [mounted, recorded] = [resolveDevice(mount), resolveDevice(record)];
+  if (!isHostFolder(mounted) || !isHostFolder(recorded) || mounted.path === recorded.path) return false;
+  const node = [...view.nodes.values()].find((each) => getNodeName(each) === record.node);
+  const resolveLinks = (path: string): string => (node && getHostPathState(node, path).real_path) || path;
+  return resolveLinks(mounted.path) === resolveLinks(recorded.path);
+}
+
 /** Returns the one of the nodes on which the service has last changed a file in the host folder. */
 export function findLastWriterNode(nodes: readonly Node[], service: string, path: string): Node | undefined {
   const getEpoch = (node: Node): number =>

@@ -115,6 +115,29 @@ test('older data: a volume that nobody has written holds nothing, and one that w
   assert.ok(mayRollBackTo(other.cluster.view, other.cluster.view.services.byName('web')!, app('web', 'first')));
 });
 
+test('older data: a path that leads to the same folder through a symbolic link has no older data', async () => {
+  for (const [real_path, refused] of [
+    ['/srv/data', []],
+    ['/srv/other', ['user', 'rollback']],
+  ] as const) {
+    const shop = await Shop.start();
+    const onH1 = (source: string) => app('web', source, { constraints: ['node.id==h1'] });
+    shop.hosts.put('files', ['h1:/srv/data']);
+    shop.hosts.put('files', ['h1:/srv/current'], { real_path });
+    await shop.run(onH1('/srv/data'), 'served');
+    await shop.run(onH1('/srv/current'), 'served');
+    assert.deepEqual(shop.listRefused([onH1('/srv/data')]), refused);
+    if (refused.length > 0) continue;
+    await shop.run(onH1('/srv/data'), 'served');
+    assert.deepEqual(shop.listRefused([onH1('/srv/current')]), []);
+    await shop.write(onH1('/srv/current'));
+    await shop.cluster.settle(60_000);
+    const task = shop.cluster.task('web');
+    checkNoNewerWrites(task, shop.cluster.view.nodes.get('h1')!.description!.write_records);
+    assert.deepEqual([task.status.state, task.spec.container_spec.mounts[0]?.source], ['running', '/srv/current']);
+  }
+});
+
 test('older data: a node accepts the rollback from a release that has failed there, while others kept the old volume', async () => {
   const shop = await Shop.start();
   const { cluster } = shop;

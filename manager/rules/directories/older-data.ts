@@ -38,7 +38,13 @@ import type { StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { findConvertedOriginals } from './conversions.js';
 import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
-import { findHighestEpoch, inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
+import {
+  findHighestEpoch,
+  inferWrites,
+  leadsToRecordedFolder,
+  listOwnWrites,
+  listWritesOfUsers,
+} from './node-writes.js';
 
 export interface ViewAtTime {
   view: StoreView;
@@ -88,7 +94,9 @@ function findInSpec(view: StoreView, change: ServiceChange): OlderDataMount[] {
     stored?.spec === spec ? [] : listWritesOfUsers(view, mounts).filter(({ service }) => !names.has(service));
   const hasUsed = (mount: TrackedMount, newer: NodeWriteRecord): boolean =>
     !isSameLocation({ ...mount, data_folder: '' }, newer) && wasUsed(view, spec.name, mount, newer);
-  const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), { own, others, hasUsed });
+  const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), { own, others, hasUsed }).filter(
+    ({ mount, newer }) => !leadsToRecordedFolder(view, mount, newer),
+  );
   const isRecorded = ({ mount }: OlderDataMount): boolean =>
     recorded.some((other) => other.mount.target === mount.target && other.evidence === 'served');
   return [...findConvertedOriginals(view, spec).filter((finding) => !isRecorded(finding)), ...recorded];
