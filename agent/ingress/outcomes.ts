@@ -50,8 +50,9 @@ const buildIncrement = (counter: number): string =>
 export const buildOutcomeRules = (waitingRoom: string): string[] => [
   'acl is_second_pass var(txn.visits) -m found',
   `acl is_from_room srv_name -m str ${waitingRoom}`,
-  'http-response set-var(txn.waited) res.timer.hdr,add(500),div(1000) if is_from_room !is_second_pass',
-  `http-response set-var(txn.counted) be_name,concat(${WAITED_INFIX},txn.waited),table_inc_gpc(0,${WAITS_TABLE}) if is_from_room !is_second_pass`,
+  'http-after-response set-var(txn.began) request_date(ms) if is_from_room !is_second_pass',
+  'http-after-response set-var(txn.waited) date(0,ms),sub(txn.began),add(500),div(1000) if is_from_room !is_second_pass',
+  `http-after-response set-var(txn.counted) be_name,concat(${WAITED_INFIX},txn.waited),table_inc_gpc(0,${WAITS_TABLE}) if is_from_room !is_second_pass`,
   // Unlike the last rule, these two do not see the responses that the proxy generates itself.
   `http-response ${buildIncrement(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
   `http-response ${buildIncrement(ERRORS_FROM_TASKS)} if { status ge 500 } !is_from_room`,

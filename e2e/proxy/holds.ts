@@ -130,6 +130,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
   await t.test('each held request counts once, as served or as lost', async () => {
     await serve();
     const before = await it.countDisrupted('held');
+    const sentAt = Date.now();
     const statuses = [
       ...Array.from({ length: 6 }, () => visitor.status(`${URL}crash`)),
       ...Array.from({ length: 5 }, () => visitor.status(URL, { headers: { 'x-fail': 'a' } })),
@@ -142,6 +143,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     assert.deepEqual([after.held - before.held, after.lost - before.lost], [5, 6]);
     const { errors, waits } = subtractDisruptions({ ...NO_DISRUPTIONS, ...after }, { ...NO_DISRUPTIONS, ...before });
     assert.deepEqual([errors, Object.values(waits).reduce((sum, count) => sum + count, 0)], [5, 11]);
+    assert.ok(Math.max(...Object.keys(waits).map(Number)) <= Math.ceil((Date.now() - sentAt) / 1000));
   });
 
   await t.test('held requests that get no answer do not keep the others from being sent', async () => {
