@@ -1,5 +1,6 @@
 /** After the faults, the operator takes back what they have done on purpose. For all else, they follow `status`. */
 import { MINUTE, SECOND, sleep, type Millis } from '../../lib/clock.js';
+import { isUnfinished } from '../check/facts.js';
 import { repairRelease } from '../project/edits.js';
 import { MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
@@ -14,13 +15,18 @@ const NODE_TIMEOUT: Millis = 90 * SECOND;
 export async function recover(operator: Operator): Promise<void> {
   const { clock } = operator.backend;
   await restoreNodes(operator);
+  const repair = repairRelease(operator.project);
+  if (repair) operator.edit(repair);
   await undoChanges(operator);
   // A site that the operator has removed or broken needs its file again, and `status` cannot know that. Otherwise a
   // deploy could hide that advice is missing.
   let mayDeploy = !operator.isFileDeployed;
   const applied = new Set<string>();
   const deadline = clock.now() + TIMEOUT;
-  for (let wait = 10 * SECOND; !(await operator.waitUntilSteady(wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
+  // With held requests, a release that keeps crashing may look steady for a while.
+  const isRecovered = async (wait: Millis): Promise<boolean> =>
+    (await operator.waitUntilSteady(wait)) && !(repair && mayDeploy);
+  for (let wait = 10 * SECOND; !(await isRecovered(wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
     const remedy = (await readRemedies(operator)).find((line) => !applied.has(line));
     if (clock.now() > deadline) return;
     if (remedy !== undefined) {
@@ -78,8 +84,9 @@ async function startStack(operator: Operator): Promise<void> {
 }
 
 async function undoChanges(operator: Operator): Promise<void> {
-  const repair = repairRelease(operator.project);
-  if (repair) operator.edit(repair);
+  // It may have waited for a node, and would stop the services just when the sites are judged.
+  const backup = operator.commands.findLast(({ args }) => args[0] === 'stack' && args[1] === 'backup');
+  if (backup && isUnfinished(backup)) await operator.run(`stack cancel ${MAIN_STACK}`);
   if (hasTyped(operator, EXTRA_SERVICE)) await operator.run(`service rm ${EXTRA_SERVICE}`);
   if (hasTyped(operator, SECOND_STACK)) await operator.run(`stack rm ${SECOND_STACK}`);
   operator.clients.leaveStack(SECOND_STACK);
