@@ -36,11 +36,8 @@ async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Pro
     async (signal) => {
       await backup.runFirstPass(signal);
       if (getBackupMethod(policy).stopsTasks) {
-        // The members of a clustered store such as etcd must stop one at a time, so `QuorumGate` waits until the other
-        // members are available. Only scheduled backups wait. A user who requests a backup is shown its downtime, and
-        // may need to back up the last member of a broken clustered store.
-        const quorumGate = operationRun.operation.automatic ? new QuorumGate(operationRun) : undefined;
-        await quorumGate?.wait();
+        const quorumGate = new QuorumGate(operationRun);
+        await quorumGate.wait();
         checkStoppable(view, volume);
         operationRun.report({ step: 'stopping the tasks' });
         await operationRun.hold(getMaxPause(policy), operationRun.volumes, quorumGate);

@@ -1,5 +1,5 @@
 /**
- * A volume move or a scheduled backup briefly stops the tasks that use the volume. If such a task is a member of a
+ * A volume move or a backup briefly stops the tasks that use the volume. If such a task is a member of a
  * quorum group (a clustered database such as etcd), this gate delays the stop while another member is unavailable. A
  * `VolumeOperationRun` is the running move or backup, and a `HoldGate` is a condition that must be met before it stops
  * ("holds") the tasks.
@@ -67,11 +67,17 @@ export class QuorumGate implements HoldGate {
    * unavailable member that they must wait for, if any.
    */
   #decide(): StopDecision {
-    const { view, clock, volume, volumes } = this.#operationRun;
+    const { view, clock, volume, volumes, operation } = this.#operationRun;
     const isForced = moveIgnoresQuorum(view.volumes.get(volume.id) ?? volume);
-    return decideStop(
+    const decision = decideStop(
       { view, now: clock.now() },
       isForced ? [] : volumes.flatMap((each) => listTasksOnTrueCopy(view, each)),
     );
+    // A user who requests a backup is shown its downtime, and may need to back up the last member of a broken store.
+    // But that forecast counts on the members that have just started.
+    const isRequestedBackup = operation.kind === 'backup' && !operation.automatic;
+    return isRequestedBackup && decision.awaited?.availableAt === undefined
+      ? { ...decision, awaited: undefined }
+      : decision;
   }
 }

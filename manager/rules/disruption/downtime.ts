@@ -99,11 +99,13 @@ function countQuorumMembers(
 ): Pick<DowntimeContext, 'members' | 'affectedMembers'> {
   const services = listGroupServices(view, service);
   if (services.length === 0) return {};
-  const serving = services.flatMap((each) => listExpectedTasks(view, each));
-  const members = Math.max(serving.length, countReplicas(services));
+  const expected = services.flatMap((each) => listExpectedTasks(view, each));
+  const members = Math.max(expected.length, countReplicas(services));
   if (isReplacing(action)) return { members, affectedMembers: 1 };
-  const down = isForced || action === 'drain' || action === 'backup' ? members - serving.length : 0;
-  return { members, affectedMembers: down + serving.filter(({ id }) => stopping.has(id)).length };
+  const remaining = expected.filter((task) => !stopping.has(task.id) && isServingClients(task, view));
+  const waitsForOthers = !isForced && action !== 'drain' && action !== 'backup';
+  const stopped = expected.filter(({ id }) => stopping.has(id));
+  return { members, affectedMembers: waitsForOthers ? stopped.length : members - remaining.length };
 }
 
 export const countReplicas = (services: readonly Service[]): number =>
