@@ -26,6 +26,7 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
  * - `networks_need_bridge_filter`: a node without `br_netfilter` gets no task in an overlay network.
  * - `shared_databases_wait`: a database on shared storage waits for its lost host, as one on a local volume does.
  * - `node_removal_asks`: removing a node with the only copy of a host folder needs consent.
+ * - `lost_data_outlasts_removal`: a stack that is removed and brought back still waits for data on a removed node.
  * - `routes_wait_for_dependencies`: a route holds its requests during a planned stop of a service that it needs.
  * - `transfers_survive_deploys`: a replaced task keeps its open requests while they make progress.
  */
@@ -43,6 +44,7 @@ const INTRODUCED_IN = {
   networks_need_bridge_filter: '0.22',
   shared_databases_wait: '0.23',
   node_removal_asks: '0.23',
+  lost_data_outlasts_removal: '0.23',
   routes_wait_for_dependencies: '0.23',
   transfers_survive_deploys: '0.23',
 } satisfies Record<string, DefaultsVersion>;

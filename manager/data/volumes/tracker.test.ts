@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { makeStackRevision } from '../../../proto/objects.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
@@ -160,4 +161,34 @@ test("volume records: a user's copy is stale once a task runs, and a removed nod
   assert.deepEqual(world.records(), ['data on h1 for db; stale on h2']);
   await world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
   assert.deepEqual(world.records(), ['data on h1 for db']);
+});
+
+test('volume records: data on a removed node is remembered while the removal of its stack can be undone', async () => {
+  for (const [canBeUndone, defaults] of [
+    [true, '0.23'],
+    [false, '0.23'],
+    [true, '0.22'],
+  ] as const) {
+    const world = await tracked();
+    const cluster = world.view.cluster()!;
+    await world.write({
+      action: 'update',
+      kind: 'cluster',
+      object: { ...cluster, spec: { ...cluster.spec, defaults } },
+    });
+    await world.putService('db');
+    const task = await world.addTask('db', 'h2');
+    await world.endTask(task);
+    await world.putVolume({ creator: 'shop' });
+    const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { is_undone: !canBeUndone } });
+    await world.write({ action: 'create', kind: 'stack_revision', object });
+    await world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
+    await world.write(
+      { action: 'remove', kind: 'service', object: world.view.services.byName('db')! },
+      { action: 'remove', kind: 'task', object: world.view.tasks.get(task)! },
+    );
+    assert.deepEqual(world.records(), canBeUndone && defaults === '0.23' ? ['data on h2 for db'] : []);
+    await world.write({ action: 'remove', kind: 'stack_revision', object: world.view.stackRevisions.get('shop.2')! });
+    assert.deepEqual(world.records(), []);
+  }
 });

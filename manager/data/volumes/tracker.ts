@@ -43,6 +43,8 @@ export class VolumeTracker extends KeyedLoop {
     cluster: (event) => {
       if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.enqueueAll();
     },
+    stack_revision: ({ action, object }) => action === 'remove' && object.removal && this.#enqueueStack(object.stack),
+    removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueStack(object.stack),
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const isOnNode = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
@@ -50,6 +52,11 @@ export class VolumeTracker extends KeyedLoop {
         if (isOnNode(volume) || volume.copies.some(isOnNode)) this.enqueue(volume.name);
     },
   };
+  /** A record may have been kept only for the undo of a removal. */
+  #enqueueStack(stack: string): void {
+    for (const { name, creator, in_use } of this.options.store.view.volumes.values())
+      if (creator === stack && !in_use) this.enqueue(name);
+  }
   /** Enqueues the task's local volumes, except those whose name depends on the node or the task id. */
   #enqueueTaskVolumes(task: Task): void {
     for (const name of listNodeIndependentVolumeNames(task)) this.enqueue(name);

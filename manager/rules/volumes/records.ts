@@ -7,8 +7,10 @@
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
+import { hasDefault } from '../../../model/defaults.js';
 import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/table.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
+import { isRemoval } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -36,6 +38,7 @@ import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
+import { listUnrecordedRemovals } from '../objects/tombstones.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { findCreatorStack, mayMount } from './creator.js';
 import { findFreeId, hasStarted, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
@@ -430,7 +433,22 @@ function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[])
   const isTakenOver = node_id !== '' && all.some((other) => other.node_id === node_id && hasBoundServices(other));
   if (!hasBoundServices(volume) && isTakenOver) return false;
   const hasNode = view.nodes.get(node_id) !== undefined;
-  return in_use || (has_data && hasNode) || copies.length > 0 || backup_status.last_good_at !== '';
+  return (
+    in_use ||
+    (has_data && (hasNode || mayReturn(view, volume))) ||
+    copies.length > 0 ||
+    backup_status.last_good_at !== ''
+  );
+}
+
+/** Whether a rollback may bring back the volume's removed services. They must then wait for their data. */
+function mayReturn(view: StoreView, { creator: stack, services }: Volume): boolean {
+  const cluster = view.cluster();
+  if (!cluster || !hasDefault(cluster, 'lost_data_outlasts_removal') || services.length === 0) return false;
+  const last = view.stackRevisions.byStack(stack).at(-1);
+  if (last && isRemoval(last)) return true;
+  // A stack is removed service by service, and only the last one writes the revision.
+  return listUnrecordedRemovals(view, stack).some(({ service }) => services.includes(service.spec.name));
 }
 
 function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {
