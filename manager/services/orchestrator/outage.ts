@@ -8,7 +8,7 @@ import { limits } from '../../../lib/limits.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
-import { isRollingBack } from '../../../model/service/update-state.js';
+import { isRollingBack, isUpdating } from '../../../model/service/update-state.js';
 import { isWaitingForPort } from '../../../model/task/readiness.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceDependency, Task } from '../../../proto/types.js';
@@ -57,7 +57,9 @@ export function findStartingDependencies(plan: ReconcilePlan, service: Service):
     const { view } = plan;
     const required = addJobDependencies(service.spec.depends_on, view).filter((dependency) => dependency.required);
     const awaited = listRunningDependencies(required, view).filter(
-      (dependency) => !isConditionMet(dependency, view) && isAboutToServe(dependency, service, view),
+      (dependency) =>
+        (!isConditionMet(dependency, view) && isAboutToServe(dependency, service, view)) ||
+        isAboutToListen(dependency, service),
     );
     plan.watchedServices.push(...awaited.map(({ name }) => name));
     return toStartBlocker(awaited);
@@ -81,6 +83,17 @@ export function waitsForStartingDependencies(plan: ReconcilePlan, service: Servi
   const until = computeWaitEnd(parseTime(task.updated_at), limit, plan.now);
   if (until > plan.now) plan.scheduleWakeup(until);
   return until > plan.now;
+}
+
+/**
+ * Whether an update gives a site a dependency without a check, which has yet to listen. Its condition is met by then,
+ * but the new version would answer its visitors with errors.
+ */
+function isAboutToListen({ name, tasks }: RunningDependency, dependent: Service): boolean {
+  const isNew = dependent.previous_spec?.depends_on.every(({ service }) => service !== name) ?? false;
+  const isAwaited = ({ reports_listener, status, crashes }: Task): boolean =>
+    reports_listener && crashes === 0 && (status.state === 'starting' || status.listener === 'awaited');
+  return isNew && isUpdating(dependent) && tasks.length > 0 && tasks.every(isAwaited);
 }
 
 function isConditionMet({ condition, tasks }: RunningDependency, view: StoreView): boolean {

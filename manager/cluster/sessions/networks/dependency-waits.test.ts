@@ -179,3 +179,16 @@ test('a site that can use other members of a quorum group waits only without the
   await stop(w.wanted('db2')[0]!);
   assert.deepEqual(awaited(), ['db', 'db2', 'db3']);
 });
+
+test('a new version of a site starts only when a dependency that it gains listens', async () => {
+  const { w, report } = await shop();
+  await w.addService('search', runs('v1'));
+  await w.settle();
+  await report(w.wanted('search')[0]!, { listener: 'awaited' });
+  await w.setService('web', { ...runs('v2'), depends_on: [{ ...needs('search'), condition: 'started' }] });
+  await rest(w);
+  assert.equal(w.wanted('web').at(-1)?.status.state, 'ready');
+  await report(w.wanted('search')[0]!, { listener: 'open' });
+  await rest(w);
+  assert.equal(w.wanted('web').at(-1)?.status.state, 'running');
+});
