@@ -237,3 +237,13 @@ test('directories: after a switch that the store has lost, the task waits until 
   await c.change(...accept(true));
   assert.equal(c.shown('db'), 'running on h1');
 });
+
+test('directories: a waiting second server does not get data that has just come from another node', async () => {
+  const { cluster: c } = await Hosts.start();
+  await c.deploy('db', server('data'));
+  await c.deploy('postgres', server('data', { image: 'postgres:16' }));
+  await report(c, 'h2', { service: 'db', volume: 'data' });
+  await c.change({ action: 'update', kind: 'service', object: { ...c.view.services.byName('db')!, stopped: true } });
+  await c.settle(60_000);
+  assert.equal(c.shown('postgres'), 'pending: directory_in_use');
+});

@@ -33,7 +33,7 @@ import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import type { Node, Service, Task, WriteRecord } from '../../../proto/types.js';
+import type { Node, Service, Task, Volume, WriteRecord } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
@@ -192,14 +192,17 @@ export class DirectoryRequirement implements PlacementRequirement {
    * Finds services that wrote to the directory last. A service keeps its directories between two of its tasks, and
    * while it is stopped. `nodes` all reach the directory, so the latest of their records decides.
    */
-  #findLastWriters(node: Node, nodes: readonly Node[] = [node]): DirectoryHolder[] {
-    const listRecords = ({ description }: Node): WriteRecord[] => description?.write_records ?? [];
+  #findLastWriters(
+    node: Node,
+    nodes: readonly Node[] = [node],
+    services: readonly string[] = listRecords(node).map(({ service }) => service),
+  ): DirectoryHolder[] {
     const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
       findLatestWrite(
         nodes.flatMap(listRecords).filter((record) => record.service === name && isSameDirectory(record, named)),
         compareByTime,
       );
-    return [...new Set(listRecords(node).map(({ service }) => service))].flatMap((name) => {
+    return [...new Set(services)].flatMap((name) => {
       const service = name === this.#task.service_name ? undefined : this.#view.services.byName(name);
       if (!service) return [];
       return this.#compare(getServiceWorkload(service), node, false).filter(({ overlap }) => {
@@ -241,9 +244,18 @@ export class DirectoryRequirement implements PlacementRequirement {
         );
         return [
           ...others.flatMap((task) => this.#compareTask(task, node)),
-          ...(node ? this.#findLastWriters(node) : []),
+          ...(node ? this.#findLastWritersOfCopy(volume, node) : []),
         ];
       }));
+  }
+
+  /** After a move, a restore or a switchover, the records of the data's last writer are still on its former node. */
+  #findLastWritersOfCopy({ name, services }: Volume, node: Node): DirectoryHolder[] {
+    const hasWrittenHere = listRecords(node).some(
+      ({ service, volume }) => volume === name && service === this.#task.service_name,
+    );
+    const elsewhere = hasWrittenHere ? [] : this.#findLastWriters(node, [...this.#view.nodes.values()], services);
+    return [...this.#findLastWriters(node), ...elsewhere];
   }
 
   #findOnOtherNodes(node: Node): DirectoryHolder[] {
@@ -270,6 +282,8 @@ export class DirectoryRequirement implements PlacementRequirement {
     return [...running, ...lastWriters];
   }
 }
+
+const listRecords = ({ description }: Node): WriteRecord[] => description?.write_records ?? [];
 
 const listDataFolders = ({ mounts }: Workload): DataDirectory[] =>
   mounts.flatMap(({ mayConflict, dataPath, directory }) =>
