@@ -23,9 +23,13 @@ export async function recover(operator: Operator): Promise<void> {
   let mayDeploy = !operator.isFileDeployed;
   const applied = new Set<string>();
   const deadline = clock.now() + TIMEOUT;
-  // With held requests, a release that keeps crashing may look steady for a while.
-  const isRecovered = async (wait: Millis): Promise<boolean> =>
-    (await operator.waitUntilSteady(wait)) && !(repair && mayDeploy);
+  const isRecovered = async (wait: Millis): Promise<boolean> => {
+    // With held requests, a release that keeps crashing may look steady for a while.
+    if (!(await operator.waitUntilSteady(wait)) || (repair && mayDeploy)) return false;
+    // A store serves without a member that waits for the data of a host which has joined again.
+    const remedies = operator.absences.length > 0 ? await readRemedies(operator) : [];
+    return !remedies.some((line) => line.startsWith('volume use ') && !applied.has(line));
+  };
   for (let wait = 10 * SECOND; !(await isRecovered(wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
     const remedy = (await readRemedies(operator)).find((line) => !applied.has(line));
     if (clock.now() > deadline) return;
