@@ -19,15 +19,15 @@ import { assessServiceHealth, hasExitedOnItsOwn, isOnLostNode } from './slots.js
 
 /** Traffic is withdrawn from a task before it exits, and only the time of the exit is stored. */
 const WITHDRAWAL_MS: Millis = 2 * SAMPLE_INTERVAL;
-/** A task without a health check runs before it listens, and errors are reported up to one interval late. */
-const RECOVERY_MS: Millis = 3 * SAMPLE_INTERVAL;
+/** Errors are reported late, and a task without a check or a route runs before it listens. */
+const RECOVERY_MS = { routed: 2 * SAMPLE_INTERVAL, other: 3 * SAMPLE_INTERVAL };
 /** A task that ends with its host is reported only after the boot, so the stop may have begun this much earlier. */
 const BOOT_MAX_MS: Millis = 10 * 60_000;
 
 /** Returns the time in which the errors of a stop are reported. */
-export const computeErrorSpan = ({ from, until }: PlannedStop): RequestTimeSpan => ({
+export const computeErrorSpan = ({ service, from, until }: PlannedStop): RequestTimeSpan => ({
   from: from - WITHDRAWAL_MS,
-  until: until + RECOVERY_MS,
+  until: until + RECOVERY_MS[service.spec.routes.length > 0 ? 'routed' : 'other'],
 });
 
 export function isDuringStop(time: Millis, stop: PlannedStop): boolean {
