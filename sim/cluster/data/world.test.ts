@@ -5,7 +5,7 @@ import test from 'node:test';
 import { coverEvents, traceSeed } from '../coverage.js';
 
 /** Together they have all events, so no search follows. Few seeds reach a stranded task. */
-const SEEDS = [35, 39, 44];
+const SEEDS = [35, 86, 128];
 const EVENTS = [
   ...['confirmed', 'switchovers', 'base backups', 'dumps', 'WAL parts', 'sets', 'losses'],
   ...['stranded tasks reached', 'hung daemons evicted', 'dead hosts seen down'],
