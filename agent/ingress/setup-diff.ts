@@ -1,7 +1,7 @@
 /**
  * Computes the commands of HAProxy's runtime API that take a running HAProxy worker process from one configuration
  * ("setup") to another with the same backends. A setup has the servers of each backend, the route maps, and the
- * "holds": the backends that pause requests until a deadline, because their service has no task. Pure.
+ * "holds": the backends that pause requests until a deadline. Pure.
  */
 import { HOLDS_FILE, toContainerPath, getRouteMapFile } from './paths.js';
 import { formatServerOptions } from './setup-files.js';

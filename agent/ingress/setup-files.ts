@@ -1,7 +1,7 @@
 /**
  * Renders the files that HAProxy loads: its backends, route maps, list of certificates, and "holds". A hold is the time
- * until which a backend queues requests, because its service has no task. The names of backends and servers encode
- * their properties, so those are parsed from the names. Pure.
+ * until which a backend queues requests. The names of backends and servers encode their properties, so those are
+ * parsed from the names. Pure.
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';

@@ -22,7 +22,7 @@ export interface WorkerSetup {
    */
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
   /**
-   * The backends that keep requests waiting until their service has a task, by name. Each value is the wall-clock time
+   * The backends that keep requests waiting for a task or a dependency, by name. Each value is the wall-clock time
    * at which the waiting ends. Undefined if this process's HAProxy cannot keep requests waiting.
    */
   holds: ReadonlyMap<string, Millis> | undefined;

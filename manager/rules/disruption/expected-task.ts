@@ -35,7 +35,8 @@ const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
  * Whether some task of the service should run, and is not stuck or excluded from traffic. One-off tasks of `swarm run`
  * (`task.run`), and tasks that a rolling update has created in advance (`prepared_ahead`), do not count. A task that
  * has just exited or lost its node still counts. So the proxies already know to queue requests when that task stops
- * getting traffic. They keep queuing until the orchestrator has decided about its replacement.
+ * getting traffic. They keep queuing until the orchestrator has decided about its replacement. A service without
+ * such a task is expected to get one during the pause of a conversion, and just after it was started again.
  */
 export function isTaskExpected(service: Service, view: StoreView): boolean {
   if (service.stopped) return isMeantToServe(service, view);

@@ -127,14 +127,14 @@ export const holdsResourcesForDraining = (task: Task): boolean => task.draining 
 /** Whether `waiting` lacks an address in a network of `draining`, or would fit on its node without the draining tasks. */
 export function isBlockedByDraining(waiting: Task, draining: Task, view: StoreView): boolean {
   if (waiting.status.state === 'new')
-    return draining.networks.some(({ network_id }) => needsAddressIn(waiting, network_id, view));
+    return draining.networks.some(({ network_id }) => needsAddressFromNetwork(waiting, network_id, view));
   const { node_id: nodeId } = draining;
   if (waiting.node_id !== '' && waiting.node_id !== nodeId) return false;
   const leaving = [...view.tasks.byNode(nodeId)].filter(holdsResourcesForDraining);
   return fitsOnNode(view, waiting, nodeId, ...leaving) && !fitsOnNode(view, waiting, nodeId);
 }
 
-function needsAddressIn({ spec, route_ports, ports }: Task, networkId: string, view: StoreView): boolean {
+function needsAddressFromNetwork({ spec, route_ports, ports }: Task, networkId: string, view: StoreView): boolean {
   if (!view.networks.get(networkId)?.spec.ingress) return spec.networks.some(({ target }) => target === networkId);
   return route_ports.length > 0 || ports.some(({ publish_mode }) => publish_mode === 'ingress');
 }

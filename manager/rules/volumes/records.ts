@@ -423,7 +423,10 @@ function computePurposes({ name, purposes }: Volume, mountingServices: readonly 
   return [...new Set([...current.sort(), ...purposes])].slice(0, limits.volume_former_services_max).sort();
 }
 
-/** A record is deleted when nothing uses it and no data is known, or when a bound service has taken over its copy. */
+/**
+ * A record is deleted when nothing uses it and no data is known, or when a bound service has taken over its copy. Data
+ * on a removed node counts only while a rollback may bring its services back.
+ */
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
   const { node_id, in_use, has_data, copies, backup_status } = volume;
   if (!volumeAllows(view, volume, 'change of records')) return true;

@@ -115,7 +115,7 @@ export function stopTask(plan: ReconcilePlan, task: Task, cause?: TaskError): vo
 }
 
 /**
- * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is
+ * Creates a task. Its desired state is `ready` while an old task must stop or a dependency must start first, and else
  * `running`. If an update has `prepared` a task of that version in advance, that one is used instead.
  */
 export function fillSlot(plan: ReconcilePlan, service: Service, slot: TaskSlot, prepared?: Task): void {
