@@ -47,6 +47,13 @@ const hangPrimary: Story = async (site) => {
   resume();
 };
 
+/** Long enough for the node to be down, while the other service of the stack goes on calling the database. */
+export const strandPrimary: Story = async (site) => {
+  const resume = site.faults.stall([site.primary], LONG);
+  await site.wait(3 * DOWN);
+  resume();
+};
+
 const changePrimary: Story = (site, user) => site.around.dice.pick([switchOver, losePrimary])(site, user);
 
 /** The standby returns, and lacks what the primary has confirmed alone. */

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { coverEvents, traceSeed } from '../coverage.js';
 
-/** Together they have all events, so no search follows. Few seeds reach a stranded task. */
+/** Together they have all events, so no search follows. The setup of the first one begins with a stranded task. */
 const SEEDS = [35, 86, 128];
 const EVENTS = [
   ...['confirmed', 'switchovers', 'base backups', 'dumps', 'WAL parts', 'sets', 'losses'],

@@ -14,8 +14,8 @@ import { endRecoveries, followAdvice } from './advice.js';
 import { anyCommand } from './commands.js';
 import { deriveKeysAtOnce } from './real-time.js';
 import { Site } from './site.js';
-import { DB, STACK, TARGET } from './stack.js';
-import { longOutage, STORIES } from './stories.js';
+import { DB, FILES, STACK, TARGET } from './stack.js';
+import { longOutage, STORIES, strandPrimary } from './stories.js';
 import { User } from './user.js';
 import { writeEverywhere } from './writers.js';
 
@@ -73,6 +73,7 @@ export class DataWorld {
     const [site, user] = [this.#site, this.#user];
     const { trace } = site.around;
     await this.#begin();
+    if (!site.setup.hasStandby && site.setup.volumes.includes(FILES)) await strandPrimary(site, user);
     if (site.setup.onLoss === 'restore') await longOutage(site, user);
     const end = this.#run.now + seconds * 1000;
     await Promise.all([this.#tellStories(end), site.setup.isDisturbed && this.#disturb(end)]);
