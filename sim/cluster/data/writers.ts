@@ -4,7 +4,6 @@
  */
 import { TASK_LABEL } from '../../../engine/labels.js';
 import { dataOf } from '../postgres/programs.js';
-import { hasFreeConnection } from '../postgres/servers.js';
 import type { Site } from './site.js';
 import { DB, FILES } from './stack.js';
 
@@ -25,7 +24,7 @@ function commitRows(site: Site): void {
   const ledger = site.ledgerOf(DB);
   for (const primary of servers.running('primary')) {
     const { host, container, copy, volume } = primary;
-    if (volume !== DB || dataOf(primary).isStandby || !hasFreeConnection(primary)) continue;
+    if (volume !== DB || dataOf(primary).isStandby || !servers.hasFreeConnection(primary)) continue;
     const [row, taskId = ''] = [ledger.newWrite(), container.labels[TASK_LABEL]];
     servers.commit(primary, row, around.dice.pick(BYTES), () => {
       ledger.noteConfirmed(row, { host, taskId, writes: copy.writes });

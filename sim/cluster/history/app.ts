@@ -7,7 +7,7 @@ import { openDirectory } from '../host/directories.js';
 import type { Content } from '../host/disk.js';
 import { listMounts } from '../host/engine.js';
 import { dataOf } from '../postgres/programs.js';
-import { hasFreeConnection, type Servers } from '../postgres/servers.js';
+import type { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
 import type { RunningContainer } from './containers.js';
 import type { Routing } from './routing.js';
@@ -64,7 +64,7 @@ export class App {
   async #queryDatabase(app: RunningContainer, name: string, request: SiteRequest): Promise<SiteResponse> {
     const server = this.#routing.resolve(app, name);
     const primary = this.#servers.running('primary').find(({ container }) => container === server?.container);
-    if (!server || !primary || !hasFreeConnection(primary)) return fail(`cannot connect to ${name}`);
+    if (!server || !primary || !this.#servers.hasFreeConnection(primary)) return fail(`cannot connect to ${name}`);
     if (request.type !== 'add') return answer(request, primary.copy.writes, server);
     if (dataOf(primary).isStandby) return fail('the database is read-only');
     const commit = { isConfirmed: false };

@@ -29,6 +29,8 @@ const TICK: Millis = 500;
 /** For all managers to have joined. */
 const FOUNDING_TIME: Millis = 3_000;
 const BOOT_TIME: Millis = 3_000;
+/** That of PostgreSQL, which the projects keep on real engines too. */
+const DEFAULT_MAX_CONNECTIONS = 100;
 const ignore = (): void => undefined;
 
 type StandIn = (app: CommandApp, host: Host, args: readonly string[]) => Promise<unknown> | void;
@@ -62,6 +64,7 @@ class SimulatedBackend implements History.Backend {
     this.clock = around.clock;
     this.cluster = new Cluster(around, observer, { managers, hosts: hosts.length });
     this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
+    this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
     this.#containers = new Containers(around);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls.servers, around);

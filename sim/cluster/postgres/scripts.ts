@@ -19,7 +19,7 @@ import { RECEIVER_ROLE } from '../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 import type { Host } from '../host/host.js';
 import { dataOf, type Primary, type Program, type Standby } from './programs.js';
-import { hasFreeConnection, type Servers } from './servers.js';
+import type { Servers } from './servers.js';
 import { PORT, psql } from './statements.js';
 
 type Exit = NodeCallResult<'archive-command'>;
@@ -53,7 +53,7 @@ export function runScript(servers: Servers, host: Host, request: NodeCallRequest
 
 function query(servers: Servers, primary: Primary, input: string): Exit {
   if (dataOf(primary).isStandby) return { code: EXIT_NOT_READY, output: 'PostgreSQL is in recovery, or is a standby' };
-  if (!hasFreeConnection(primary)) return { code: EXIT_NOT_READY, output: 'FATAL: sorry, too many clients already' };
+  if (!servers.hasFreeConnection(primary)) return { code: EXIT_NOT_READY, output: 'FATAL: sorry, too many clients already' };
   return done(psql(servers, primary, input));
 }
 

@@ -15,16 +15,15 @@ import { hasRecord, parseSegment, SEGMENT_BYTES, segmentOf, type WalRecord } fro
 /** `max_slot_wal_keep_size`. */
 export const SLOT_SEGMENTS_MAX = 16;
 const CHECKPOINT_BYTES = 120;
-/** Commits that wait for a standby can take all connections. */
-const CONNECTIONS_MAX = 20;
 const CLONE_MS = [500, 500, 3_000, 15_000];
 
 export const slotOf = (standbyId: string): string => `${STANDBY_ROLE}_${standbyId}`;
-export const hasFreeConnection = ({ waiting }: Primary): boolean => waiting.length < CONNECTIONS_MAX;
 
 export class Servers {
   /** `standbys ahead`: these have acknowledged WAL of another history. */
   readonly counts = { clones: 0, 'standbys ahead': 0 };
+  /** Commits that wait for a standby can take all connections. A low limit makes that happen soon. */
+  maxConnections = 20;
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   readonly #programs = new Map<Container, Program>();
@@ -39,6 +38,9 @@ export class Servers {
     return [...this.#programs.values()].filter(
       (program): program is Program & { role: Role } => program.role === role && isRunning(program),
     );
+  }
+  hasFreeConnection({ waiting }: Primary): boolean {
+    return waiting.length < this.maxConnections;
   }
   /** Undefined: the container does not run. */
   find(host: Host, containerId: string): Program | undefined {
