@@ -67,12 +67,20 @@ export function isRunningAsDesired(task: Task, view: StoreView): boolean {
   return isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
 }
 
+/** Whether the task's container is up but has not passed its first check. Requests may already be waiting for it. */
+export const isAboutToRun = (task: Task): boolean =>
+  task.desired_state === 'running' && task.status.state === 'starting';
+
+export function isRunningReplica(task: Task, service: Service): boolean {
+  return Boolean(service.spec.mode.replicated) && task.status.state === 'running' && task.desired_state === 'running';
+}
+
 /**
- * Whether the task is a running replica. If such a task must leave its node, it is moved like in a rolling update
- * instead of being stopped at once (see relocate.ts).
+ * Whether a task that must leave a drained node is moved like in a rolling update instead of being stopped at once (see
+ * relocate.ts). It then stays if no other node can take it.
  */
 export function needsRollingMove(task: Task, service: Service): boolean {
-  return Boolean(service.spec.mode.replicated) && task.status.state === 'running' && task.desired_state === 'running';
+  return isRunningReplica(task, service) || (Boolean(service.spec.mode.replicated) && isAboutToRun(task));
 }
 
 /**

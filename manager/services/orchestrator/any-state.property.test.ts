@@ -178,7 +178,7 @@ function checkInOrder(w: World, id: string): void {
     // If the new task has no place, the old one continues to serve.
     const isToGo = (task: Task): boolean =>
       isTaskOutdated(task, service, w.store.view) || isLeaving(task, service, w.store.view);
-    const old = wanted.some((task) => task.status.state === 'running' && isToGo(task));
+    const old = wanted.some((task) => ['starting', 'running'].includes(task.status.state) && isToGo(task));
     const isWaiting = wanted.some(isUnschedulable);
     // While their nodes are down, no decision can choose which of them stays.
     const isLeft = wanted.every((task) => isOnLostNode(task, w.store.view));

@@ -286,17 +286,38 @@ test('a drained task stays if its successor’s node goes down, and no other nod
   );
 });
 
-test('tasks that do not serve yet, and those of global services, are removed from a drained node at once', async () => {
+test('tasks that have not started, and those of global services, are removed from a drained node at once', async () => {
   const w = await world(1);
   await w.addService('agent', { mode: { global: {} } });
   await w.addService('slow', { mode: { replicated: { replicas: 2 } } });
   w.fitsNode = (t, node) => t.service_id !== 'slow' || node === 'n1';
   await w.settle();
-  for (const task of w.wanted('slow')) await w.report(task, 'starting');
+  for (const task of w.wanted('slow')) await w.report(task, 'preparing');
   await drain(w);
   await decideAll(w);
   assert.equal(w.wanted('agent').filter((t) => t.node_id === 'n1').length, 0);
   assertEvery(w.wanted('slow'), (t) => t.node_id === '');
+});
+
+test('a starting task stays through a drain or an update while its successor has no place', async () => {
+  const update = (w: World) => w.setService('slow', { task_template: { container_spec: { image: 'v2' } } });
+  for (const act of [drain, update]) {
+    const w = await world(0);
+    await w.addService('slow', { mode: { replicated: { replicas: 1 } }, update_config: { order: 'stop_first' } });
+    w.fitsNode = (_task, node) => node === 'n1';
+    await w.settle();
+    const task = w.wanted('slow')[0] ?? assert.fail('no task');
+    await w.report(task, 'starting');
+    await act(w);
+    await decideAll(w);
+    assert.deepEqual(
+      w.wanted('slow').map(({ id, desired_state }) => [id === task.id, desired_state]),
+      [
+        [true, 'running'],
+        [false, 'ready'],
+      ],
+    );
+  }
 });
 
 test('pausing a node stops and moves no task', async () => {

@@ -31,6 +31,7 @@ import { countConsecutiveCrashes, computeRestartTime, shouldRestart } from '../.
 import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
 import {
   exitedOnItsOwn,
+  isRunningReplica,
   isTaskOutdated,
   isUnschedulable,
   needsRollingMove,
@@ -90,7 +91,7 @@ export function relocateService(
     // If the slot already has several tasks, `continueMove` handles them.
     if (slot.tasks.filter(isDesiredToRun).length !== 1) continue;
     // A task that is not ready serves no traffic, so its move needs no free turn.
-    if (isRunningButNotReady(task) || freeTurns-- > 0) startMove(plan, slotVersion, slot, task, cause);
+    if (!isRunningAndReady(task) || freeTurns-- > 0) startMove(plan, slotVersion, slot, task, cause);
   }
 }
 
@@ -213,7 +214,9 @@ function findMoveCause(task: Task, service: Service, view: StoreView): MoveCause
   if (!needsRollingMove(task, service) || task.owner_task) return undefined; // it moves with the owner of its network namespace
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return { kind: 'drained', deadline: getDrainDeadline(node) };
-  return task.relocation ? { kind: 'asked', to: task.relocation.node_id } : undefined;
+  return task.relocation && isRunningReplica(task, service)
+    ? { kind: 'asked', to: task.relocation.node_id }
+    : undefined;
 }
 
 function startMove(plan: ReconcilePlan, service: Service, slot: TaskSlot, old: Task, cause: MoveCause): void {

@@ -34,6 +34,7 @@ import {
   mayHaveContainer,
   violatesPlacement,
   hasAvailableNode,
+  isAboutToRun,
   isTaskOutdated,
   isFinished,
   isOnLostNode,
@@ -317,8 +318,9 @@ function keepOneTask(plan: ReconcilePlan, service: Service, desiredTasks: readon
   const upToDate = desiredTasks.filter((task) => mayStart(task) && !isTaskOutdated(task, service, view));
   const successor = must(findMostAdvanced(upToDate.length > 0 ? upToDate : desiredTasks), 'a wanted task');
   const others = desiredTasks.filter((task) => task !== successor);
-  const old =
-    upToDate.length > 0 ? findMostAdvanced(others.filter((task) => isRunningAsDesired(task, view))) : undefined;
+  const isWorthKeeping = (task: Task): boolean =>
+    isRunningAsDesired(task, view) || (isAboutToRun(task) && successor.follows === task.id);
+  const old = upToDate.length > 0 ? findMostAdvanced(others.filter(isWorthKeeping)) : undefined;
   const idle = others.filter((task) => task !== old); // they do not serve, so nothing is lost
   for (const task of idle) plan.setDesiredState(task, 'shutdown');
   if (!old) return idle.length > 0;

@@ -14,7 +14,7 @@ import { findTmpfsGroup, type TmpfsGroup, type TmpfsMember } from '../../rules/p
 import { VolumePlacement } from '../../rules/placement/volume-placement.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
-import { exitedOnItsOwn, isTaskOutdated, needsRollingMove } from '../../rules/tasks/task.js';
+import { exitedOnItsOwn, isRunningReplica, isTaskOutdated } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -52,7 +52,7 @@ function chooseMeetingNode(group: TmpfsGroup, placed: readonly TmpfsMember[], vi
 }
 
 function canMove({ service, tasks, current, next }: TmpfsMember, nodeId: string, view: StoreView): boolean {
-  if (!current || !needsRollingMove(current, service) || isInPod(service, view)) return false;
+  if (!current || !isRunningReplica(current, service) || isInPod(service, view)) return false;
   const isBeingReplaced =
     current.relocation !== null || tasks.filter(isDesiredToRun).length > 1 || isTaskOutdated(current, service, view);
   const hasFailedToMove =

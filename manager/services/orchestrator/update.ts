@@ -30,7 +30,13 @@ import { needsFirstRunMonitoring } from '../../rules/specs/good-version.js';
 import { getHeadStart } from '../../rules/tasks/head-start.js';
 import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { computeTrialPeriod } from '../../rules/tasks/track-record.js';
-import { isTaskOutdated, isOnLostNode, isUnschedulable, isRunningAsDesired } from '../../rules/tasks/task.js';
+import {
+  isAboutToRun,
+  isTaskOutdated,
+  isOnLostNode,
+  isUnschedulable,
+  isRunningAsDesired,
+} from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { computeDataWaitDeadline } from '../../rules/volumes/data-node.js';
 import { updatesStartFirst } from '../../rules/volumes/task-order.js';
@@ -196,7 +202,8 @@ function updateSlot(plan: ReconcilePlan, service: Service, slot: TaskSlot): void
   // Only an outdated task may keep running. If the slot has a task of the current spec, that task has failed, which is
   // why the slot gets another one.
   const keepsRunning = (task: Task): boolean =>
-    isTaskOutdated(task, service, view) && (isRunningAsDesired(task, view) || updatesStartFirst(task, service, view));
+    isTaskOutdated(task, service, view) &&
+    (isRunningAsDesired(task, view) || isAboutToRun(task) || updatesStartFirst(task, service, view));
   const leaving = slot.tasks.filter((task) => isDesiredToRun(task) && !keepsRunning(task));
   if (!leaving.every((task) => stopVoluntarily(plan, task))) return;
   const prepared = findPreparedTask(slot, service, view);

@@ -22,7 +22,7 @@ import {
   listServingTasks,
 } from '../../rules/disruption/downtime.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
-import { needsRollingMove } from '../../rules/tasks/task.js';
+import { isRunningReplica } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { sortServicesByName } from '../rebalance/rebalance.js';
 
@@ -40,7 +40,7 @@ export function listServicesOnNode(view: StoreView, node: Node): Service[] {
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
   return (
-    service !== undefined && needsRollingMove(task, service) && !task.run && listLocalVolumes(task.spec).length === 0
+    service !== undefined && isRunningReplica(task, service) && !task.run && listLocalVolumes(task.spec).length === 0
   );
 }
 

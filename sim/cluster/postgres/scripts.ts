@@ -53,7 +53,8 @@ export function runScript(servers: Servers, host: Host, request: NodeCallRequest
 
 function query(servers: Servers, primary: Primary, input: string): Exit {
   if (dataOf(primary).isStandby) return { code: EXIT_NOT_READY, output: 'PostgreSQL is in recovery, or is a standby' };
-  if (!servers.hasFreeConnection(primary)) return { code: EXIT_NOT_READY, output: 'FATAL: sorry, too many clients already' };
+  if (!servers.hasFreeConnection(primary))
+    return { code: EXIT_NOT_READY, output: 'FATAL: sorry, too many clients already' };
   return done(psql(servers, primary, input));
 }
 
