@@ -245,7 +245,7 @@ function buildForwardedHeaderRules(scheme: Scheme, condition = ''): string[] {
   return [
     'del-header x-forwarded- -m beg',
     'del-header forwarded',
-    'del-header x-real-ip',
+    'set-header x-real-ip %[src]',
     'add-header x-forwarded-for %[src]',
     `add-header x-forwarded-proto ${scheme}`,
     'add-header x-forwarded-host %[req.fhdr(host)]',
@@ -266,6 +266,7 @@ function buildTrustedBalancerRules(scheme: Scheme, networks: readonly string[]):
     ...buildForwardedHeaderRules(scheme, ' if !trusted'),
     'http-request set-src req.hdr_ip(x-forwarded-for,-1) if trusted',
     'http-request add-header x-forwarded-for %[var(txn.balancer)] if trusted',
+    addHeaderIfMissing('x-real-ip', '%[src]'),
     addHeaderIfMissing('x-forwarded-proto', scheme),
     addHeaderIfMissing('x-forwarded-host', '%[req.fhdr(host)]'),
   ];

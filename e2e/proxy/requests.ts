@@ -100,21 +100,36 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
       'x-forwarded-proto': 'https',
       'x-forwarded-host': 'h',
       forwarded: 'for=x',
+      'x-real-ip': '192.0.2.2',
     };
     const told = async (from = visitor, url = 'http://plain.test/') => {
       const seen = await from.seen(url, { headers });
       return Object.keys(headers).map((name) => seen.headers[name]);
     };
     const h2 = it.stage.address('h2');
-    assert.deepEqual(await told(), [h2, 'http', 'plain.test', undefined]);
-    assert.deepEqual(await told(it.visitor6, 'https://shop.test/'), [ipv6Of('h2'), 'https', 'shop.test', undefined]);
+    assert.deepEqual(await told(), [h2, 'http', 'plain.test', undefined, h2]);
+    assert.deepEqual(await told(it.visitor6, 'https://shop.test/'), [
+      ipv6Of('h2'),
+      'https',
+      'shop.test',
+      undefined,
+      ipv6Of('h2'),
+    ]);
     it.proxy = { ...it.proxy, trusted_networks: [`${h2}/32`, 'fd00:1::/64'] };
     await it.tell();
     await until('it trusts', async () => (await told())[3] !== undefined);
-    assert.deepEqual(await told(visitor, 'http://shop.test/'), [`192.0.2.1, ${h2}`, 'https', 'h', 'for=x']);
+    assert.deepEqual(await told(visitor, 'http://shop.test/'), [
+      `192.0.2.1, ${h2}`,
+      'https',
+      'h',
+      'for=x',
+      '192.0.2.2',
+    ]);
+    const forwarded = await visitor.seen('http://plain.test/', { headers: { 'x-forwarded-for': '192.0.2.1' } });
+    assert.equal(forwarded.headers['x-real-ip'], '192.0.2.1');
     assert.equal((await visitor.seen('http://plain.test/')).headers['x-forwarded-for'], h2);
     assert.equal(await visitor.status('http://shop.test/'), 308);
-    assert.deepEqual(await told(it.visitor6), [ipv6Of('h2'), 'http', 'plain.test', undefined]);
+    assert.deepEqual(await told(it.visitor6), [ipv6Of('h2'), 'http', 'plain.test', undefined, ipv6Of('h2')]);
     assert.equal(await it.visitor6.status('http://shop.test/', { headers }), 308);
   });
 
