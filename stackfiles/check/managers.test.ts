@@ -8,10 +8,10 @@ const onlyPrinted = (text: string): void => void loadFiles({ 'a.yml': text }, { 
 
 test('invalid service names are refused with a suggestion, but "stack config" prints them', () => {
   const text =
-    'services:\n  db.example.com: {image: b}\n  web-: {image: b, networks: [host]}\nnetworks: {host: {external: true}}\n';
-  const rule = 'the name of a service has only letters, digits, "-" and "_", and a letter or digit at the end';
+    'services:\n  db..com: {image: b}\n  web-: {image: b, networks: [host]}\n  wazuh.master: {image: b}\nnetworks: {host: {external: true}}\n';
+  const rule = 'the name of a service has letters and digits, with "-", "_" or one "." between them';
   assert.deepEqual(refused(text).split('\n'), [
-    `a.yml:2:3: services.db.example.com: ${rule}: write "db-example-com", and list "db.example.com" under "aliases" of its networks`,
+    `a.yml:2:3: services.db..com: ${rule}: write "db--com"`,
     `a.yml:3:3: services.web-: ${rule}: write "web"`,
   ]);
   onlyPrinted(text);

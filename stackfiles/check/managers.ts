@@ -52,23 +52,19 @@ export function checkForManagers(
   }
 }
 
-const NAME_RULES = 'only letters, digits, "-" and "_", and a letter or digit at the end';
-const isValidName = (name: string): boolean => /^[a-zA-Z0-9_-]*[a-zA-Z0-9]$/.test(name);
+const NAME_RULES = 'letters and digits, with "-", "_" or one "." between them';
+const isValidName = (name: string): boolean =>
+  name.split('.').every((label) => /^[a-zA-Z0-9_-]*[a-zA-Z0-9]$/.test(label)) && !/\.[_-]/.test(name);
 const toValidName = (name: string): string => name.replaceAll('.', '-').replace(/[_-]+$/, '');
 
 function checkServiceName(key: string, stack: string, addProblem: (message: string) => void): void {
-  if (!isValidName(key)) {
-    const alias = key.includes('.') ? `, and list "${key}" under "aliases" of its networks` : '';
-    addProblem(`: the name of a service has ${NAME_RULES}: write "${toValidName(key)}"${alias}`);
-  } else checkLength(`${stack}_${key}`, 'service', addProblem);
+  if (isValidName(key)) checkLength(`${stack}_${key}`, 'service', addProblem);
+  else addProblem(`: the name of a service has ${NAME_RULES}: write "${toValidName(key)}"`);
 }
 
 function checkNetworkName(name: string, addProblem: (message: string) => void): void {
-  if (name.split('.').every(isValidName) && !/\.[_-]/.test(name)) checkLength(name, 'network', addProblem);
-  else
-    addProblem(
-      `: the name of a network has letters and digits, with "-", "_" or one "." between them: give it one, as in "name: ${toValidName(name)}"`,
-    );
+  if (isValidName(name)) checkLength(name, 'network', addProblem);
+  else addProblem(`: the name of a network has ${NAME_RULES}: give it one, as in "name: ${toValidName(name)}"`);
 }
 
 function checkLength(name: string, kind: string, addProblem: (message: string) => void): void {

@@ -121,8 +121,9 @@ async function findRemovedTarget(
   errors: unknown[],
 ): Promise<ServiceLogTarget> {
   const removals = await listServiceRemovals(app);
-  const [name = '', ...suffixes] = ref.split('.');
+  const { name, slot } = parseTaskRef(ref);
   const removal =
+    removals.find((entry) => entry.name === ref) ??
     removals.find((entry) => entry.name === name) ??
     removals.find(({ id }) => ID_PATTERN.test(ref) && id.startsWith(ref));
   const createNotFoundError = (suggestion: string): Error =>
@@ -130,7 +131,8 @@ async function findRemovedTarget(
   if (removal && !searchesStoredLogs)
     throw createNotFoundError(formatRemovalHint(app, removal, (flag) => `${commandName} ${flag} ${ref}`));
   const createTarget = (scope: LogScope): ServiceLogTarget => ({ scope, live: undefined, tty: false, slotMax: 1 });
-  if (removal && suffixes.length === 0) return createTarget(createLogScope({ service_names: [removal.name] }));
+  if (removal && (slot === undefined || removal.name === ref))
+    return createTarget(createLogScope({ service_names: [removal.name] }));
   for (const scope of searchesStoredLogs ? listPossibleScopes(ref) : []) {
     const origin = await findLogOrigin(app, scope);
     if (origin) return createTarget({ ...scope, service_names: [origin.service_name] });
@@ -148,12 +150,19 @@ const ID_PATTERN = /^[0-9a-z]{12,25}$/;
  * or a task id.
  */
 function listPossibleScopes(ref: string): LogScope[] {
-  const [name = '', slot, task] = ref.split('.');
-  const service_names = [name];
-  if (task) return [createLogScope({ service_names, task_ids: [task] })];
-  if (slot !== undefined)
-    return /^[1-9]\d{0,8}$/.test(slot) ? [createLogScope({ service_names, slot: Number(slot) })] : [];
-  return [createLogScope({ service_names }), ...(ID_PATTERN.test(ref) ? [createLogScope({ task_ids: [ref] })] : [])];
+  const { name, slot, task } = parseTaskRef(ref);
+  const [service_names, asService] = [[name], createLogScope({ service_names: [ref] })];
+  if (task) return [createLogScope({ service_names, task_ids: [task] }), asService];
+  if (slot !== undefined && /^\d+$/.test(slot))
+    return [createLogScope({ service_names, slot: Number(slot) }), asService];
+  return [asService, ...(ID_PATTERN.test(ref) ? [createLogScope({ task_ids: [ref] })] : [])];
+}
+
+/** A service's name may have dots too. In place of a slot, a task may have its node's id, or "run". */
+function parseTaskRef(ref: string): { name: string; slot: string | undefined; task: string | undefined } {
+  const [, name = ref, slot, task] =
+    /^(.+?)\.([1-9]\d{0,8}|[0-9a-z]{25}|run)(?:\.([0-9a-z]*[a-z][0-9a-z]*))?$/.exec(ref) ?? [];
+  return { name, slot, task };
 }
 
 function getHighestSlot(spec: ServiceSpec): number {

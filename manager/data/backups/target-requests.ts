@@ -20,7 +20,7 @@ import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactBackupTarget } from '../../rules/objects/redact.js';
 import { getNodeName, resolveBackupTarget, resolveNode } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
-import { checkCount, fieldError, isServiceName, specError } from '../../rules/validate/errors.js';
+import { checkCount, fieldError, isNameComponent, specError } from '../../rules/validate/errors.js';
 import { withPasswordChecked } from '../../rules/validate/target-password.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
@@ -234,7 +234,7 @@ function describeTargetUsers(view: StoreView, target: string): string | undefine
 
 /** Validates a target's spec. No error message contains a credential. */
 function checkBackupTarget(spec: BackupTargetSpec): void {
-  if (!isServiceName(spec.name))
+  if (!isNameComponent(spec.name))
     throw fieldError(
       'name of a backup target',
       spec.name,

@@ -13,7 +13,7 @@ import type { AlertChannel } from '../../../proto/types.js';
 import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactAlertChannel } from '../../rules/objects/redact.js';
 import { resolveAlertChannel } from '../../rules/objects/resolve.js';
-import { checkCount, fieldError, isServiceName, specError } from '../../rules/validate/errors.js';
+import { checkCount, fieldError, isNameComponent, specError } from '../../rules/validate/errors.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { isSigningSecret, generateSigningSecret } from './kinds/webhook.js';
 import { buildTestMessage } from './messages.js';
@@ -118,7 +118,7 @@ export class AlertChannelApi {
 function parseChannelSpec(view: StoreView, request: AddAlertChannelRequest): AlertChannelSpec {
   const { kind, url } = parseChannelUrl(request.url, request.kind);
   const name = request.name.trim() || pickUnusedName(view, kind);
-  if (!isServiceName(name))
+  if (!isNameComponent(name))
     throw fieldError(
       'name of an alert channel',
       name,

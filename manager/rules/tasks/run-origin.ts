@@ -18,7 +18,8 @@ export function resolveRunOrigin(view: StoreView, ref: string): RunOrigin {
   try {
     return { service: resolveService(view, ref) };
   } catch (error) {
-    if (!hasCode(error, 'NOT_FOUND') || !view.services.byName(ref.slice(0, Math.max(0, ref.indexOf('.'))))) throw error;
+    const mayBeTask = [...ref.matchAll(/\./g)].some(({ index }) => view.services.byName(ref.slice(0, index)));
+    if (!hasCode(error, 'NOT_FOUND') || !mayBeTask) throw error;
     const task = resolveTask(view, ref);
     return { service: resolveService(view, task.service_id), task };
   }

@@ -1,6 +1,6 @@
 import { limits } from '../../../lib/limits.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { checkCount, fieldError, isServiceName, checkKnownEnum, specError } from './errors.js';
+import { checkCount, fieldError, isDottedName, checkKnownEnum, specError } from './errors.js';
 
 /**
  * Checks `depends_on` without the store. A missing service is not an error: it may be created later, and tasks wait for
@@ -11,7 +11,7 @@ export function checkDependencies(spec: ServiceSpec): void {
   checkCount('services in depends_on', dependencies, limits.dependencies_max);
   const seen = new Set<string>();
   for (const { service, condition } of dependencies) {
-    if (!isServiceName(service)) throw fieldError('depends_on', service, 'the name of a service');
+    if (!isDottedName(service)) throw fieldError('depends_on', service, 'the name of a service');
     if (service === spec.name) throw specError(`service ${service} depends on itself`);
     if (seen.has(service)) throw specError(`service ${spec.name} depends on ${service} twice`);
     seen.add(service);

@@ -40,6 +40,11 @@ export function checkCount(what: string, { length }: readonly unknown[], limit: 
  */
 const NAME_PATTERN = /^[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?$/;
 
-export function isServiceName(name: string): boolean {
+export function isNameComponent(name: string): boolean {
   return name.length <= limits.name_length_max && NAME_PATTERN.test(name);
+}
+
+/** Docker Swarm rejects dots, but services and networks in Compose projects can have them. */
+export function isDottedName(name: string): boolean {
+  return name.length <= limits.name_length_max && name.split('.').every(isNameComponent);
 }

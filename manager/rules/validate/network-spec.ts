@@ -32,7 +32,7 @@ import { getDataPathPort } from '../networks/reserved-ports.js';
 import { getNodeName } from '../objects/resolve.js';
 import { checkLabels } from './labels.js';
 import { checkNameFree } from './names.js';
-import { fieldError, isServiceName, specError } from './errors.js';
+import { fieldError, isDottedName, specError } from './errors.js';
 
 const VXLAN_HEADERS = 50; // RFC 7348, section 5, over IPv4
 const MTU_MIN = { ipv4: 68, ipv6: 1280 }; // RFC 791, section 3.1; RFC 8200, section 5
@@ -72,8 +72,7 @@ function checkName(name: string): void {
   if (name === '') throw specError('meta: name must be provided');
   if (name.length > limits.name_length_max)
     throw specError(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
-  // Docker Swarm rejects dots, but network names in Compose projects can have them.
-  if (!name.split('.').every(isServiceName)) throw specError(`name must be valid as a DNS name component: ${name}`);
+  if (!isDottedName(name)) throw specError(`name must be valid as a DNS name component: ${name}`);
   if (RESERVED_NAMES.includes(name)) throw specError(`${name} is a pre-defined network and cannot be created`);
   if (name === '0' || name.startsWith('0-')) throw fieldError('network name', name, SORTS_BEFORE_INGRESS_MESSAGE);
 }

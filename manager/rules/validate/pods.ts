@@ -9,7 +9,7 @@ import { makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { listPodPeers } from '../tasks/pods.js';
-import { fieldError, isServiceName, specError } from './errors.js';
+import { fieldError, isDottedName, specError } from './errors.js';
 import { requestsStandby } from './standby.js';
 
 /**
@@ -19,7 +19,7 @@ import { requestsStandby } from './standby.js';
 export function checkNetworkOwner(spec: ServiceSpec): void {
   const { network_owner: owner, networks, container_spec: container } = spec.task_template;
   if (owner === '') return;
-  if (!isServiceName(owner)) throw fieldError('network_mode', owner, 'the name of a service');
+  if (!isDottedName(owner)) throw fieldError('network_mode', owner, 'the name of a service');
   if (owner === spec.name) throw specError(`service ${owner} cannot share its own network`);
   const settings = {
     networks: networks.length,

@@ -78,7 +78,7 @@ test("service spec: each refusal gives the reason, in Docker's wording if there 
   const bad: [ServiceSpecInput, string][] = [
     [{ name: '' }, 'meta: name must be provided'],
     [{ name: 'a'.repeat(64) }, 'name must be 63 characters or fewer'],
-    [{ name: 'web.1' }, 'name must be valid as a DNS name component: web.1'],
+    [{ name: 'web..1' }, 'name must be valid as a DNS name component: web..1'],
     [{ name: '-web' }, 'name must be valid as a DNS name component'],
     [{ name: `${'a'.repeat(60)}!` }, 'name must be valid as a DNS name component'], // the check must be fast
     [{ labels: { '': 'x' } }, "invalid label '=x': empty name"],

@@ -15,7 +15,7 @@ import { checkEndpoint } from './endpoint.js';
 import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
 import { checkNetworkOwner } from './pods.js';
-import { checkCount, isServiceName, checkKnownEnum, specError } from './errors.js';
+import { checkCount, isDottedName, checkKnownEnum, specError } from './errors.js';
 import { checkQuorum } from './quorum.js';
 import { checkReadinessCheck } from './ready.js';
 import { checkReferences } from './references.js';
@@ -87,7 +87,7 @@ function checkName(name: string): void {
       `name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 2 * limits.name_length_max)}`,
     );
   }
-  if (!isServiceName(name)) throw specError(`name must be valid as a DNS name component: ${name}`);
+  if (!isDottedName(name)) throw specError(`name must be valid as a DNS name component: ${name}`);
 }
 
 function checkPlacement(placement: Placement | null): void {

@@ -22,7 +22,7 @@ import {
 import { listNamedVolumeSources, SHARED_NEVER_EMPTY, findUntrackedReason } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { checkNotNegative, isServiceName, checkKnownEnum, specError } from './errors.js';
+import { checkNotNegative, isDottedName, checkKnownEnum, specError } from './errors.js';
 import { checkTargetUsableForVolumes } from './target-password.js';
 
 /** Throws for a policy that could not be carried out. A policy that merely has no effect gets a warning instead. */
@@ -138,7 +138,7 @@ function findCommandsProblem(spec: ServiceSpec, backup: BackupPolicy): string | 
   const { service, ready } = backup;
   const method = getBackupMethod(backup);
   if (service !== '' && service !== spec.name)
-    return isServiceName(service) ? undefined : `"${service}" is not the name of a service`;
+    return isDottedName(service) ? undefined : `"${service}" is not the name of a service`;
   if (runsCommands(backup) && isJob(spec)) return 'the commands of its backups cannot run in a job: name a service';
   const isHealthcheckOff = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
   if (method.needsReady && !backup.load_offline && ready.length === 0 && isHealthcheckOff)

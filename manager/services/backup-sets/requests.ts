@@ -22,7 +22,7 @@ import { withResticPool } from '../../data/backups/pool.js';
 import { getClusterId, type RepositoryCaller } from '../../data/backups/repository.js';
 import { predictRestoreDowntimes } from '../../rules/disruption/downtime.js';
 import { describeDownWriters } from '../../rules/volumes/down-writers.js';
-import { fieldError, isServiceName } from '../../rules/validate/errors.js';
+import { fieldError, isNameComponent } from '../../rules/validate/errors.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -255,7 +255,7 @@ function resolveDestination({ stack, copy_name: copy, test, allow_egress, set, a
     if (allow_egress) throw createUsageError('--allow-egress is only for a copy: add --as NAME or --test');
     return stack;
   }
-  if (!isServiceName(copy)) throw fieldError('name of the copy', copy, 'use letters, digits, - and _');
+  if (!isNameComponent(copy)) throw fieldError('name of the copy', copy, 'use letters, digits, - and _');
   if (copy.toLowerCase() === stack.toLowerCase()) throw createUsageError('a copy needs another name than its original');
   if (copy.endsWith(formatRehearsalStackName('')))
     throw createUsageError(

@@ -25,9 +25,8 @@ export function isCheckedByName(
   const hostnames = [args, ...envEntries].flatMap(
     (text) => fillPlaceholders(text, getVariableValue).toLowerCase().match(HOSTNAME_PATTERN) ?? [],
   );
-  const serviceNames = new Set(names.map((name) => name.toLowerCase()));
   // The name of the network may follow: "api.backend".
-  return hostnames.some((hostname) => serviceNames.has(hostname) || serviceNames.has(hostname.split('.', 1)[0] ?? ''));
+  return hostnames.some((hostname) => names.some((name) => `${hostname}.`.startsWith(`${name.toLowerCase()}.`)));
 }
 
 /** A word that may name a host. A part of a path does not, as in "http://localhost/api". */
