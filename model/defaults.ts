@@ -29,6 +29,8 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
  * - `lost_data_outlasts_removal`: a stack that is removed and brought back still waits for data on a removed node.
  * - `routes_wait_for_dependencies`: a route holds its requests during a planned stop of a service that it needs.
  * - `transfers_survive_deploys`: a replaced task keeps its open requests while they make progress.
+ * - `stable_hostnames`: a task that keeps its data keeps its host name.
+ * - `members_meet`: a service's names, with its `hostname`, lead to its starting tasks while none serves.
  */
 const INTRODUCED_IN = {
   routed_start_first: '0.17',
@@ -47,6 +49,8 @@ const INTRODUCED_IN = {
   lost_data_outlasts_removal: '0.23',
   routes_wait_for_dependencies: '0.23',
   transfers_survive_deploys: '0.23',
+  stable_hostnames: '0.23',
+  members_meet: '0.23',
 } satisfies Record<string, DefaultsVersion>;
 
 export const getDefaultsVersion = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

@@ -129,6 +129,7 @@ const NEVER_SHOWN = new Set([
   'start_overrun',
   'checks_ports',
   'shares_tmpfs',
+  'default_hostname',
   'awaits_port',
   'reports_listener',
   'listener',

@@ -79,6 +79,7 @@ const checks: { readonly [K in NetworkRecordKind]: FieldCheck<NetworkRecordKinds
     mac: hardwareAddress,
     aliases: names,
     serving: anything,
+    starting: anything,
     lasting_names: names,
     replaced: anything,
     stack: anything,

@@ -21,6 +21,7 @@ function endpoint(slot: number, more: Partial<NetworkEndpoint> = {}, task_id = g
       mac: computeContainerMac(address),
       aliases: [],
       serving: true,
+      starting: false,
       replaced: false,
       stack: 'shop',
       lasting_names: [`${slot}.tasks.web`],

@@ -66,7 +66,7 @@ export function buildContainerConfig(task: Task, host: ContainerHostContext): Co
     Env: [...spec.env, ...buildResourceEnv(task.assigned_generic_resources)],
     User: spec.user,
     WorkingDir: spec.dir,
-    Hostname: spec.hostname,
+    Hostname: spec.hostname || task.default_hostname,
     ...(spec.domainname !== '' && { Domainname: spec.domainname }),
     Tty: spec.tty,
     OpenStdin: spec.open_stdin,

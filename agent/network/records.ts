@@ -12,7 +12,7 @@ import { must } from '../../lib/assert.js';
 import { canonicalizeAddress, type IpFamily } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
 import { toEncryptionMode, type EncryptionMode } from '../../model/network/encryption.js';
-import type { NetworkRecords } from '../../model/network/facts.js';
+import { selectBackends, type NetworkRecords } from '../../model/network/facts.js';
 import { isSameMessage } from '../../proto/objects.js';
 import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -97,7 +97,7 @@ export class NetworkRecordIndex implements NetworkRecords {
   services = new Map<string, NetworkService>();
   ports = new Map<string, PublishedPort>();
   peers = new Map<string, NetworkPeer>();
-  /** By "serviceId/networkId". Only the serving endpoints get new connections. */
+  /** By "serviceId/networkId". */
   readonly #endpointsByService = new Map<string, Map<string, NetworkEndpoint>>();
   readonly #portsByService = new Map<string, Set<string>>();
   /** How many endpoints have each address. For a moment, an exited container and its successor may share an address. */
@@ -159,15 +159,15 @@ export class NetworkRecordIndex implements NetworkRecords {
     return this.#ingressNetworks;
   }
 
-  /** Returns the IPv4 addresses of the serving endpoints of a service in a network. */
+  /** Returns the IPv4 addresses of the backends of a service in a network. */
   listBackends(serviceKey: string): string[] {
-    return listAddresses(this.#preferReachable(this.listServingEndpoints(serviceKey)), 4);
+    return listAddresses(this.#preferReachable(this.#listBackendEndpoints(serviceKey)), 4);
   }
   /** Returns the addresses to which the published ports of a service lead. */
   listPortBackends(serviceId: string, family: IpFamily): string[] {
     const usableNetworks = this.#ingressNetworks.filter(({ id }) => !this.#absentIngressExtensions.has(id));
     return listAddresses(
-      this.#preferReachable(usableNetworks.flatMap(({ id }) => this.listServingEndpoints(`${serviceId}/${id}`))),
+      this.#preferReachable(usableNetworks.flatMap(({ id }) => this.#listBackendEndpoints(`${serviceId}/${id}`))),
       family,
     );
   }
@@ -211,8 +211,8 @@ export class NetworkRecordIndex implements NetworkRecords {
   isAssigned(address: string): boolean {
     return this.#addressRefCounts.has(address);
   }
-  listServingEndpoints(serviceKey: string): NetworkEndpoint[] {
-    return [...(this.#endpointsByService.get(serviceKey)?.values() ?? [])].filter(({ serving }) => serving);
+  #listBackendEndpoints(serviceKey: string): NetworkEndpoint[] {
+    return selectBackends([...(this.#endpointsByService.get(serviceKey)?.values() ?? [])]);
   }
 
   /**

@@ -62,8 +62,8 @@ export class StaleFlowDetector {
    */
   recordChanges({ endpoints, services, ports, redirected }: DirtyRecords): void {
     for (const { before, after } of endpoints.values()) {
-      const stillServing = after?.serving ? after.addresses : [];
-      for (const address of before?.serving ? before.addresses : [])
+      const stillServing = after?.serving || after?.starting ? after.addresses : [];
+      for (const address of before?.serving || before?.starting ? before.addresses : [])
         if (!stillServing.includes(address)) this.#withdrawnAddresses.add(address);
     }
     for (const [key, before] of services) {

@@ -48,6 +48,7 @@ export function endpoint(
       mac: '',
       aliases: [],
       serving: true,
+      starting: false,
       lasting_names: [],
       replaced: false,
       stack: '',

@@ -263,6 +263,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     checks_ports: task.checks_ports,
     reports_listener: task.reports_listener,
     shares_tmpfs: task.shares_tmpfs,
+    default_hostname: task.default_hostname,
     quick_checks: task.quick_checks,
     data_node_id: task.data_node_id,
     follows: task.follows,

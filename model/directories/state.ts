@@ -22,6 +22,8 @@ const LEVEL_NEEDED = {
   default_order: 'system',
   /** A move stops the old task first. */
   move_order: 'files',
+  /** A task gets its predecessor's host name. */
+  hostname: 'files',
   /** A return to older data needs consent. */
   older_data: 'data',
   /** A deploy refuses a copy of the service on the same directory. */

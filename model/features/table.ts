@@ -362,6 +362,8 @@ export const REPLACEMENTS_LEVEL = 20;
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a task says that the other users of its tmpfs volumes may be moved to its node. */
 export const TMPFS_GROUPS_LEVEL = 22;
+/** From this level on, a node gives a container its task's `default_hostname`. */
+export const HOSTNAMES_LEVEL = 22;
 /** From this level on, a replaced task may be draining. An older manager would stop it at the usual time. */
 export const DRAINING_LEVEL = 22;
 /**

@@ -148,15 +148,15 @@ export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string)
 const listIngressNetworks = ({ networks }: NetworkRecords): NodeNetwork[] =>
   [...networks.values()].filter(({ ingress }) => ingress);
 
-/** Returns the backends of each virtual IP: the IPv4 addresses of the service's serving endpoints in that network. */
+/** Returns the IPv4 addresses of the backends of each virtual IP. */
 export function listVirtualIpBackends(
   records: NetworkRecords,
 ): (LoadBalancerEntry & { networkId: string; network: string })[] {
-  const serving = groupServingEndpoints(records);
+  const byService = groupBackends(records);
   return [...records.services.values()].flatMap(({ key, network_id, virtual_ip }) => {
     const network = records.networks.get(network_id);
     if (virtual_ip === '' || !network) return [];
-    const backends = listAddressesOfFamily(0, serving.get(key) ?? []);
+    const backends = listAddressesOfFamily(0, byService.get(key) ?? []);
     return [{ key: virtual_ip, networkId: network_id, network: network.name, backends }];
   });
 }
@@ -168,9 +168,9 @@ export function listVirtualIpBackends(
 export function listPublishedPortBackends(records: NetworkRecords): (LoadBalancerEntry & { port: PublishedPort })[] {
   const ingressNetworks = listIngressNetworks(records);
   if (ingressNetworks.length === 0) return [];
-  const serving = groupServingEndpoints(records);
+  const byService = groupBackends(records);
   return [...records.ports.values()].map((port) => {
-    const endpoints = ingressNetworks.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
+    const endpoints = ingressNetworks.flatMap(({ id }) => byService.get(`${port.service_id}/${id}`) ?? []);
     const ipv4 = listAddressesOfFamily(0, endpoints);
     const ipv6 = listAddressesOfFamily(1, endpoints);
     // Adds IPv6 backends only if all endpoints have an IPv6 address. A port that is published at only one host address
@@ -229,10 +229,10 @@ function sortNameAddresses(names: ReadonlyMap<string, { addresses: string[] }>):
  */
 function listNameClaims(records: NetworkRecords, onlyNetworkId?: string): Record<NamePriority, NameClaim[]> {
   const claims: Record<NamePriority, NameClaim[]> = { service: [], 'serving task': [], 'idle task': [], 'by hand': [] };
-  const serving = groupServingEndpoints(records, onlyNetworkId);
+  const byService = groupBackends(records, onlyNetworkId);
   for (const { key, network_id, name, aliases, virtual_ip } of records.services.values()) {
     if (onlyNetworkId !== undefined && network_id !== onlyNetworkId) continue;
-    const tasks = (serving.get(key) ?? []).flatMap(({ addresses }) => addresses);
+    const tasks = (byService.get(key) ?? []).flatMap(({ addresses }) => addresses);
     for (const alias of [name, ...aliases]) {
       claims.service.push([network_id, alias, virtual_ip === '' ? tasks : [virtual_ip]]);
       claims.service.push([network_id, `tasks.${alias}`, tasks]);
@@ -253,13 +253,19 @@ function listNameClaims(records: NetworkRecords, onlyNetworkId?: string): Record
 }
 
 /**
- * Groups the serving endpoints by the key of their service's record. With `onlyNetworkId`, includes just that network.
+ * Returns those of a service's endpoints in a network that get its new connections. No endpoint of the ingress network
+ * is `starting`.
  */
-function groupServingEndpoints({ endpoints }: NetworkRecords, onlyNetworkId?: string): Map<string, NetworkEndpoint[]> {
-  const serving = [...endpoints.values()].filter(
-    (endpoint) => endpoint.serving && (onlyNetworkId === undefined || endpoint.network_id === onlyNetworkId),
-  );
-  return groupBy(serving, ({ service_id, network_id }) => `${service_id}/${network_id}`);
+export function selectBackends(endpoints: readonly NetworkEndpoint[]): NetworkEndpoint[] {
+  const serving = endpoints.filter((endpoint) => endpoint.serving);
+  return serving.length > 0 ? serving : endpoints.filter(({ starting }) => starting);
+}
+
+/** Groups the backends by the key of their service's record. With `onlyNetworkId`, includes just that network. */
+function groupBackends({ endpoints }: NetworkRecords, onlyNetworkId?: string): Map<string, NetworkEndpoint[]> {
+  const included = [...endpoints.values()].filter(({ network_id }) => (onlyNetworkId ?? network_id) === network_id);
+  const groups = groupBy(included, ({ service_id, network_id }) => `${service_id}/${network_id}`);
+  return new Map([...groups].map(([key, group]) => [key, selectBackends(group)]));
 }
 
 /** `familyIndex` is 0 for IPv4, and 1 for IPv6, which not all networks have. */

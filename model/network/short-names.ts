@@ -55,13 +55,13 @@ export function selectStack(
 export const SLOT_PLACEHOLDER = '#';
 
 /**
- * Whether `name` (in lower case) could be a DNS name that identifies one of the service's tasks by its slot or its
- * node.
+ * Whether `name` (in lower case) could be a DNS name that identifies one of the service's tasks by its slot, its
+ * node or its hostname.
  */
 export function mayBeTaskDnsName(service: NetworkService, name: string): boolean {
   if ([service.name, ...service.aliases].some((entry) => name.endsWith(`.tasks.${entry.toLowerCase()}`))) return true;
   const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_PLACEHOLDER);
-  if (others.length === 0) return false;
+  if (others.length === 0) return first === name;
   const slotLength = (name.length - first.length - others.join('').length) / others.length;
   const slot = name.slice(first.length, first.length + slotLength);
   // The slot of a global service is the id of a node.

@@ -16,6 +16,7 @@ import { listDependencyWarnings } from './dependencies.js';
 import { listDockerSocketWarnings } from './docker-socket.js';
 import { listEncryptionWarnings } from './encryption.js';
 import { listHostPortWarnings } from './host-ports.js';
+import { listHostnameWarnings } from './hostnames.js';
 import { listInheritedMaintenanceWarnings } from './maintenance.js';
 import { listMonitorWarnings } from './monitor.js';
 import { listPlacementWarnings, listRebalanceHints } from './placement.js';
@@ -85,6 +86,7 @@ const RULES = {
   volumes: listVolumeWarnings,
   anonymous: listAnonymousVolumeWarnings,
   postgres: applyToEachUpdate(listPostgresVersionWarnings),
+  hostnames: listHostnameWarnings,
   archives: listEndedArchiveWarnings,
   sealed: applyToEachService([listSealedVariableWarnings]),
   password: applyToEachUpdate(listDatabasePasswordWarnings),

@@ -222,7 +222,7 @@ test('answer: a task that does not serve reaches itself by its service’s names
       records(
         [network('front', { '10.0.1.0/24': '10.0.1.1' })],
         [
-          endpoint('api.1.x', { in: 'front', addresses: ['10.0.1.5'], serving: false }),
+          endpoint('api.1.x', { in: 'front', addresses: ['10.0.1.5'], serving: false, starting: true }),
           endpoint('api.2.x', { in: 'front', addresses: ['10.0.1.6'], serving: has.peer }),
           endpoint('web.1.x', { in: 'front', addresses: ['10.0.1.7'], serving: false }),
         ],

@@ -180,7 +180,8 @@ export class DnsNameTable {
           continue;
         }
         if (clientEndpoint.serving) return undefined;
-        const isAlone = !scope.lookUp(network.id, `tasks.${unqualified}`)?.length;
+        const backends = scope.lookUp(network.id, `tasks.${unqualified}`) ?? [];
+        const isAlone = !backends.some((address) => this.#isServing(address));
         return service.checked_by_name || isAlone ? clientEndpoint.addresses : undefined;
       }
     }
@@ -222,6 +223,9 @@ export class DnsNameTable {
   }
   #getStacksByService(): ReadonlyMap<string, string> {
     return (this.#stacks ??= mapServicesToStacks(this.#records));
+  }
+  #isServing(address: string): boolean {
+    return (this.#getEndpointIndex().byAddress.get(normalizeAddress(address)) ?? []).some(({ serving }) => serving);
   }
   #isAssigned(address: string): boolean {
     this.#virtualIps ??= new Set([...this.#records.services.values()].map(({ virtual_ip }) => virtual_ip));

@@ -7,11 +7,13 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { describeCircle, findCircle } from '../../../model/convergence/circle.js';
+import { hasDefault } from '../../../model/defaults.js';
 import { findStackRollback, appendRollbackAdvice } from '../../../model/health/rollback-advice.js';
 import { listKeptPolicyWarnings } from '../../../model/revision/kept-policies.js';
 import { isRevisionInEffect, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { followRevision, type FollowProgress } from '../../../client/follow.js';
+import { followRevision, type DeployState, type FollowProgress } from '../../../client/follow.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
@@ -77,6 +79,7 @@ export async function waitForRevision(
   if (rollback) {
     printError(`${revisionLabel} has failed: ${revision.message}`);
     await printFailedTaskLogs(app, deployed, failure);
+    await warnAboutCircle(app, deployed, outcome);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     await warnAboutRetainedPolicies(app, rollback);
@@ -87,6 +90,7 @@ export async function waitForRevision(
   if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
     await printFailedTaskLogs(app, deployed, failure);
+    await warnAboutCircle(app, deployed, outcome);
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
@@ -101,6 +105,16 @@ export async function waitForRevision(
     );
   await warnAboutFault(app, revision);
   return exitCodes.done;
+}
+
+async function warnAboutCircle(
+  app: App,
+  deployed: readonly ServiceSpec[],
+  { names, verdicts }: DeployState,
+): Promise<void> {
+  const circle = findCircle(deployed.filter(({ name }) => verdicts[names.indexOf(name)]?.running === 0));
+  if (circle.length > 0 && !hasDefault(await app.cluster.getCluster({}), 'members_meet'))
+    app.io.err(`${describeCircle(circle)}\n`);
 }
 
 /** `settled_at` is set once all tasks run, and the leader only watches how the stack's HTTP routes respond. */

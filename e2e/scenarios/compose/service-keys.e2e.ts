@@ -5,12 +5,13 @@ import test from 'node:test';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { checkMembersMeet } from './members.js';
 
 const serve = (first: string): string => `[sh, -c, 'trap "exit 0" TERM; ${first} & sleep 100000 & wait']`;
 const HTTPD = 'mkdir /www; hostname >/www/index.html; httpd -h /www';
 
 test('compose: one-time services, health checks and braces mean what they mean to Compose', async (t) => {
-  const cluster = await Cluster.up(t, 1);
+  const cluster = await Cluster.up(t, 3, 1);
   const write = folder(t);
   const deploy = (api: string) =>
     cluster.trySwarm(
@@ -108,5 +109,10 @@ test('compose: one-time services, health checks and braces mean what they mean t
     assert.match(stdout + stderr, /rolled back/);
     assert.match(stdout + stderr, /start_period/);
     assert.equal((await cluster.containers('h1', 'app_setup')).length, 1);
+  });
+
+  await chapter('members that check each other start on three hosts, by service name and by hostname', async () => {
+    for (const host of ['h2', 'h3']) await cluster.join(host, await cluster.token());
+    await checkMembersMeet(cluster);
   });
 });

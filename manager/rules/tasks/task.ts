@@ -1,7 +1,8 @@
 /** Whether the task is in a terminal state. */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
+import { hasDefault } from '../../../model/defaults.js';
+import { HOSTNAMES_LEVEL, PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
 import { needsAddresses, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
 import { getTaskReason } from '../../../model/reasons.js';
@@ -9,6 +10,7 @@ import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { deriveHostname, findLastHostname, getsDefaultHostname } from '../../../model/task/hostname.js';
 import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
@@ -204,6 +206,7 @@ export function createTask(
     route_ports,
     checks_ports: route_ports.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
     reports_listener: needsListenerReport(service, view),
+    default_hostname: chooseDefaultHostname(view, service, place),
     confinement: service.confinement,
     status: { state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
     ...fields,
@@ -213,6 +216,21 @@ export function createTask(
   const created: Task = { ...task, spec: service.spec.task_template };
   const isBlocked = needsAddresses(created) || created.spec.network_owner !== '';
   return isBlocked ? { ...created, status: { ...created.status, state: 'new', ...AWAITS_ADDRESSES } } : created;
+}
+
+/** A slot keeps the name that it has, even a container's id from before the default, since its data may be under it. */
+function chooseDefaultHostname(
+  view: StoreView,
+  { id, spec }: Service,
+  { slot = 0, node_id = '' }: Partial<Pick<Task, 'slot' | 'node_id'>>,
+): string {
+  const cluster = view.cluster();
+  const isEnabled = cluster && hasDefault(cluster, 'stable_hostnames') && getClusterLevel(view) >= HOSTNAMES_LEVEL;
+  if (!isEnabled || !getsDefaultHostname(spec)) return '';
+  return (
+    findLastHostname(listSlotTasks(view, { service_id: id, slot, node_id })) ??
+    deriveHostname({ service_name: spec.name, slot, node_id })
+  );
 }
 
 /** Returns all tasks in the same slot as the given task, oldest first. */

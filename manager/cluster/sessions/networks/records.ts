@@ -2,11 +2,12 @@
  * Converts an object of the cluster store (a task, service, node or network) into the records with which nodes
  * configure their overlay networks (proto/dispatcher.proto, NetworkChanges). Pure.
  *
- * An endpoint is a task's address in a network. It is `serving` if it gets new connections, and `replaced` if its node
- * is down and its open connections should be cut. Its `lasting_names` are DNS names that the task's successor inherits.
- * One-off tasks (those with `task.run`) never serve.
+ * An endpoint is a task's address in a network. It is `serving` if it gets new connections, `starting` if it gets them
+ * only while no other serves, and `replaced` if its node is down and its open connections should be cut. Its
+ * `lasting_names` are DNS names that the task's successor inherits. One-off tasks (those with `task.run`) never serve.
  */
 import { limits } from '../../../../lib/limits.js';
+import { hasDefault } from '../../../../model/defaults.js';
 import { readStackLabel } from '../../../../model/labels.js';
 import { getClusterEncryptionMode, getEncryptionState, isBehindNat } from '../../../../model/network/encryption.js';
 import { computeBridgeMac, computeContainerMac } from '../../../../model/network/facts.js';
@@ -37,7 +38,7 @@ import { findVolumeStopReason } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
-import { expandSlotHostname, listStableDnsNames } from './stable-names.js';
+import { expandSlotHostname, listSharedHostname, listStableDnsNames } from './stable-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
@@ -72,7 +73,8 @@ export const getRecordKey = ({ kind, value }: ProjectedRecord): string =>
 
 /**
  * Returns the task's endpoints. They exist from the time its node must know the task until the task is terminal.
- * `isInterim`: other tasks reach it during a planned gap, although it does not serve.
+ * `isInterim`: other tasks reach it during a planned gap: it serves until it stops, or counts as starting from its
+ * assignment on.
  */
 export function buildEndpointRecords(task: Task, view: StoreView, isInterim = false): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
@@ -80,12 +82,19 @@ export function buildEndpointRecords(task: Task, view: StoreView, isInterim = fa
   const replaced = isReplaced(task, view);
   const servesOwnNode = isReadyAndDesired(task) && !isExcludedFromTraffic(task, view);
   const node = view.nodes.get(task.node_id);
+  const { state, unheard, not_ready, withdrawn } = task.status;
+  const isCandidate = mayMeetPeers(task, view) && !not_ready && !withdrawn;
+  const isDraining = isInterim && state === 'running';
+  const isStarting = !isDraining && !servesOwnNode && (isInterim || (isCandidate && state === 'starting'));
+  const sharedNames = isCandidate || isInterim ? listSharedHostname(task, node) : [];
   return task.networks.map(({ network_id, addresses }) => {
     const bareAddresses = addresses.map(stripPrefixLength);
     // The ingress network has no DNS names, since only published ports and routes lead into it. Every node gets its
     // records.
     const isIngress = view.networks.get(network_id)?.spec.ingress === true;
-    const [serving, servesLocally] = isInterim && !isIngress ? [true, true] : [servesAll, servesOwnNode];
+    const [serving, servesLocally] = isDraining && !isIngress ? [true, true] : [servesAll, servesOwnNode];
+    const startsLocally = isStarting && !isIngress;
+    const starting = startsLocally && !unheard && !isOnLostNode(task, view);
     const value: NetworkEndpoint = {
       key: `${task.id}/${network_id}`,
       network_id,
@@ -97,14 +106,23 @@ export function buildEndpointRecords(task: Task, view: StoreView, isInterim = fa
       mac: computeContainerMac(bareAddresses[0] ?? ''),
       aliases: [],
       serving,
+      starting,
       replaced,
       stack: readStackLabel(task.service_labels),
-      lasting_names: isIngress || task.run ? [] : listStableDnsNames(task, network_id, node),
+      lasting_names: isIngress || task.run ? [] : listStableDnsNames(task, network_id, node, sharedNames),
     };
-    const own = serving === servesLocally && !replaced ? value : { ...value, serving: servesLocally, replaced: false };
+    const isSameLocally = serving === servesLocally && starting === startsLocally && !replaced;
+    const own = isSameLocally ? value : { ...value, serving: servesLocally, starting: startsLocally, replaced: false };
     const isLocal = isIngress && !isRunningOrWaitingForPort(task);
     return { group: network_id, kind: 'endpoints', value, own, isLocal };
   });
+}
+
+/** Members of a cluster may become healthy only by reaching each other, so their names cannot wait for that. */
+function mayMeetPeers(task: Task, view: StoreView): boolean {
+  const cluster = view.cluster();
+  if (!cluster || !hasDefault(cluster, 'members_meet')) return false;
+  return !task.run && task.desired_state === 'running' && !isExcludedFromTraffic(task, view);
 }
 
 /**
@@ -241,6 +259,7 @@ export function buildNodeRecords(node: Node, view: StoreView, needsWireguard: bo
       aliases,
       lasting_names: [],
       serving: node.status.state !== 'down' || node.status.host_reachable,
+      starting: false,
       replaced: false,
       stack: '',
     };

@@ -6,6 +6,7 @@
 import { SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { SLOT_PLACEHOLDER } from '../../../../model/network/short-names.js';
+import { isPrivateHost } from '../../../../model/route/hosts.js';
 import { isValidAlias } from '../../../../model/service/names-and-paths.js';
 import { expandForNode } from '../../../../model/template/context.js';
 import { expandTemplate } from '../../../../model/template/template.js';
@@ -16,38 +17,52 @@ import type { Node, Service, Task } from '../../../../proto/types.js';
  * and each of its aliases in the network. A global service has no slots (slot 0), so its names begin with the node's
  * hostname: "h1.tasks.agent". The form "db-1" is avoided, because hosts outside the cluster have such names.
  */
-export function listStableDnsNames(task: Task, networkId: string, node: Node | undefined): string[] {
+export function listStableDnsNames(
+  task: Task,
+  networkId: string,
+  node: Node | undefined,
+  sharedNames: readonly string[] = [],
+): string[] {
   const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];
   const slotOrHostname = task.slot === 0 ? (node?.description?.hostname ?? '') : task.slot;
   const slotNames = [task.service_name, ...aliases].map((name) => `${slotOrHostname}.tasks.${name}`);
-  const names = new Set([...listTaskHostname(task, node), ...slotNames].filter(isValidAlias));
+  const names = new Set([...listTaskHostname(task, node), ...sharedNames, ...slotNames].filter(isValidAlias));
   return [...names].slice(0, limits.network_aliases_max);
 }
 
-/**
- * Returns the hostname if a template makes it specific to the task. Other hostnames do not belong to the task:
- * "mail.example.com" must lead to the public address, and "{{.Node.Hostname}}" to the node.
- */
+/** Returns the hostname if it is specific to the task: by default, or by a template. */
 function listTaskHostname(task: Task, node: Node | undefined): string[] {
   const { hostname } = task.spec.container_spec;
+  if (task.default_hostname !== '') return [task.default_hostname];
   const expanded = /\{\{.*\.Task\./.test(hostname) ? expandForNode(node, task, hostname) : undefined;
   return expanded === undefined ? [] : [expanded];
 }
 
+/** "mail.example.com" must lead to the public address, and "{{.Node.Hostname}}" to the node. */
+const isSharedHostname = (template: string, hostname: string): boolean =>
+  !/\{\{.*\.(Task|Node)\./.test(template) && isPrivateHost(hostname.toLowerCase());
+
+/** Returns the hostname if all tasks of the service have it, and it can mean nothing else. */
+export function listSharedHostname(task: Task, node: Node | undefined): string[] {
+  const { hostname } = task.spec.container_spec;
+  const expanded = expandForNode(node, task, hostname);
+  return expanded && isSharedHostname(hostname, expanded) ? [expanded] : [];
+}
+
 /**
- * Returns the hostname of the service's tasks with a placeholder for the slot, such as "es0#". Returns "" if the
- * hostname does not depend on the slot, or is not a valid name.
+ * Returns the hostname of the service's tasks, with a placeholder for any slot in it, such as "es0#". Returns "" if the
+ * hostname is not a DNS name of those tasks.
  */
 export function expandSlotHostname({ id, spec }: Service): string {
+  const template = spec.task_template.container_spec.hostname;
   try {
-    const hostname = expandTemplate(spec.task_template.container_spec.hostname, {
+    const hostname = expandTemplate(template, {
       Service: { ID: id, Name: spec.name, Labels: spec.labels },
       Node: { ID: '', Hostname: '', Platform: { Architecture: '', OS: '' } },
       Task: { ID: '', Name: '', Slot: SLOT_PLACEHOLDER },
     });
-    return hostname.includes(SLOT_PLACEHOLDER) && isValidAlias(hostname.replaceAll(SLOT_PLACEHOLDER, '1'))
-      ? hostname
-      : '';
+    const isDnsName = hostname.includes(SLOT_PLACEHOLDER) || isSharedHostname(template, hostname);
+    return isDnsName && isValidAlias(hostname.replaceAll(SLOT_PLACEHOLDER, '1')) ? hostname : '';
   } catch (error) {
     if (error instanceof SwarmError) return '';
     throw error;

@@ -15,6 +15,7 @@ export interface NetworkEndpointInput {
   'lasting_names'?: (string)[];
   'replaced'?: (boolean);
   'stack'?: (string);
+  'starting'?: (boolean);
 }
 
 export interface NetworkEndpoint {
@@ -31,4 +32,5 @@ export interface NetworkEndpoint {
   'lasting_names': (string)[];
   'replaced': (boolean);
   'stack': (string);
+  'starting': (boolean);
 }

@@ -133,6 +133,7 @@ export interface TaskInput {
   'shares_tmpfs'?: (boolean);
   'reports_listener'?: (boolean);
   'draining'?: (_swarm_v1_TaskDrainingInput | null);
+  'default_hostname'?: (string);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -185,4 +186,5 @@ export interface Task {
   'shares_tmpfs': (boolean);
   'reports_listener': (boolean);
   'draining': (_swarm_v1_TaskDraining | null);
+  'default_hostname': (string);
 }

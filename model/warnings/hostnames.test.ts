@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
+import { makeCluster, makeServiceSpec, makeTask } from '../../proto/objects.js';
+import type { ServiceSpec, Task } from '../../proto/types.js';
+import { deriveHostname } from '../task/hostname.js';
+import { listHostnameWarnings } from './hostnames.js';
+import { accessTo, named, taskOf } from './testing/cluster.js';
+
+const define = (more: ContainerSpecInput = {}, name = 'mq'): ServiceSpec =>
+  makeServiceSpec({
+    name,
+    task_template: { container_spec: { image: 'rabbitmq:4-management', mounts: [named('mq')], ...more } },
+  });
+const MQ = define();
+const status = { container_status: { container_id: '0123456789abcdef' } };
+const OLD = makeTask({ ...taskOf(MQ), running_since: '2027-01-01T00:00:00Z', status });
+const NAMED = { ...OLD, default_hostname: deriveHostname(OLD) };
+
+async function warn(defaults: string, spec: ServiceSpec, ...tasks: Task[]): Promise<string> {
+  const { cluster, call } = accessTo({});
+  const getCluster = () => Promise.resolve(makeCluster({ spec: { defaults } }));
+  const access = { cluster: { ...cluster, getCluster, listTasks: () => Promise.resolve({ tasks }) }, call };
+  const before = tasks.length > 0 && spec.name === MQ.name ? MQ : null;
+  const removed = spec.name === MQ.name ? [] : [MQ.name];
+  return (await listHostnameWarnings({ services: [{ spec, before }], removed }, access)).join('\n');
+}
+
+test('without the default, RabbitMQ is told how to keep its data', async () => {
+  assert.match(await warn('0.22', MQ), /^mq: RabbitMQ .* with each new task.*"swarm update --defaults latest"$/);
+  assert.match(await warn('0.22', MQ, OLD), /Set "hostname: '0123456789ab'"/);
+  const others = [{ hostname: 'mq' }, { env: ['RABBITMQ_NODENAME=rabbit@mq'] }, { mounts: [] }];
+  for (const more of [...others, { image: 'bitnami/rabbitmq:4' }, { image: 'acme/my-rabbitmq' }])
+    assert.equal(await warn('0.22', define(more)), '');
+});
+
+test('with the default, it is warned only of an inherited name, and of a rename', async () => {
+  assert.equal(await warn('0.23', MQ), '');
+  assert.equal(await warn('0.23', MQ, NAMED), '');
+  assert.match(await warn('0.23', MQ, OLD), /if the service is removed.*'0123456789ab'/);
+  assert.match(await warn('0.23', define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
+});
