@@ -5,7 +5,7 @@ import { FAULT_TYPES, type Fault, type Topology } from './backend.js';
 import { COMMANDS } from './operator/commands.js';
 import type { OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
-import { drawProject } from './project/project.js';
+import { drawNamingTraits, drawProject } from './project/project.js';
 
 /**
  * The operator draws a command when its turn has come, since that depends on what earlier commands have done. Each step
@@ -92,7 +92,8 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   return {
     seed,
     topology,
-    project,
+    // These have their own dice, so that they change no other draw of a seed.
+    project: drawNamingTraits(new Dice(~seed >>> 0), project, edits.includes('renameService')),
     edits,
     weights: Object.fromEntries(weights),
     steps: numbered.filter(({ number }) => kept?.includes(number) ?? true),

@@ -62,6 +62,10 @@ export interface Service {
   readonly hasStandby?: boolean;
   /** It is one of several services that form a clustered store. */
   readonly quorum?: string;
+  /** As RabbitMQ does. */
+  readonly keepsDataUnderHostname?: boolean;
+  /** As with MinIO, its check passes only once it has reached another member of its quorum, by this name. */
+  readonly meetsBy?: 'service name' | 'hostname';
   readonly startDelay?: number;
   readonly defect?: 'exit' | 'exit-later' | 'errors' | undefined;
   readonly host?: string;
@@ -187,4 +191,16 @@ export function drawProject(dice: Dice, topology: Topology): Project {
   const sites = [...drawn].flatMap((drawSite) => drawSite(dice, topology));
   const others = listAdditions(dice, sites).filter(() => dice.chance(150));
   return { services: [...sites, ...others.flat()], backup: dice.pick(['none', 'stack', 'stack', 'volumes'] as const) };
+}
+
+/** A renamed service gets another host name, as under Compose. So `mayRename` rules out a program that needs it. */
+export function drawNamingTraits(dice: Dice, project: Project, mayRename: boolean): Project {
+  const keepsDataUnderHostname = dice.chance(500) && !mayRename;
+  const meetsBy = dice.chance(667) && dice.pick(['service name', 'hostname'] as const);
+  const services = project.services.map((service) => ({
+    ...service,
+    ...(service.id === 'notes' && keepsDataUnderHostname && { keepsDataUnderHostname }),
+    ...(service.quorum && meetsBy && { meetsBy }),
+  }));
+  return { ...project, services };
 }

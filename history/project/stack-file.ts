@@ -117,10 +117,18 @@ function renderEnvironment(service: Service, needed: readonly Service[]): Record
     DEFECT: defect,
     START_DELAY_MS: startDelay || undefined,
     DATA_DIR: id === 'notes' || program === 'store' ? dataPath : undefined,
+    DATA_BY_HOSTNAME: service.keepsDataUnderHostname ? 1 : undefined,
     DATABASE_HOST: needed.find((each) => each.program === 'postgres')?.name,
     API_HOST: needed.find((each) => each.program === 'app')?.name,
     STORE_HOSTS: members.join() || undefined,
   };
+}
+
+const getPeerName = ({ name, meetsBy }: Service): string => (meetsBy === 'hostname' ? `member-${name}` : name);
+
+function renderPeers(service: Service, { services }: Project): string | undefined {
+  const peers = services.filter((each) => each !== service && each.meetsBy && each.quorum === service.quorum);
+  return peers.map(getPeerName).join() || undefined;
 }
 
 function renderCheck({ check, program }: Service): object {
@@ -167,7 +175,8 @@ export function renderStackFile(project: Project, options: RenderOptions): strin
     return {
       image: getImage(service, options.images),
       ...(program === 'redis' && service.isReadOnly ? READ_ONLY_REDIS : COMMANDS[program]),
-      environment: renderEnvironment(service, needed),
+      hostname: service.meetsBy === 'hostname' ? getPeerName(service) : undefined,
+      environment: { ...renderEnvironment(service, needed), PEER_HOSTS: renderPeers(service, project) },
       volumes: renderMounts(service),
       ...(needed.length > 0 && { depends_on: Object.fromEntries(conditions) }),
       ...renderCheck(service),

@@ -118,4 +118,22 @@ export const historyMutations: readonly HistoryMutation[] = [
     isPromising: ({ project }) => project.services.some(({ program }) => program === 'store'),
     seed: 196,
   },
+  {
+    title: 'gives each task a new host name',
+    file: 'manager/rules/tasks/task.ts',
+    find: "hasDefault(cluster, 'stable_hostnames')",
+    replace: 'false',
+    rule: 'lost numbers',
+    isPromising: ({ project }) => project.services.some(({ keepsDataUnderHostname }) => keepsDataUnderHostname),
+    seed: 3,
+  },
+  {
+    title: 'leads names only to healthy tasks',
+    file: 'manager/cluster/sessions/networks/records.ts',
+    find: "hasDefault(cluster, 'members_meet')",
+    replace: 'false',
+    rule: 'refused project',
+    isPromising: ({ project }) => project.services.some(({ meetsBy }) => meetsBy),
+    seed: 21,
+  },
 ];

@@ -1,23 +1,33 @@
 /** The program `app` of the history test. ../README.md lists its variables. */
 import { createServer } from 'node:http';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Answer, NumberStore } from './numbers.js';
 import { callPeer, openQuorumStore, PORT } from './peers.js';
 import { SqliteStore } from './sqlite.js';
 
 const EXIT_LATER_MS = 3_000;
-const { START_DELAY_MS, DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, DATA_DIR } = process.env;
+const { START_DELAY_MS, DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, DATA_DIR, DATA_BY_HOSTNAME, PEER_HOSTS } =
+  process.env;
+let unmetPeers = PEER_HOSTS?.split(',');
 
 async function openStore(): Promise<NumberStore | undefined> {
   // Loading `pg` doubles the processor time of a start.
   if (DATABASE_HOST) return (await import('./postgres.js')).openPostgresStore(DATABASE_HOST);
   if (STORE_HOSTS) return openQuorumStore(STORE_HOSTS.split(','));
-  return DATA_DIR ? new SqliteStore(DATA_DIR) : undefined;
+  return DATA_DIR ? new SqliteStore(join(DATA_DIR, DATA_BY_HOSTNAME ? hostname() : '')) : undefined;
+}
+
+async function checkHealth(): Promise<Answer> {
+  if (unmetPeers) await Promise.any(unmetPeers.map((peer) => callPeer(peer, 'GET', '/api')));
+  unmetPeers = undefined;
+  return {};
 }
 
 /** Returns undefined for an unknown path. */
 async function answer(store: NumberStore | undefined, path: string): Promise<Answer | undefined> {
-  if (path === '/health') return {};
+  if (path === '/health') return checkHealth();
   if (DEFECT === 'errors') throw new Error('this release answers with errors');
   if (API_HOST) await callPeer(API_HOST, 'GET', '/api');
   if (path === '/api') return {};

@@ -1,4 +1,5 @@
 /** A model of the app's program, as e2e/history/README.md describes it. Its work takes no time, except for a commit. */
+import { posix } from 'node:path';
 import type { SiteRequest, SiteResponse } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
@@ -45,7 +46,9 @@ export class App {
   }
 
   #useFiles({ host, container, run }: RunningContainer, request: SiteRequest): Content {
-    const path = must(run.env['DATA_DIR'], 'the data folder of a site');
+    const hostname = container.config.Hostname || container.id.slice(0, 12);
+    const folder = must(run.env['DATA_DIR'], 'the data folder of a site');
+    const path = run.env['DATA_BY_HOSTNAME'] ? posix.join(folder, hostname) : folder;
     const mount = listMounts(container.config).find(({ target }) => isWithin(path, target));
     const content = openDirectory(host, must(mount, 'the mount of a data folder'), path);
     if (request.type === 'add') {

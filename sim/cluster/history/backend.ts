@@ -65,7 +65,7 @@ class SimulatedBackend implements History.Backend {
     this.cluster = new Cluster(around, observer, { managers, hosts: hosts.length });
     this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
     this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
-    this.#containers = new Containers(around);
+    this.#containers = new Containers(around, (client, name) => this.#routing.resolve(client, name) !== undefined);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls.servers, around);
     this.#faults = new HostFaults(this.cluster, this.#containers);

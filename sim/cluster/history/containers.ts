@@ -30,6 +30,8 @@ export interface RunningContainer {
   readonly taskId: string;
   readonly addresses: readonly string[];
   isListening: boolean;
+  /** It must reach one of them before its check passes. */
+  unmetPeers: readonly string[];
 }
 
 export class Containers {
@@ -37,9 +39,11 @@ export class Containers {
   readonly #running = new Map<Container, RunningContainer>();
   readonly #around: Surroundings;
   readonly #postgresStart: Millis;
+  readonly #canReach: (client: RunningContainer, name: string) => boolean;
 
-  constructor(around: Surroundings) {
+  constructor(around: Surroundings, canReach: (client: RunningContainer, name: string) => boolean) {
     this.#around = around;
+    this.#canReach = canReach;
     this.#postgresStart = around.dice.pick(POSTGRES_STARTS);
   }
 
@@ -57,7 +61,7 @@ export class Containers {
     checks.listeners = (pid) =>
       listListening().some(({ container }) => container.pid === pid) ? [{ host: '0.0.0.0', port: 80 }] : [];
     checks.answer = ({ containerId }) =>
-      listListening().some(({ container }) => container.id === containerId)
+      listListening().some((each) => each.container.id === containerId && this.#meetPeers(each))
         ? 'passed'
         : { summary: 'its command ended with 1', output: '' };
     const exit = engine.exit.bind(engine);
@@ -70,6 +74,11 @@ export class Containers {
   noteStarts(host: Host): void {
     for (const container of host.engine.containers)
       if (container.state === 'running' && !this.#running.has(container)) this.#start(host, container);
+  }
+
+  #meetPeers(member: RunningContainer): boolean {
+    if (member.unmetPeers.some((name) => this.#canReach(member, name))) member.unmetPeers = [];
+    return member.unmetPeers.length === 0;
   }
 
   #start(host: Host, container: Container): void {
@@ -90,7 +99,8 @@ export class Containers {
       start: clock.now(),
     };
     const addresses = host.engine.listAddresses(container.id).map(stripPrefixLength);
-    const running = { host, container, run, addresses, taskId: labels[TASK_LABEL] ?? '', isListening: false };
+    const [taskId, unmetPeers] = [labels[TASK_LABEL] ?? '', run.env['PEER_HOSTS']?.split(',') ?? []];
+    const running = { host, container, run, addresses, taskId, isListening: false, unmetPeers };
     this.runs.push(run);
     this.#running.set(container, running);
 

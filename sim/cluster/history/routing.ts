@@ -2,7 +2,8 @@
 import type { SiteAddress } from '../../../history/backend.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import type { NetworkRecords } from '../../../model/network/facts.js';
+import { selectBackends, type NetworkRecords } from '../../../model/network/facts.js';
+import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
 import type { Inbox } from '../host/inbox.js';
@@ -69,13 +70,12 @@ export class Routing {
   resolve({ host, run }: RunningContainer, name: string): RunningContainer | undefined {
     const { records } = this.#getState(host);
     const [, slot = '', key = ''] = /^(\d+\.tasks\.)?(.*)$/.exec(name) ?? [];
-    const fullName = `${run.service.slice(0, run.service.indexOf('_'))}_${key}`;
-    const service = [...(records?.services.values() ?? [])].find((each) => each.name === fullName);
-    const endpoints = [...(records?.endpoints.values() ?? [])].filter(
-      ({ service_id, network_id, lasting_names }) =>
-        service_id === service?.service_id &&
-        network_id === service.network_id &&
-        (slot === '' || lasting_names.some((each) => each.startsWith(slot))),
+    const stack = run.service.slice(0, run.service.indexOf('_'));
+    const service = [...(records?.services.values() ?? [])].find((each) => each.name === `${stack}_${key}`);
+    const endpoints = [...(records?.endpoints.values() ?? [])].filter((endpoint) =>
+      service && slot === ''
+        ? endpoint.service_id === service.service_id && endpoint.network_id === service.network_id
+        : endpoint.stack === stack && endpoint.lasting_names.includes(name),
     );
     return this.#balance(host, endpoints);
   }
@@ -89,9 +89,9 @@ export class Routing {
     return this.#balance(host, endpoints);
   }
   /** Unlike the proxy, the kernel tries no second task. */
-  #balance(host: Host, endpoints: readonly { task_id: string; serving: boolean }[]): RunningContainer | undefined {
-    const serving = endpoints.filter((each) => each.serving);
-    return serving.length > 0 ? this.#connect(host, this.#around.dice.pick(serving).task_id) : undefined;
+  #balance(host: Host, endpoints: readonly NetworkEndpoint[]): RunningContainer | undefined {
+    const backends = selectBackends(endpoints);
+    return backends.length > 0 ? this.#connect(host, this.#around.dice.pick(backends).task_id) : undefined;
   }
   #connect(from: Host, taskId: string): RunningContainer | undefined {
     const task = this.#containers.running.find((each) => each.taskId === taskId && each.isListening);
