@@ -165,6 +165,17 @@ test('a service that rolls back to a version which requires a pruned service tak
   }
 });
 
+test('a rollback keeps a required service that an earlier failed deploy has added', async () => {
+  const world = await DeployWorld.start();
+  const web = (image: string) => shop('web', image, { depends_on: [{ service: 'db', required: true }] });
+  await world.deploy([shop('db', 'db:1'), web('web:1')]);
+  await world.deploy([web('web:1')], { remove_services: ['db'] });
+  await world.deploy([shop('db', 'db:1'), shop('cache', 'cache:1'), web('web:bad')]);
+  await world.deploy([shop('db', 'db:1'), shop('cache', 'cache:1'), web('web2:bad')], ATOMIC);
+  assert.equal(world.history.at(-1), '5 rolled_back to 2 succeeded');
+  assert.deepEqual(world.serving, ['db:1', 'web:1']);
+});
+
 test('a deploy during a rollback takes over, and the rollback of a service that it leaves alone is no failure', async () => {
   const world = await DeployWorld.start();
   await world.deploy([shop('db', 'db:1'), shop('web', 'web:1')]);

@@ -3,7 +3,9 @@
  * a stack, with a step for each service. A rollback is a new revision that `restores` the specifications of an earlier
  * one (the target). Pure.
  */
+import { parseTime } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { listRequiredServices } from '../../../model/disruption/dependents.js';
 import { findRollbackTarget, hasVersion, listChangedServices } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { getServiceMode } from '../../../model/service/mode.js';
@@ -74,8 +76,11 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
   // An update cannot change the mode, so a service with another mode is removed and created again.
   const hasSameNameAndMode = (a: ServiceSpec, b: ServiceSpec): boolean =>
     a.name === b.name && getServiceMode(a) === getServiceMode(b);
+  const kept = listKeptDependencies(viewAndTime.view, failed, targetSpecs);
   const removed = sortDependentsFirst(
-    liveServices.filter((service) => !targetSpecs.some((spec) => hasSameNameAndMode(spec, service.spec))),
+    liveServices.filter(
+      (service) => !kept.includes(service) && !targetSpecs.some((spec) => hasSameNameAndMode(spec, service.spec)),
+    ),
   );
   const changed = targetSpecs.map((spec) => {
     const current = liveServices.find((service) => hasSameNameAndMode(spec, service.spec)) ?? null;
@@ -114,6 +119,17 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
       message: error.message,
     });
   }
+}
+
+/**
+ * Returns the services that the target requires but lacks, and that were there before the failed deploy. Their removal
+ * would take down what worked until then.
+ */
+function listKeptDependencies(view: StoreView, failed: StackRevision, targetSpecs: readonly ServiceSpec[]): Service[] {
+  return targetSpecs
+    .flatMap((spec) => listRequiredServices(spec, view.services))
+    .filter(({ spec }) => !targetSpecs.some(({ name }) => name === spec.name))
+    .filter(({ created_at }) => parseTime(created_at) < parseTime(failed.created_at));
 }
 
 /** Throws if a service that the revision changes needs a secret, config or network that no longer exists. */
