@@ -98,16 +98,23 @@ export function listKeptDirectories(task: Task, view: SharedWriterView): SharedW
   const kept = listExclusiveMounts(task, service?.spec, [...view.nodes.values()]).filter(
     (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
   );
-  if (kept.length === 0 || (node.status.state === 'down' && hasFailedOver(task, service, view))) return [];
-  return kept.map(({ mount }) => ({ task, node, mount }));
+  return kept
+    .map(({ mount }) => ({ task, node, mount }))
+    .filter((writer) => node.status.state !== 'down' || !hasFailedOver(writer, service, view));
 }
 
-/** After a failover, as under earlier settings, a wait for the old task would only keep the service down. */
-const hasFailedOver = (task: Task, service: Service | undefined, view: SharedWriterView): boolean =>
-  [...view.tasks.byService(service?.id ?? task.service_id)].some(
-    ({ slot, node_id, running_since, created_at }) =>
-      slot === task.slot && node_id !== task.node_id && running_since !== '' && created_at > task.created_at,
-  );
+/**
+ * Whether a later task has run on the same directory from another node, as under earlier settings. A wait for the old
+ * task would then only keep the service down.
+ */
+function hasFailedOver({ task, mount }: SharedWriter, service: Service | undefined, view: SharedWriterView): boolean {
+  const isSuccessor = ({ slot, node_id, running_since, created_at }: Task): boolean =>
+    slot === task.slot && node_id !== task.node_id && running_since !== '' && created_at > task.created_at;
+  return [...view.tasks.byService(service?.id ?? task.service_id)]
+    .filter(isSuccessor)
+    .flatMap((successor) => toWorkload(successor, service?.spec).mounts)
+    .some(({ directory }) => areOverlapping(directory, mount.directory));
+}
 
 /** Returns what `old` keeps of the directories to which `next`, a later task of its service, would write. */
 export const findKeptDirectory = (old: Task, next: Workload, view: SharedWriterView): SharedWriter | undefined =>

@@ -194,6 +194,20 @@ test('shared storage: a failover from before the new defaults holds no later tas
   );
 });
 
+test('shared storage: a lost server keeps its directory after its service has gone on with another', async () => {
+  const cluster = await start(POSTGRES);
+  const other = { ...onNfs(PGDATA), source: 'nas2' };
+  other.volume_options = { driver_config: { name: 'local', options: { type: 'nfs', device: 'nas:/other' } } };
+  await cluster.deploy('extra', POSTGRES);
+  await setDown(cluster, 'h1');
+  await cluster.deploy('db', run('postgres:15', other));
+  const moved = { ...cluster.task('db'), running_since: formatRfc3339(cluster.clock.now()) };
+  await cluster.change({ action: 'update', kind: 'task', object: moved });
+  await cluster.settle(HOUR);
+  assert.deepEqual([moved.status.state, moved.node_id], ['running', 'h2']);
+  assert.equal(cluster.task('extra').status.state, 'pending');
+});
+
 test('shared storage: the server of a node that has left gets the time to stop', async () => {
   const cluster = await start(POSTGRES);
   await setDown(cluster, 'h1', { has_left: true });
