@@ -49,7 +49,10 @@ export function checkDurability(history: History, site: Site): Violation[] {
     .filter((call) => call.site === site.name && call.outcome === 'ok' && call.end < until)
     .map((call) => ({ ...call, run: runs.get(call.server) }));
   const reads = answers.filter(({ numbers }) => numbers !== undefined);
-  const switches = listConsents(history, site).map((consent) => ({ consent, at: findSwitchTime(consent, reads) }));
+  const switches = listConsents(history, site).map((consent) => ({
+    consent,
+    at: findSwitchTime(history, consent, reads),
+  }));
   const losses = findMisses(answers, (miss) => isStaleRead(history, switches, miss)).filter(
     (miss) =>
       !switches.some((each) => isAccepted(history, each, miss)) &&
@@ -102,9 +105,15 @@ function findEarliestMiss(answers: readonly Answer[], miss: Miss, isIgnored: (mi
 }
 
 /** The switch is to the last server that has started during the command, or else to the first one after it. */
-function findSwitchTime(consent: Consent, reads: readonly Answer[]): Millis | undefined {
+function findSwitchTime(history: History, consent: Consent, reads: readonly Answer[]): Millis | undefined {
+  const couldNotStop = ({ run, start }: Answer): boolean =>
+    run !== undefined &&
+    run.start < consent.start &&
+    hasFault(history, run.host, { start: start - AFTERMATH, end: start });
   // Once the site has answered after a finished command, later servers have nothing to do with it.
-  const settled = consent.isUnfinished ? undefined : reads.find(({ start }) => start > consent.end + AFTERMATH);
+  const settled = consent.isUnfinished
+    ? undefined
+    : reads.find((read) => read.start > consent.end + AFTERMATH && !couldNotStop(read));
   const starts = reads
     .flatMap(({ run }) => (run && consent.allows(run) ? run.start : []))
     .filter((start) => start >= consent.start && start <= (settled?.end ?? Infinity))
