@@ -5,8 +5,9 @@
 import type { Lab } from '../lab/lab.js';
 
 const WRITE = `run=$(cat /proc/sys/kernel/random/uuid)
-trap 'echo "$HOSTNAME $run end" >> /data/log; exit 0' TERM
-while :; do echo "$HOSTNAME $run write" >> /data/log; sleep 0.1 & wait $!; done`;
+id=$(grep ' /etc/hostname ' /proc/self/mountinfo | grep -oE '[0-9a-f]{64}/hostname' | cut -c 1-12)
+trap 'echo "$id $run end" >> /data/log; exit 0' TERM
+while :; do echo "$id $run write" >> /data/log; sleep 0.1 & wait $!; done`;
 
 /** Arguments of `service create` after its own flags. */
 export const WRITER = ['--mount', 'type=volume,source=data,target=/data', 'busybox', 'sh', '-c', WRITE];

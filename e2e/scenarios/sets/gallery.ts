@@ -22,10 +22,10 @@ const SERVE = `#!/bin/sh
 trap 'touch /tmp/stop; wait; exit' TERM
 until sql -c 'SELECT FROM photos LIMIT 0' >/dev/null; do sleep 1; done
 httpd -p 80 -h /www
-n=0
+n=0; run=$(head -c 13 /proc/sys/kernel/random/uuid)
 while [ ! -e /tmp/stop ]; do
-  n=$((n + 1)); echo $HOSTNAME-$n >/www/uploads/$HOSTNAME-$n.txt
-  echo "INSERT INTO photos VALUES ('$HOSTNAME-$n');"; usleep 100000
+  n=$((n + 1)); echo $run-$n >/www/uploads/$run-$n.txt
+  echo "INSERT INTO photos VALUES ('$run-$n');"; usleep 100000
 done | sql &
 wait`;
 const DOCKERFILE = `FROM postgres:15
