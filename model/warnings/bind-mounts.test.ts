@@ -33,6 +33,18 @@ test('a task that returns to its folder needs no warning, until its service gets
   );
 });
 
+test('a new service is told if it has written to its folder on several hosts', async () => {
+  const write_records = [{ service: 'db', path: '/srv/db', start_epoch: 3, change_epoch: 3 }];
+  const [used1, used2] = [h1, h2].map((node) =>
+    makeNode({ ...node, description: { ...node.description, write_records } }),
+  ) as [typeof h1, typeof h2];
+  const both = { level, nodes: [used1, used2] };
+  assert.match(await warnings(db([folder]), both), /^db: it has written to \/srv\/db on h1, h2, and gets only one/);
+  assert.equal(await warnings(db([folder], PINNED), both), '');
+  assert.equal(await warnings(db([folder]), { ...both, before: db([folder]) }), '');
+  assert.equal(await warnings(db([folder]), { level, nodes: [used1, h2] }), '');
+});
+
 test('a service that loses its constraint or its volume is told which node has kept it', async () => {
   assert.match(await warnings(db([folder]), { before: db([folder], PINNED) }), /node\.hostname==h1 db"\./);
   const tied = { before: db([folder, named('data')]), volumes: [record('data', { node_id: 'h2' })] };

@@ -10,6 +10,8 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
+import { isSameDirectory, resolveDevice } from '../directories/directory.js';
+import { isWritten } from '../directories/write-records.js';
 import { listUnsharedFolders } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry, getHostPathState, tracksHostPaths } from '../host-paths/entries.js';
 import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
@@ -41,7 +43,8 @@ export async function listBindMountWarnings(proposal: ProposedChanges, access: W
   const context = changes.some(mayAffectPlacement) ? await loadContext(access) : undefined;
   return changes.flatMap((change) => {
     const moves = listMovedTaskWarnings(change.spec, forecast);
-    return moves.length > 0 || !context ? moves : listUnpinnedFolderWarnings(change, context);
+    if (moves.length > 0 || !context) return moves;
+    return [...listUnpinnedFolderWarnings(change, context), ...listRivalCopyWarnings(change, context)];
   });
 }
 
@@ -102,6 +105,30 @@ function listRemainingWriterWarnings(
     `${name}: ${formatShortList(staying)} also wrote to ${path} on ${getNodeName(from)}. ` +
       'Services that share a folder need the same constraint, or each works on a copy of its own',
   ];
+}
+
+/**
+ * Warns if a new service has written to its folder on several hosts, as under earlier swarms. Its task gets the copy
+ * that was used last, which need not descend from the others.
+ */
+function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
+  if (before || spec.mode.replicated?.replicas !== 1) return [];
+  const hasWrittenTo = (node: Node, path: string): boolean =>
+    !getHostPathState(node, path).shared &&
+    (node.description?.write_records ?? []).some(
+      (record) =>
+        record.service === spec.name &&
+        isWritten(record) &&
+        isSameDirectory(resolveDevice(record), { volume: '', path }),
+    );
+  return listNodeLocalFolders(spec).flatMap((folder) => {
+    const writers = listEligibleNodes(spec, context).filter((node) => hasWrittenTo(node, cleanPath(folder)));
+    if (writers.length < 2) return [];
+    return (
+      `${spec.name}: it has written to ${folder} on ${formatShortList(writers.map(getNodeName))}, and gets only one ` +
+      'of these copies. To choose it, add the constraint node.hostname==NODE'
+    );
+  });
 }
 
 /**
