@@ -144,17 +144,20 @@ function isAccepted(history: History, { consent, at }: Switch, { read, write }: 
 
 /** A new swarm cannot know of data on a host that has not joined it, unless its own hosts have a copy of that data. */
 function isUnknowable(history: History, site: Site, { read, write }: Miss): boolean {
+  const [reader, writer] = [read.run, write.run];
+  const directory = reader && findData(reader)?.directory;
+  // Later swarms go on with the copy that this server has begun.
+  const first = reader && history.runs.find((run) => findData(run)?.directory === directory);
+  const time = first && writer && first.start > writer.start ? first.start : (reader?.start ?? read.end);
   const founding = history.commands.findLast(
     ({ args: [verb], outcome, start }) =>
-      (verb === 'init' || verb === 'restore') && outcome !== 'failed' && start < read.end,
+      (verb === 'init' || verb === 'restore') && outcome !== 'failed' && start < time,
   );
   if (!founding || write.end > founding.end) return false;
-  const [reader, writer] = [read.run, write.run];
   const wasOutside = ({ host }: ContainerRun): boolean =>
-    isAbsent(history, host, { start: founding.end + 1, end: reader?.start ?? read.end });
+    isAbsent(history, host, { start: founding.end + 1, end: time });
   if (!reader || !writer)
     return listSiteRuns(history, site, 'NEEDED_BY').some((run) => run.start < write.end && wasOutside(run));
-  const directory = findData(reader)?.directory;
   const hasCopy = history.runs.some((run) => run.start < founding.start && findData(run)?.directory === directory);
   return !hasCopy && wasOutside(writer);
 }
