@@ -8,6 +8,7 @@ import { collectItems } from '../../lib/listing.js';
 import { evaluateConvergence } from '../../model/convergence/converge.js';
 import { createObservedState } from '../../model/convergence/observed.js';
 import { matchesImageReference } from '../../model/image/reference.js';
+import { listChangedSourceWarnings } from '../../model/revision/sources.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import { isMigrationService } from '../../model/service/migration.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -15,7 +16,7 @@ import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.j
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../stackfiles/convert/convert.js';
 import { listSecretsToMatch } from '../../stackfiles/plan/objects.js';
-import type { DeployPlan } from '../../stackfiles/plan/operations.js';
+import { hasChanges, type DeployPlan } from '../../stackfiles/plan/operations.js';
 import { computePlan } from '../../stackfiles/plan/plan.js';
 import { getPreDeployTarget } from '../../stackfiles/plan/pre-deploy.js';
 import type { ResolvedImages } from '../../stackfiles/plan/services.js';
@@ -123,7 +124,10 @@ export async function planDeploy(
   const { converted = [] } = request.files ?? {};
   const basePlan = computePlan(input);
   const lostValueWarnings = await checkNoValuesLost(context, basePlan, wanted, history);
+  // A deploy that changes nothing stores no sources, so it would get their warning again each time.
+  const comparesSources = hasChanges(basePlan) || settings.length > 0;
   const warnings = [
+    ...(request.sources && comparesSources ? listChangedSourceWarnings(stack, history.revisions, request.sources) : []),
     ...(request.warnings ?? []),
     ...localValueWarnings,
     ...backupWarnings,

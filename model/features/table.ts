@@ -331,6 +331,8 @@ export const PORT_CHECKS_LEVEL = 16;
 export const CONVERSION_LEVEL = 16;
 /** From this level on, a revision says which files its deploy has read. */
 export const SOURCES_LEVEL = 17;
+/** From this level on, these sources include the git repository. */
+export const REPOSITORIES_LEVEL = 22;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */

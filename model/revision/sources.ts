@@ -6,6 +6,8 @@
 import { limits } from '../../lib/limits.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
+import { REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/table.js';
+import { describeRepository, isOtherRepository } from './repository.js';
 
 /**
  * Returns the sources of `revision`. A rollback inherits them from the revision that it returns to, whose number is in
@@ -22,18 +24,40 @@ export function findDeploySources(history: readonly StackRevision[], revision = 
 /** The source name of variables that are stored in the cluster. */
 export const STORED_VARIABLES_SOURCE = 'the cluster';
 
-export const dropOversizedSources = (sources: DeploySources | null): DeploySources | null =>
-  Buffer.byteLength(JSON.stringify(sources)) <= limits.deploy_sources_bytes_max ? sources : null;
+/** Leaves out what the managers of a cluster with this feature level cannot store. */
+export function toStorableSources(sources: DeploySources | null, level: number): DeploySources | null {
+  if (!sources || level < SOURCES_LEVEL) return null;
+  if (Buffer.byteLength(JSON.stringify(sources)) > limits.deploy_sources_bytes_max) return null;
+  return level < REPOSITORIES_LEVEL ? { ...sources, repository: null } : sources;
+}
 
 export const describeVariableSources = ({ variables }: DeploySources): string =>
   variables.length > 0 ? `variables from ${variables.join(', ')}` : 'no variables';
 export const describeSourceFiles = ({ files }: DeploySources): string => files.join(', ');
+
+/** Deploys from outside a repository, as in the web UI, do not make the stack forget its last one. */
+export function describeRepositoryChange(
+  stack: string,
+  history: readonly StackRevision[],
+  { repository: next }: DeploySources,
+): string | undefined {
+  const last =
+    findDeploySources(history)?.repository ??
+    history.findLast(({ sources }) => sources?.repository)?.sources?.repository;
+  if (!last || !next || !isOtherRepository(last, next)) return undefined;
+  return (
+    `stack ${stack} was deployed from the git repository ${describeRepository(last)}, but this deploy is from the repository ${describeRepository(next)}. ` +
+    'It replaces the services of the same names, and gets their volumes. If this is another project, give it another stack name'
+  );
+}
 
 export function listChangedSourceWarnings(
   stack: string,
   history: readonly StackRevision[],
   next: DeploySources,
 ): string[] {
+  const aboutRepository = describeRepositoryChange(stack, history, next);
+  if (aboutRepository !== undefined) return [aboutRepository];
   const last = findDeploySources(history);
   if (!last) return [];
   // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other

@@ -154,6 +154,7 @@ import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, Ge
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from './swarm/v1/GetUnlockKeyResponse.js';
 import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from './swarm/v1/GetUsageRequest.js';
 import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from './swarm/v1/GetUsageResponse.js';
+import type { GitRepositoryInput as _swarm_v1_GitRepositoryInput, GitRepository as _swarm_v1_GitRepository } from './swarm/v1/GitRepository.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from './swarm/v1/Grant.js';
@@ -658,6 +659,7 @@ export interface ProtoGrpcType {
       GetUnlockKeyResponse: MessageTypeDefinition<_swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyResponse>
       GetUsageRequest: MessageTypeDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageRequest>
       GetUsageResponse: MessageTypeDefinition<_swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageResponse>
+      GitRepository: MessageTypeDefinition<_swarm_v1_GitRepositoryInput, _swarm_v1_GitRepository>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
       Grant: MessageTypeDefinition<_swarm_v1_GrantInput, _swarm_v1_Grant>

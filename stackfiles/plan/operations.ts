@@ -40,6 +40,8 @@ export interface DeployPlan {
   converted?: readonly ConvertedFolder[];
   /** The names of the stack's services that are no longer in the files, and keep running. */
   orphans?: string[];
+  /** Those of `orphans` that the files still have, for profiles that are not active. */
+  inactive?: string[];
   /** The names of the stack's variables whose values the deploy stores in the cluster, together with the revision. */
   setVariables?: string[];
   /** Warnings about the plan as a whole. */
@@ -47,6 +49,9 @@ export interface DeployPlan {
 }
 export type PlanOperation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type PlanAction = 'create' | 'update' | 'unchanged' | 'remove';
+
+export const hasChanges = ({ operations, setVariables }: DeployPlan): boolean =>
+  setVariables !== undefined || operations.some(({ action }) => action !== 'unchanged');
 
 interface ChangeDescription {
   /** The changed fields for scripts, named as in `inspect`. */

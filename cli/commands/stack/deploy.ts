@@ -5,9 +5,11 @@
  */
 import { Option } from 'commander';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
+import { describeRepositoryChange } from '../../../model/revision/sources.js';
 import { formatRouteUrl } from '../../../model/route/hosts.js';
-import { planDeploy } from '../../../client/stack/make-plan.js';
-import type { Io } from '../../app.js';
+import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { hasChanges } from '../../../stackfiles/plan/operations.js';
+import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
@@ -15,15 +17,13 @@ import { parseDuration } from '../../flags/units.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
 import { createOlderDataOption } from '../older-data.js';
 import { printRouteStatus } from '../route/print-status.js';
-import type { AddCommand } from '../shared.js';
+import { confirm, type AddCommand } from '../shared.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
+import { describeGitCommit } from './git.js';
 import { STACK_OPERAND_HELP } from './load.js';
 import { addPlanOptions, addDetailOptions, type StackPlanFlags } from './options.js';
 import { printPlan } from './plan.js';
 import { buildDeployRequest } from './request.js';
-
-/** A deploy must not hang on a slow or unusual git repository. */
-const GIT_TIMEOUT_MS = 5_000;
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('[stack]', STACK_OPERAND_HELP);
@@ -42,6 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
     (text) => validateRollbackWithin(parseDuration('--rollback-within', text)),
   );
   command.option('-m, --message <text>', 'Name of the release (default: the git commit of the stack file)');
+  command.option('-y, --yes', 'Do not ask before a deploy from another git repository');
   command.addHelpText(
     'after',
     `
@@ -68,10 +69,11 @@ Examples:
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(
-    app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
+    app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean; yes?: boolean }>(async ([operand], options) => {
       const request = await buildDeployRequest(app, operand, options);
       const planned = await planDeploy(createClusterContext(app), request, createProgressPrinter(app));
       if (options.dryRun) return printPlan(app, planned, options);
+      if (!options.yes && !(await confirmRepository(app, planned))) return exitCodes.failed;
       const message = options.message ?? (await describeGitCommit(app.io, request.workingDir));
       const code = await executePlan(app, planned, { ...options, message });
       const specs = planned.plan.operations.flatMap((operation) =>
@@ -84,21 +86,12 @@ Examples:
   );
 };
 
-/**
- * Returns text such as "a1b2c3d Fix the basket" for the commit that is checked out in `folder`, with "+" after the hash
- * if tracked files are modified. Returns "" if there is no repository, or git is not installed.
- */
-async function describeGitCommit(io: Io, folder: string): Promise<string> {
-  const git = (...args: string[]) =>
-    io.runHelper(
-      'git',
-      ['-C', folder, '--no-optional-locks', '-c', 'core.fsmonitor=false', ...args],
-      '',
-      GIT_TIMEOUT_MS,
-    );
-  const commit = await git('log', '-1', '--no-show-signature', '--encoding=UTF-8', '--format=%h %s');
-  if (commit.code !== 0) return '';
-  const changes = await git('status', '--porcelain', '--untracked-files=no');
-  const isDirty = changes.code === 0 && changes.output !== '';
-  return commit.output.replace(' ', isDirty ? '+ ' : ' ').trim();
+/** On a terminal, asks before a deploy from another git repository. Scripts only get the plan's warning. */
+async function confirmRepository(app: App, { plan, history, sources }: PlannedDeploy): Promise<boolean> {
+  const warning = sources && describeRepositoryChange(plan.stack, history.revisions, sources);
+  if (warning === undefined || !hasChanges(plan) || !app.io.terminalSize || app.result.isJsonRequested) return true;
+  app.warn([warning]);
+  if (await confirm(app, `Deploy over stack ${plan.stack}?`)) return true;
+  app.io.err('Nothing was changed.\n');
+  return false;
 }

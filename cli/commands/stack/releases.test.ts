@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { runHelper } from '../../../host/run-program.js';
+import type { Io } from '../../app.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
+import { withFiles } from '../../testing/stack-files.js';
 
 const file = (tag: string): string =>
   `services: { web: { image: "web:${tag}", deploy: { x-route: { host: shop.example.com, port: 80, tls: none } } } }`;
@@ -100,6 +102,45 @@ test('a release is named by its git commit, or by --message', async (t) => {
   const { out } = await run('swarm stack history --format {{.Name}} shop');
   assert.equal(out, `\n${hash} Größere Körbe\n${hash}+ Größere Körbe\nTuesday\n`);
   assert.match((await deploy(file('5'), '--rollback-within 2h')).err, /--rollback-within.*at most 1h/);
+});
+
+test('a deploy from another git repository asks on a terminal, and warns elsewhere', async (t) => {
+  const { world, run } = await liveSwarm(t);
+  const checkout = (project: string, remote?: string): string => {
+    const cwd = mkdtempSync(join(tmpdir(), 'swarm-git-'));
+    t.after(() => rmSync(cwd, { recursive: true }));
+    const git = (...args: string[]) =>
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], { cwd });
+    git('init', '-q');
+    git('commit', '-q', '--no-gpg-sign', '--allow-empty', '-m', project);
+    if (remote) git('remote', 'add', 'origin', remote);
+    return cwd;
+  };
+  const transcript: string[] = [];
+  const deploy = async (cwd: string, tag: string, flags = '', more: Partial<Io> = {}) => {
+    const { code, out, err } = await run(`swarm stack deploy -c shop.yml --resolve-image never ${flags} shop`, {
+      ...withFiles({ 'shop.yml': file(tag), ...(cwd !== '/' && { '.git': '' }) }),
+      ...{ cwd, runHelper, ...more },
+    });
+    transcript.push(out, err);
+    return { code, isWarned: /from the git repository/.test(out + err), runs: world.serving.join() };
+  };
+  const shop = checkout('shop', 'https://ci:s3cret@git.example.com/acme/shop.git');
+  const wiki = checkout('wiki', 'git@git.example.com:acme/wiki.git');
+  await deploy(shop, '1');
+  const bySsh = checkout('shop again', 'ssh://git@git.example.com:2222/Acme/shop/');
+  assert.deepEqual(await deploy(bySsh, '2', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:2' });
+  assert.deepEqual(await deploy('/', '3', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:3' });
+  assert.deepEqual(await deploy(wiki, '3', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:3' }, 'no change');
+  assert.deepEqual(await deploy(wiki, '4', '', TERMINAL), { code: 1, isWarned: true, runs: 'web:3' });
+  assert.deepEqual(await deploy(wiki, '4', '--dry-run'), { code: 0, isWarned: true, runs: 'web:3' });
+  const agreeing = { ...TERMINAL, readLine: () => Promise.resolve('y') };
+  assert.deepEqual(await deploy(wiki, '4', '', agreeing), { code: 0, isWarned: true, runs: 'web:4' });
+  assert.deepEqual(await deploy(wiki, '5', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:5' });
+  assert.deepEqual(await deploy(shop, '6'), { code: 0, isWarned: true, runs: 'web:6' });
+  assert.deepEqual(await deploy(checkout('blog'), '7', '-y', TERMINAL), { code: 0, isWarned: true, runs: 'web:7' });
+  assert.match(transcript.join(''), /repository git.example.com\/acme\/shop, but .* git.example.com\/acme\/wiki\./);
+  assert.doesNotMatch(transcript.join('') + JSON.stringify(world.revisions), /s3cret|ci:/);
 });
 
 const database = (tag: string, volume: string): string =>

@@ -24,6 +24,7 @@ import { LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import { joinLines } from '../../render/escape.js';
 import type { StackFilePaths } from './find-files.js';
 import { listAncestorFolders } from './find-files.js';
+import { identifyGitRepository } from './git.js';
 import { fetchStackServices, fileExists } from './load.js';
 
 interface LoadedStackFiles extends Pick<LoadedStack, 'project' | 'builds'> {
@@ -73,17 +74,16 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
   try {
     const loaded = await load({ ...io, err: (text) => void bufferedOutput.push(Buffer.from(text).toString()) });
     const { stack, project, builds, found } = loaded;
-    const sources = listDeploySources(io, project, found);
-    const { revisions } = await fetchStackHistory(createClusterContext(app), stack, { withServices: false });
+    const [sources, { revisions }] = await Promise.all([
+      listDeploySources(io, project, found),
+      fetchStackHistory(createClusterContext(app), stack, { withServices: false }),
+    ]);
     const isNew = revisions.length === 0 && (await fetchStackServices(app, stack)).length === 0;
     printDeployTarget(app, { stack, isNew, sources }, flags);
-    const warnings = [
-      ...listChangedSourceWarnings(stack, revisions, sources),
-      ...(app.endpoint.isLocal ? [] : listOverrideWarnings(found)),
-    ];
+    const warnings = app.endpoint.isLocal ? [] : listOverrideWarnings(found);
     // The plan is printed only after the images are built. Warn now, so that the user can press Ctrl-C during the
     // build.
-    if (builds.length > 0) app.warn(warnings);
+    if (builds.length > 0) app.warn([...listChangedSourceWarnings(stack, revisions, sources), ...warnings]);
     return { ...loaded, sources, warnings };
   } finally {
     for (const text of bufferedOutput) io.err(text);
@@ -107,11 +107,16 @@ const SHELL_SOURCE = 'shell';
  * that a deploy has read. The deploy prints and records this list. `absent` has the variables and optional env files
  * that the stack files name, but that were missing (`gaps`).
  */
-function listDeploySources(io: Io, { services, source }: Project, { files, envFile }: StackFilePaths): DeploySources {
+async function listDeploySources(
+  io: Io,
+  { services, source }: Project,
+  { files, envFile }: StackFilePaths,
+): Promise<DeploySources> {
   const exists = (path: string): boolean => fileExists(io, path);
   // Names are relative to the git repository, so that prod/compose.yaml differs from staging/compose.yaml.
   const ancestors = listAncestorFolders(source.folder).map((up) => resolve(source.folder, up));
-  const root = ancestors.find((folder) => exists(join(folder, '.git'))) ?? source.folder;
+  const checkout = ancestors.find((folder) => exists(join(folder, '.git')));
+  const root = checkout ?? source.folder;
   const toDisplayName = (path: string): string => {
     if (/^(-|\/dev\/stdin|\/(dev|proc\/[^/]+)\/fd\/\d+)$/.test(path)) return 'a pipe';
     const absolute = resolve(io.cwd, path);
@@ -132,6 +137,7 @@ function listDeploySources(io: Io, { services, source }: Project, { files, envFi
   );
   return {
     files: files.map(toDisplayName),
+    repository: checkout === undefined ? null : await identifyGitRepository(io, checkout),
     absent: [...new Set(source.uses.gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source)))],
     variables: [
       ...(storedVariables.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),

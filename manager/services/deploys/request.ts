@@ -10,10 +10,10 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import { checkRenamesPruned } from '../../../model/directories/renames.js';
-import { FAULTS_LEVEL, SOURCES_LEVEL } from '../../../model/features/table.js';
+import { FAULTS_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
-import { dropOversizedSources, findDeploySources } from '../../../model/revision/sources.js';
+import { findDeploySources, toStorableSources } from '../../../model/revision/sources.js';
 import {
   isSameStack,
   isRevisionInProgress,
@@ -126,10 +126,7 @@ export function acceptDeploy(
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
     name: getClusterLevel(view) < FAULTS_LEVEL ? '' : getReleaseName(request, history),
-    sources:
-      getClusterLevel(view) < SOURCES_LEVEL
-        ? null
-        : dropOversizedSources(request.sources ?? findDeploySources(history, rollbackTarget)),
+    sources: toStorableSources(request.sources ?? findDeploySources(history, rollbackTarget), getClusterLevel(view)),
     deployed_values: rollbackTarget
       ? findRestoredValues(history, rollbackTarget)
       : recordDeployedValues(view, request, content.services, variableUpdate),

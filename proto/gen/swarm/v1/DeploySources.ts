@@ -1,14 +1,17 @@
 // Original file: proto/revision.proto
 
+import type { GitRepositoryInput as _swarm_v1_GitRepositoryInput, GitRepository as _swarm_v1_GitRepository } from '../../swarm/v1/GitRepository.js';
 
 export interface DeploySourcesInput {
   'files'?: (string)[];
   'variables'?: (string)[];
   'absent'?: (string)[];
+  'repository'?: (_swarm_v1_GitRepositoryInput | null);
 }
 
 export interface DeploySources {
   'files': (string)[];
   'variables': (string)[];
   'absent': (string)[];
+  'repository': (_swarm_v1_GitRepository | null);
 }

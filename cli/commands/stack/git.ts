@@ -1,0 +1,34 @@
+/** Asks git about the checkout of the stack files. Without a repository or without git, nothing is known. */
+import { normalizeRemote } from '../../../model/revision/repository.js';
+import type { GitRepository } from '../../../proto/gen/swarm/v1/GitRepository.js';
+import type { Io } from '../../app.js';
+
+/** A deploy must not hang on a slow or unusual git repository. */
+const GIT_TIMEOUT_MS = 5_000;
+
+/** Returns the output, or "" if git fails. */
+async function runGit(io: Io, folder: string, ...args: string[]): Promise<string> {
+  const options = ['-C', folder, '--no-optional-locks', '-c', 'core.fsmonitor=false'];
+  const { code, output } = await io.runHelper('git', [...options, ...args], '', GIT_TIMEOUT_MS);
+  return code === 0 ? output.trim() : '';
+}
+
+/** Returns text such as "a1b2c3d Fix the basket", with "+" after the hash if tracked files are modified. */
+export async function describeGitCommit(io: Io, folder: string): Promise<string> {
+  const commit = await runGit(io, folder, 'log', '-1', '--no-show-signature', '--encoding=UTF-8', '--format=%h %s');
+  const isDirty = commit !== '' && (await runGit(io, folder, 'status', '--porcelain', '--untracked-files=no')) !== '';
+  return isDirty ? commit.replace(/^\S+/, '$&+') : commit;
+}
+
+/** The remote is `origin`, or else the first. The history of a shallow clone begins at an arbitrary commit. */
+export async function identifyGitRepository(io: Io, folder: string): Promise<GitRepository | null> {
+  const [remotes, isShallow, roots] = await Promise.all([
+    runGit(io, folder, 'remote', '--verbose'),
+    runGit(io, folder, 'rev-parse', '--is-shallow-repository'),
+    runGit(io, folder, 'rev-list', '--first-parent', '--max-parents=0', 'HEAD', '--'),
+  ]);
+  const [, url = ''] = /^origin\t(.*) \(fetch\)/m.exec(remotes) ?? /\t(.*) \(fetch\)/.exec(remotes) ?? [];
+  const remote = normalizeRemote(url);
+  const root_commit = isShallow === 'false' ? (/^[\da-f]{40,64}$/m.exec(roots)?.[0] ?? '') : '';
+  return remote === '' && root_commit === '' ? null : { remote, root_commit };
+}
