@@ -17,7 +17,7 @@ import type { ObjectKind, PlanStep } from '../stackfiles/plan/operations.js';
 export type DeployMethod =
   | WarningRuleMethod
   | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
-  | `get${'Service' | 'Config' | 'RevisionNeeds'}`
+  | `get${'Service' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | `${'list' | 'set'}StackVariables`
   | 'countDisruptions'
@@ -61,7 +61,7 @@ export type DeployProgress =
   /** The managers have accepted the plan, and nothing is changed yet. */
   | { type: 'checked'; warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }
   /** Services of the stack that are no longer in its files, and keep running. */
-  | { type: 'orphans'; services: readonly string[] }
+  | { type: 'orphans'; services: readonly string[]; inactive?: readonly string[] | undefined }
   /** The deploy is not stored as a revision that the leader executes, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project (the directory of the stack files) begins. */

@@ -52,7 +52,7 @@ interface FollowOptions {
  * that this client computes only explain that to the user.
  */
 export async function followRevision(
-  context: DeployContext<'watch'>,
+  context: DeployContext<'watch' | 'findImageVolumes'>,
   { revision: initialRevision, until, deployed = [] }: FollowOptions,
   report: (progress: FollowProgress) => void,
 ): Promise<ServiceWaitResult & DeployState> {
@@ -106,5 +106,5 @@ export async function followRevision(
     ? limits.deploy_progress_ms
     : nanosToMillis(timeout) || Infinity;
   const result = await watchUntil(context, { serviceIds: [], stack, evaluate, onDisconnect, outageMs });
-  return { ...state, interrupted: result === 'interrupted', warnings: warningCollector.listWarnings() };
+  return { ...state, interrupted: result === 'interrupted', warnings: await warningCollector.listWarnings(context) };
 }

@@ -2,6 +2,7 @@
  * Collects the warnings that managers and engines have recorded about the services that a command waits for.
  * `ObservedState` is the command's copy of these services, their tasks and the nodes.
  */
+import type { ClusterAccess } from '../model/cluster-access.js';
 import { createObservedState, type ObservedState } from '../model/convergence/observed.js';
 import { getNodeName } from '../model/node/name.js';
 import { isTerminal } from '../model/task/state.js';
@@ -21,7 +22,7 @@ export class WaitWarningCollector {
     );
   }
 
-  listWarnings(): string[] {
+  async listWarnings(access: ClusterAccess<'findImageVolumes'>): Promise<string[]> {
     const { services, nodes } = this.#latest;
     const tasks = listAllTasks(this.#latest);
     /** Warnings that the leader's Node.js and its host disagree about the time zone of a service's schedule. */
@@ -30,11 +31,8 @@ export class WaitWarningCollector {
       const node = nodes.get(id);
       return node ? getNodeName(node) : id;
     });
-    return [
-      ...timeZoneWarnings,
-      ...fromEngines,
-      ...listStopSignalWarnings(tasks.filter(({ id }) => !this.#alreadyTerminalIds?.has(id))),
-    ];
+    const stopped = tasks.filter(({ id }) => !this.#alreadyTerminalIds?.has(id));
+    return [...timeZoneWarnings, ...fromEngines, ...(await listStopSignalWarnings(stopped, access))];
   }
 }
 

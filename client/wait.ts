@@ -43,7 +43,7 @@ export interface ServiceWaitOptions extends ConvergenceOptions {
 
 /** Waits until each service has converged or failed. `watchUntil` returns 'late' if the timeout comes first. */
 export async function waitForServices(
-  context: DeployContext<'watch'>,
+  context: DeployContext<'watch' | 'findImageVolumes'>,
   { timeout = 0, ...options }: ServiceWaitOptions,
   report?: (progress: WaitProgress) => void,
 ): Promise<ServiceWaitResult> {
@@ -72,7 +72,7 @@ export async function waitForServices(
     ...timeoutOption,
   });
   if (result === 'late') verdicts = failOnTimeout(checker.evaluate(latest).verdicts, formatTimeoutMessage(timeout));
-  return { interrupted: result === 'interrupted', verdicts, warnings: warningCollector.listWarnings() };
+  return { interrupted: result === 'interrupted', verdicts, warnings: await warningCollector.listWarnings(context) };
 }
 
 /** Waits until no task of the removed services runs any more, or until the timeout. */

@@ -24,6 +24,7 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
  * - `slots_are_members`: replicas that each have their own volume are stopped one at a time.
  * - `shell_conflicts_refused`: a deploy is refused if the shell and the cluster have different values for a variable.
  * - `networks_need_bridge_filter`: a node without `br_netfilter` gets no task in an overlay network.
+ * - `more_servers_stop_first`: Keycloak, and the databases that 0.23 has learned, update stop-first.
  * - `shared_databases_wait`: a database on shared storage waits for its lost host, as one on a local volume does.
  * - `node_removal_asks`: removing a node with the only copy of a host folder needs consent.
  * - `lost_data_outlasts_removal`: a stack that is removed and brought back still waits for data on a removed node.
@@ -44,6 +45,7 @@ const INTRODUCED_IN = {
   slots_are_members: '0.21',
   shell_conflicts_refused: '0.22',
   networks_need_bridge_filter: '0.22',
+  more_servers_stop_first: '0.23',
   shared_databases_wait: '0.23',
   node_removal_asks: '0.23',
   lost_data_outlasts_removal: '0.23',

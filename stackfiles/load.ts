@@ -28,7 +28,7 @@ import {
   type StackFileProblem,
   type StackFile,
 } from './problems.js';
-import { withProfiles } from './combine/profiles.js';
+import { listInactiveServices, withProfiles } from './combine/profiles.js';
 import { withNetworkOwners } from './combine/network-owners.js';
 import { withVolumesFrom } from './combine/volumes-from.js';
 import type { Project } from './project.js';
@@ -146,7 +146,7 @@ function throwIfInvalid({
   unset,
   warnings: otherWarnings,
 }: ExaminedStack): LoadedStack {
-  const warnings = [...[...unset.keys()].sort().map(formatUnsetWarning), ...otherWarnings];
+  const warnings = [...(unset.size > 0 ? [formatUnsetWarning(...[...unset.keys()].sort())] : []), ...otherWarnings];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
   return { project, builds, ...(name !== undefined && { name }), warnings };
 }
@@ -184,7 +184,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const merged = reader.read(parsed);
   const withoutResets = merged && removeResetValues(merged);
   const normalized = withoutResets && normalizeExtensionKeys(withoutResets, problems);
-  const withActiveProfiles = normalized && withProfiles(normalized, getActiveProfiles(input, origin, context));
+  const profiles = getActiveProfiles(input, origin, context);
+  const withActiveProfiles = normalized && withProfiles(normalized, profiles);
   const tree =
     withActiveProfiles &&
     context.stored.checkSealedUses(withActiveProfiles, { problems, toBuild: input.toBuild === true });
@@ -230,6 +231,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
       usedVariables,
       stored: context.stored,
       uses: collectVariableUses(tree, context),
+      inactiveServices: normalized ? listInactiveServices(normalized, profiles) : [],
       seccompProfiles: context.seccompProfiles,
       isTemplate: context.skipInterpolation,
       readData: memoizeReads(input.readData ?? ((path) => Buffer.from(readFile(path)))),
@@ -355,8 +357,11 @@ function collectPositions(tree: StackNode): Map<string, SourcePosition> {
   return positions;
 }
 
-export const formatUnsetWarning = (name: string): string =>
-  `The "${name}" variable is not set. Defaulting to a blank string.`;
+/** The wording for one variable is that of Compose. */
+export const formatUnsetWarning = (...names: string[]): string =>
+  names.length === 1
+    ? `The "${names.join()}" variable is not set. Defaulting to a blank string.`
+    : `${names.length} variables are not set. Defaulting to blank strings: ${names.join(', ')}`;
 
 /** Warns about keys without effect. Each is named once, even if several services have it. */
 function listIgnoredKeyWarnings(

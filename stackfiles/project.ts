@@ -64,6 +64,8 @@ export interface ProjectSource {
   stored: StoredVariables;
   /** Where the files use variables: the missing ones, and how each service's environment is computed. */
   uses: VariableUses;
+  /** The keys of the services that are left out, since none of their profiles is active. */
+  inactiveServices: readonly string[];
   /** Seccomp profiles, by absolute path. */
   seccompProfiles: ReadonlyMap<string, string>;
   /** Whether interpolation was skipped. Then a `$` in a string may start a variable. */

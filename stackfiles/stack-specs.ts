@@ -32,6 +32,8 @@ export interface StackSpecs {
    * for them, but some rules need the values.
    */
   plainValues?: ReadonlyMap<string, string>;
+  /** The names of the services that the files have only for profiles that are not active. */
+  inactiveServices?: string[];
   /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
   /**

@@ -34,7 +34,12 @@ export interface EngineInfoResponse extends EngineStorage {
   DefaultRuntime?: string;
   IndexServerAddress?: string;
   HttpsProxy?: string;
-  RegistryConfig?: { Mirrors?: string[] | null } | null;
+  HttpProxy?: string;
+  RegistryConfig?: {
+    Mirrors?: string[] | null;
+    InsecureRegistryCIDRs?: string[] | null;
+    IndexConfigs?: Record<string, { Secure?: boolean }> | null;
+  } | null;
   FirewallBackend?: { Driver?: string } | null;
   GenericResources?:
     | (
@@ -90,6 +95,13 @@ export function toEngineInfo(response: EngineInfoResponse, apiVersion: string): 
       response.IndexServerAddress === DOCKER_HUB_CONFIG_KEY &&
       !response.HttpsProxy &&
       !response.RegistryConfig?.Mirrors?.length,
+    usesProxy: Boolean(response.HttpsProxy || response.HttpProxy),
+    insecureRegistries: [
+      ...(response.RegistryConfig?.InsecureRegistryCIDRs ?? []),
+      ...Object.entries(response.RegistryConfig?.IndexConfigs ?? {}).flatMap(([name, { Secure }]) =>
+        Secure === false ? name : [],
+      ),
+    ],
     containerRoot: parseContainerRoot(response),
     labels: Object.fromEntries(labels),
     plugins,

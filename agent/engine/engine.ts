@@ -49,6 +49,10 @@ export interface EngineInfo {
    * proxy.
    */
   reachesHubDirectly: boolean;
+  /** Whether the engine reaches registries through a proxy. */
+  usesProxy: boolean;
+  /** The names and subnets of the registries that the engine also contacts without TLS. */
+  insecureRegistries: string[];
   /**
    * The user on this host that is root in the containers. Differs from root if the engine remaps users
    * (`userns-remap`).

@@ -100,6 +100,8 @@ export class FakeEngine implements Engine {
     rootDir: '/nonexistent',
     imagesDir: '/nonexistent',
     reachesHubDirectly: false,
+    usesProxy: true, // so that no manager contacts a registry
+    insecureRegistries: [],
     containerRoot: { uid: 0, gid: 0 },
     labels: {},
     plugins: [{ type: 'Volume', name: 'local' }],

@@ -7,12 +7,12 @@ import type { EngineClient } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { findContainerTask } from '../../engine/log-files.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
-import { formatRfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
+import { formatRfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { resolvesWithin } from '../../lib/timeout.js';
-import { DEFAULT_HEALTH_INTERVAL } from '../../model/service/monitor.js';
+import { summarizeImageConfig } from '../../model/image/config.js';
 import { isAnonymousName, getRetentionDeadline } from '../../model/volume/anonymous.js';
 import type { AnonymousCalls } from '../../model/volume/calls/anonymous.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
@@ -64,7 +64,7 @@ export class AnonymousVolumeScanner {
   readonly calls: NodeCallHandlers<keyof AnonymousCalls> = {
     'anonymous-volumes': async ({ services }) => ({ volumes: await this.#list(services) }),
     'image-volumes': async ({ images }) => {
-      const found = await Promise.all(images.map((image) => this.#findDeclaredVolumes(image)));
+      const found = await Promise.all(images.map((image) => this.#inspectImage(image)));
       return { images: found.filter((one) => one !== undefined) };
     },
   };
@@ -140,35 +140,17 @@ export class AnonymousVolumeScanner {
   }
 
   /**
-   * Returns the paths that the image declares with VOLUME, or undefined if the node does not have the image. Falls back
-   * to an earlier image with the same tag, which most likely declares the same volumes.
+   * Returns undefined if the node does not have the image. Falls back to an earlier image with the same tag, which most
+   * likely declares the same volumes.
    */
-  async #findDeclaredVolumes(image: string): Promise<ImageVolumes | undefined> {
+  async #inspectImage(image: string): Promise<ImageVolumes | undefined> {
     for (const name of new Set([image, withoutDigest(image) ?? image])) {
       const path = `/images/${encodeURIComponent(name)}/json`;
-      const found = await this.#options.engine.find<{ Config?: ImageConfig | null }>(path);
-      if (found) return describeImage(image, found.Config ?? {});
+      const found = await this.#options.engine.find<{ Config?: unknown }>(path);
+      if (found) return { ...summarizeImageConfig(image, found.Config), is_exact: name === image };
     }
     return undefined;
   }
-}
-
-interface ImageConfig {
-  Volumes?: object | null;
-  Healthcheck?: { Test?: string[] | null; Interval?: Nanos; StartPeriod?: Nanos } | null;
-}
-
-/**
- * Returns the image's VOLUME paths and the timing of its health check. `check_interval` is 0 if it has no health check.
- */
-function describeImage(image: string, { Volumes, Healthcheck: check }: ImageConfig): ImageVolumes {
-  const hasCheck = (check?.Test?.[0] ?? 'NONE') !== 'NONE';
-  return {
-    image,
-    targets: Object.keys(Volumes ?? {}),
-    check_interval: hasCheck ? check?.Interval || DEFAULT_HEALTH_INTERVAL : 0,
-    check_start_period: check?.StartPeriod ?? 0,
-  };
 }
 
 function describeRetainedVolume(retained: RetainedVolumeInfo): AnonymousVolume {

@@ -28,7 +28,8 @@ async function showStuckTask(spec: TaskSpecInput): Promise<string[]> {
     hint: '',
   });
   const call = { caller: { kind: 'local' }, signal: user.signal } as const;
-  const context = { cluster: { watch }, call, clock, random: new SeededRandom(1) };
+  const findImageVolumes = (): never => assert.fail('no task was killed');
+  const context = { cluster: { watch, findImageVolumes }, call, clock, random: new SeededRandom(1) };
   const waited = waitForServices(context, { serviceIds: ['s'] }, (progress) => {
     if (progress.type === 'verdicts') view.show({ names: ['web'], ...progress });
   });

@@ -103,3 +103,14 @@ test('defaults: update settings record that they have no order, once all manager
   assert.equal(await isUnset('order: stop-first'), false);
   assert.equal(await isUnset('failure_action: rollback', 19), false);
 });
+
+test('defaults: servers that 0.23 has learned stop first only with its defaults', async () => {
+  for (const keys of [
+    'image: "quay.io/keycloak/keycloak:26.1", x-route: "a.test:80"',
+    `image: "influxdb:3-core", command: influxdb3 serve, ports: ["81:81"], ${CHECK}`,
+    `image: bitnami/postgresql-repmgr, ports: ["81:81"], ${CHECK}`,
+  ]) {
+    assert.equal(await startsFirst(keys, '', { defaults: '0.22' }), true, keys);
+    assert.equal(await startsFirst(keys, '', { defaults: '0.23' }), false, keys);
+  }
+});

@@ -54,7 +54,8 @@ export async function deploy(
 ): Promise<DeployResult> {
   const { plan, history } = planned;
   report({ type: 'checked', ...(await checkPlan(context, planned, options)) });
-  if (plan.orphans) report({ type: 'orphans', services: plan.orphans });
+  if (plan.orphans)
+    report({ type: 'orphans', services: plan.orphans, ...(plan.inactive && { inactive: plan.inactive }) });
   await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
   const result =

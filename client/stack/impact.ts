@@ -1,6 +1,7 @@
-import { swarmError } from '../../lib/errors.js';
+import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { checkRenamesPruned, warnAboutUnprunedRenames } from '../../model/directories/renames.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import { getPublishedPorts } from '../../model/network/needs.js';
 import { getNodeName } from '../../model/node/name.js';
 import { ensureRoutesSupported } from '../../model/route/available.js';
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
@@ -10,10 +11,11 @@ import type { WarningRuleAccess } from '../../model/warnings/proposal.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
 import { fetchVolumeContext } from '../../model/warnings/volume-context.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
-import type { Task } from '../../proto/types.js';
+import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { describeBackupCoverage } from '../../stackfiles/plan/backups.js';
 import type { ServiceImpact } from '../../stackfiles/plan/effects.js';
 import type { PlanImpact } from '../../stackfiles/plan/format.js';
+import type { DeployPlan } from '../../stackfiles/plan/operations.js';
 import { listPlanWarnings } from '../../stackfiles/plan/warnings.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { describeSlowChecks } from './slow-checks.js';
@@ -26,7 +28,7 @@ import { describeSlowChecks } from './slow-checks.js';
  */
 export async function predictPlanImpact(
   access: WarningRuleAccess,
-  { plan, services: existing }: PlannedDeploy,
+  { plan, services: existing, credentials }: PlannedDeploy,
   { withNotes = true } = {},
 ): Promise<PlanImpact> {
   const serviceOperations = plan.operations.filter((operation) => operation.kind === 'service');
@@ -40,7 +42,9 @@ export async function predictPlanImpact(
   /** `restores` is the number of the earlier revision that a rollback returns to. */
   const is_rollback = plan.restores !== undefined;
   const request = { specs, remove_services: removed, networks, skips_jobs: is_rollback, is_rollback };
-  const forecast = await fetchForecast(request, access);
+  const forecast = await fetchForecast(request, access).catch((error: unknown) => {
+    throw hasCode(error, 'PORT_IN_USE') ? withPruneAdvice(error, specs, plan, existing) : error;
+  });
   const routes = specs.flatMap((spec) => spec.routes);
   if (routes.length > 0) ensureRoutesSupported(await access.cluster.getCluster({}, access.call), routes);
   const services = serviceOperations.flatMap(({ spec, current }) =>
@@ -58,8 +62,10 @@ export async function predictPlanImpact(
   const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
   /** The volumes into which this deploy copies host folders (`--convert-folders`). */
   const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
+  const configs = plan.operations.flatMap((operation) => (operation.kind === 'config' && operation.spec) || []);
+  const findRegistryAuth = ({ task_template }: ServiceSpec) => credentials(task_template.container_spec.image);
   const warnings = await collectWarnings(
-    { services, removed, populatedVolumes: filledVolumes, networks, forecast },
+    { services, removed, populatedVolumes: filledVolumes, networks, configs, forecast, findRegistryAuth },
     access,
   );
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
@@ -81,6 +87,26 @@ export async function predictPlanImpact(
     olderData,
     notes: [...backups.notes, ...slowChecks],
   };
+}
+
+/** A renamed service finds its port taken by its former self, which only `--prune` removes. */
+function withPruneAdvice(
+  error: unknown,
+  specs: readonly ServiceSpec[],
+  { orphans = [] }: DeployPlan,
+  existing: readonly Service[],
+): unknown {
+  const listPorts = (spec: ServiceSpec): string[] =>
+    getPublishedPorts(spec).flatMap(({ published_port: port, protocol }) => (port > 0 ? `${port}/${protocol}` : []));
+  const wanted = new Set(specs.flatMap(listPorts));
+  const holder = existing.find(
+    ({ spec }) => orphans.includes(spec.name) && listPorts(spec).some((port) => wanted.has(port)),
+  );
+  if (!holder) return error;
+  return new SwarmError(
+    'PORT_IN_USE',
+    `${getErrorMessage(error)}. If this deploy replaces ${holder.spec.name}, add --prune`,
+  );
 }
 
 /** Returns the predicted impact on each service, by service name. */

@@ -4,7 +4,7 @@
  * has. `converting` means that bind-mounted folders are being copied into volumes.
  */
 import { describeDowntimes } from '../../model/disruption/format.js';
-import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
+import { describeOrphans, formatStepProgress, mergeWarnings } from '../../stackfiles/plan/format.js';
 import type { DeployProgress } from '../context.js';
 import { listImageWarnings } from '../image-warnings.js';
 
@@ -27,9 +27,12 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
     case 'images-unresolved':
       return listImageWarnings(progress.images, '"pull_policy: never"').map(toWarning);
     case 'checked':
-      return [...describeDowntimes(progress.downtimes).flatMap(toNote), ...progress.warnings.map(toWarning)];
+      return [
+        ...describeDowntimes(progress.downtimes).flatMap(toNote),
+        ...mergeWarnings(progress.warnings).map(toWarning),
+      ];
     case 'orphans':
-      return toNote(`Note: ${describeOrphans(progress.services)}`);
+      return describeOrphans(progress.services, progress.inactive).flatMap((note) => toNote(`Note: ${note}`));
     case 'no-revision':
       return [toWarning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
     case 'step': {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { localCall } from '../../manager/testing/timeline.js';
+import { summarizeImageConfig } from '../../model/image/config.js';
 import type { ImageCheck } from '../../model/service/first-check.js';
 import { EMPTY_FORECAST } from '../../model/service/forecast.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -31,7 +32,7 @@ async function listNotes(keys: string, setting: Setting): Promise<string[]> {
     downtimes: hasDowntime ? [{ service: spec.name } as ServiceDowntime] : [],
   };
   const known = Object.entries(images).map(([image, check]) => ({
-    ...{ image, targets: [], check_interval: 0, check_start_period: 0 },
+    ...summarizeImageConfig(image, {}),
     ...check,
   }));
   const findImageVolumes = (request: { images: string[] }) =>

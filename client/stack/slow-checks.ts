@@ -3,11 +3,11 @@
  * remedies.
  */
 import type { Nanos } from '../../lib/clock.js';
-import { SwarmError } from '../../lib/errors.js';
 import { formatFamiliarImage } from '../../lib/human.js';
 import { formatDuration } from '../../lib/units.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
-import { allowsQuickChecks, findFirstCheckDelay, type ImageCheck } from '../../model/service/first-check.js';
+import { fetchImageSummaries } from '../../model/image/config.js';
+import { allowsQuickChecks, findFirstCheckDelay } from '../../model/service/first-check.js';
 import type { ChangeForecast } from '../../model/service/forecast.js';
 import { isJob } from '../../model/service/mode.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
@@ -32,7 +32,7 @@ export async function describeSlowChecks(
     );
     return oldTask && waitsForEngineCheck(spec, forecast) ? [{ spec, images: listCandidateImages(spec, oldTask) }] : [];
   });
-  const checks = await findImageChecks(access, [...new Set(updates.flatMap(({ images }) => images))]);
+  const checks = await fetchImageSummaries(access, { images: updates.flatMap(({ images }) => images) });
   return updates.flatMap(({ spec, images }) => {
     const delay = findFirstCheckDelay(spec.task_template, images.flatMap((image) => checks.get(image) ?? [])[0]);
     if (delay === undefined || delay <= SLOW_INTERVAL_THRESHOLD) return [];
@@ -72,14 +72,3 @@ function listCandidateImages({ task_template }: ServiceSpec, oldTask: Task): str
 }
 
 const stripVersion = (image: string): string => formatFamiliarImage(image).replace(/@.*|:[^/]*$/, '');
-
-/** Returns the health checks that the images define. The call `findImageVolumes` reports these too. */
-async function findImageChecks({ cluster, call }: ImageAccess, images: string[]): Promise<Map<string, ImageCheck>> {
-  try {
-    const found = images.length > 0 ? (await cluster.findImageVolumes({ images }, call)).images : [];
-    return new Map(found.map((entry) => [entry.image, entry]));
-  } catch (error) {
-    if (error instanceof SwarmError) return new Map(); // such as from an older manager
-    throw error;
-  }
-}

@@ -51,12 +51,12 @@ export class Registry {
 
   /**
    * Creates an image from the lab's own one, with the version in an environment variable, and pushes it. Returns its
-   * full name.
+   * full name. `settings` are flags of `docker create`, which the image keeps.
    */
-  async push(name: string, version: string, folder: string): Promise<string> {
+  async push(name: string, version: string, folder: string, settings: readonly string[] = []): Promise<string> {
     const image = `${this.addr}/${name}`;
     const docker = (...args: string[]) => this.#lab.must(this.#host, ['docker', '--config', folder, ...args]);
-    const container = (await docker('create', LOCAL_IMAGE)).trim();
+    const container = (await docker('create', ...settings, LOCAL_IMAGE)).trim();
     await docker('commit', '--change', `ENV VERSION=${version}`, container, image);
     await docker('rm', container);
     await docker('push', '--quiet', image);

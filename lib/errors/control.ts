@@ -68,9 +68,13 @@ export const controlErrors = {
     'service {name} cannot return to revision {number}, and was not changed: {why}',
     'FAILED_PRECONDITION',
   ),
-  MODE_CHANGE: defineError('service mode change is not allowed: service {name} is {mode}', 'INVALID_ARGUMENT', {
-    httpStatus: 501,
-  }),
+  MODE_CHANGE: defineError(
+    'service mode change is not allowed: service {name} is {mode}. Keep that mode, or first run "swarm service rm {name}"',
+    'INVALID_ARGUMENT',
+    {
+      httpStatus: 501,
+    },
+  ),
   NOT_REPLICATED: defineError('{name}: rebalance can only be used with replicated mode', 'INVALID_ARGUMENT'),
   NODE_HAS_DATA: defineError('{why}', 'FAILED_PRECONDITION'),
   NODE_REMOVAL_UNCONFIRMED: defineError(

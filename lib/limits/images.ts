@@ -44,6 +44,8 @@ export const imageLimits = {
    * afterwards.
    */
   hub_lookup_ms: 5_000,
+  /** Images whose configuration a manager downloads for one plan. Docker Hub counts each as a pull. */
+  image_lookups_max: 20,
   /** How many nodes are asked for their copy of a pulled image, the most likely first. Each needs a tunnel. */
   image_sources_max: 24,
   /**
@@ -66,7 +68,7 @@ export const imageLimits = {
   nodes_asked_max: 6,
   /** Entries in the CLI's layer cache on the user's disk. Each layer has two entries of 170 bytes. */
   layer_cache_entries_max: 4000,
-  /** Bytes of the manifest in an image archive. A real manifest has about a hundred bytes for each layer. */
+  /** Bytes of a manifest in an image archive, or of a document from a registry. Real ones have up to 30,000. */
   image_manifest_bytes_max: 1024 * 1024,
   /** Bytes of the extended headers of one entry in a tar file. Engines allow as many. */
   tar_header_bytes_max: 1024 * 1024,

@@ -59,6 +59,7 @@ import { resolveNode } from '../rules/objects/resolve.js';
 import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type ImageRegistry } from '../services/images/digests.js';
+import { ImageInspector } from '../services/images/inspector.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
 import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { createConfigApi, createSecretApi } from '../services/requests/payload-api.js';
@@ -198,6 +199,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
   const engineInventory = new EngineInventory(options);
+  const imageInspector = new ImageInspector(options);
   const settings = new SettingsApi(options);
 
   return {
@@ -344,7 +346,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     getVolume: ({ ref }) => volumes.get(ref),
     measureVolumes: ({ ref }, { signal }) => volumes.measure(ref, signal),
     listAnonymousVolumes: (request, { signal }) => engineInventory.listAnonymousVolumes(request, signal),
-    findImageVolumes: (request, { signal }) => engineInventory.findImageVolumes(request, signal),
+    findImageVolumes: (request, { signal }) => imageInspector.inspect(request, signal),
     findComposeProjects: (request, { signal }) => engineInventory.findComposeProjects(request, signal),
     useVolume: (request, { signal }) => volumes.use(request, signal),
     promoteStandby: ({ ref, force }) => volumes.promoteStandby(ref, force),

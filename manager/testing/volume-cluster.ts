@@ -26,6 +26,7 @@ export interface SpecOverrides extends ServiceSpecInput {
   isSeeded?: boolean;
   constraints?: string[];
   image?: string;
+  args?: string[];
   cpus?: number;
 }
 
@@ -35,7 +36,15 @@ const STEP_MS: Millis = 20;
 const WAY_UP: Partial<Record<TaskState, TaskState>> = { assigned: 'ready', ready: 'starting', starting: 'running' };
 
 export function specOf(name: string, overrides: SpecOverrides = {}): ServiceSpec {
-  const { mounts: sources = ['data'], constraints = [], image = 'app:1', cpus = 0, isSeeded, ...spec } = overrides;
+  const {
+    mounts: sources = ['data'],
+    constraints = [],
+    image = 'app:1',
+    args = [],
+    cpus = 0,
+    isSeeded,
+    ...spec
+  } = overrides;
   const mounts = sources.map((text, at) => ({
     type: 'volume' as const,
     source: text.replace(/:ro$/, ''),
@@ -44,7 +53,11 @@ export function specOf(name: string, overrides: SpecOverrides = {}): ServiceSpec
   }));
   const project_mounts = isSeeded ? mounts.map(({ source }) => ({ path: `./${source}`, volume: source })) : [];
   const resources = { reservations: { nano_cpus: cpus * 1e9 } };
-  const task_template = { container_spec: { image, mounts, project_mounts }, placement: { constraints }, resources };
+  const task_template = {
+    container_spec: { image, args, mounts, project_mounts },
+    placement: { constraints },
+    resources,
+  };
   return makeServiceSpec({ name, mode: { replicated: { replicas: 1 } }, task_template, ...spec });
 }
 

@@ -28,6 +28,10 @@ export interface ServerKind {
    * noticing a problem.
    */
   mayBeCache?: true;
+  /** Matches the command and variables of the server, if its executable is also its client. */
+  invocation?: RegExp;
+  /** Known since 0.23, so it changes a stored update order only with the defaults of that version. */
+  isRecent?: true;
 }
 
 const SERVERS: readonly ServerKind[] = [
@@ -90,6 +94,24 @@ const SERVERS: readonly ServerKind[] = [
     programs: ['influxd'],
     dataPaths: ['/var/lib/influxdb', '/var/lib/influxdb2'],
   },
+  {
+    name: 'InfluxDB 3',
+    images: /(^|\/)influxdb3-core$/,
+    programs: [],
+    // The nodes of an Enterprise cluster share one directory.
+    invocation: /^(?!.*cluster[-_]id)((\S+ ){0,3}(\S*\/)?influxdb3 serve\b|serve .*(--node-id|INFLUXDB3_NODE))/is,
+    dataPaths: ['/var/lib/influxdb3'],
+    flags: ['--data-dir'],
+    variable: 'INFLUXDB3_DB_DIR',
+    isRecent: true,
+  },
+  {
+    name: 'PostgreSQL',
+    images: /(^|\/)postgresql-repmgr$/,
+    programs: [],
+    dataPaths: ['/bitnami/postgresql'],
+    isRecent: true,
+  },
   { name: 'CouchDB', images: /(^|\/)couchdb$/, programs: ['couchdb'], dataPaths: ['/opt/couchdb/data'] },
 ];
 
@@ -119,13 +141,16 @@ export function recognizeServer({ image, words, env }: ContainerInvocation): Dat
   const programs = commands.map(findProgram);
   const repository = withoutDigest(image).replace(/:[^/]*$/, '');
   const runsDefault = runsImageDefault(words);
+  const runsServer = (server: ServerKind, index: number): boolean =>
+    server.programs.includes(programs[index] ?? '') ||
+    (server.invocation?.test([...(commands[index] ?? []), ...env].join(' ')) ?? false);
   const recognized = SERVERS.find((server) =>
-    runsDefault ? server.images.test(repository) : programs.some((program) => server.programs.includes(program ?? '')),
+    runsDefault ? server.images.test(repository) : commands.some((_, index) => runsServer(server, index)),
   );
   const mayBeServer = runsDefault && !env.some((entry) => CLIENT_VARIABLE.test(entry));
   const kind = recognized ?? SERVERS.find(({ setup }) => mayBeServer && env.some((entry) => setup?.test(entry)));
   if (!kind) return undefined;
-  const serverArgs = commands.filter((_, index) => runsDefault || kind.programs.includes(programs[index] ?? '')).flat();
+  const serverArgs = commands.filter((_, index) => runsDefault || runsServer(kind, index)).flat();
   if (serverArgs.includes('--sentinel')) return undefined;
   const chosen = findChosenPath(kind, serverArgs, env);
   const defaultPaths =
@@ -137,6 +162,9 @@ export function recognizeServer({ image, words, env }: ContainerInvocation): Dat
     isGuess: !recognized,
   };
 }
+
+export const recognizeContainerServer = (container: ContainerSpec): DatabaseServer | undefined =>
+  recognizeServer({ ...container, words: [...container.command, ...container.args] });
 
 /**
  * Matches the paths of data folders, relative to a server's default data path. Other folders there hold archives, dumps

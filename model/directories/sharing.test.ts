@@ -58,11 +58,17 @@ const at = (source: string, target = DATA): Side => ({ mounts: [`${source}:${tar
 const withOptions = (source: string, options: Record<string, string>): Side => ({
   mounts: [{ type: 'volume', source, target: DATA, volume_options: { driver_config: { name: 'local', options } } }],
 });
+const influx = (command: string): Side => ({
+  image: 'influxdb:3',
+  args: command.split(' '),
+  ...at('db', '/var/lib/influxdb3'),
+});
 const app = (more: Side = {}): Side => ({ image: 'example/app:1', ...at('files', '/data'), ...more });
 
 test('directories: two database servers on the same files conflict, however they are written', () => {
   const nfs = { type: 'nfs', o: 'addr=10.0.0.9,rw', device: ':/export/db' };
   const mssql = { image: 'mcr.microsoft.com/mssql/server:2022', ...at('db', '/var/opt/mssql') };
+  const repmgr = { image: 'bitnami/postgresql-repmgr:17', ...at('db', '/bitnami/postgresql') };
   check('server', {
     'another tag and registry': [{}, { image: 'registry.example.com:5000/library/postgres:16@sha256:00' }],
     'a derived image': [{}, { image: 'postgis/postgis:15-3.4' }],
@@ -70,6 +76,8 @@ test('directories: two database servers on the same files conflict, however they
     'a script': [{}, { image: 'own', args: ['sh', '-c', 'chown -R 999 /x && exec gosu postgres postgres -c a=b'] }],
     'an entrypoint': [{}, { command: ['docker-entrypoint.sh'], args: ['postgres'] }],
     'SQL Server': [mssql, mssql],
+    'InfluxDB 3': [influx('influxdb3 serve --node-id=a'), influx('serve --node-id a --data-dir /var/lib/influxdb3')],
+    repmgr: [repmgr, repmgr],
     'Bitnami, as the engine reports it': [
       { image: 'bitnami/postgresql', ...at('db', '/bitnami/postgresql') },
       {
@@ -107,6 +115,8 @@ test('directories: two database servers on the same files conflict, however they
 test('directories: legitimate sharing needs no key', () => {
   check('shared', {
     'web and worker': [app({ args: ['web'] }), app({ args: ['worker'] })],
+    'a cluster of InfluxDB': [influx('serve --node-id a --cluster-id c'), influx('serve --node-id b --cluster-id c')],
+    'a client of InfluxDB': [influx('influxdb3 create token'), influx('influxdb3 query')],
     'a backup sidecar': [{}, { image: 'restic/restic', args: ['backup', DATA] }],
     'read-only': [{}, { mounts: [`db:${DATA}:ro`] }],
     'a job': [{}, { spec: { mode: { replicated_job: {} } } }],

@@ -5,7 +5,7 @@ import { isSameMessage } from '../../proto/objects.js';
 import type { ContainerSpec, ServiceSpec, WriteRecord } from '../../proto/types.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
-import { POSTGRES_HOME } from '../image/postgres.js';
+import { LEGACY_POSTGRES_DATA } from '../image/postgres.js';
 import { STACK_LABEL } from '../labels.js';
 import { isWalReceiver } from '../volume/archive.js';
 import type { MountingTask } from '../volume/names.js';
@@ -58,7 +58,7 @@ function findDataFolder(container: ContainerSpec, target: string): string {
   const chosen =
     recognizeServer({ ...container, words })?.chosenPath ??
     container.env.findLast((entry) => entry.startsWith('PGDATA='))?.slice('PGDATA='.length);
-  if (chosen === undefined) return target === `${POSTGRES_HOME}/data` ? '/' : '';
+  if (chosen === undefined) return target === LEGACY_POSTGRES_DATA ? '/' : '';
   return chosen.startsWith('/') && isWithin(cleanPath(chosen), target) ? cleanPath(posix.relative(target, chosen)) : '';
 }
 

@@ -25,11 +25,11 @@ export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean
   );
 }
 
-/**
- * Whether the text contains a name or alias of the service in a URL, before a port, or as the value of a host setting.
- */
-export function mentionsServiceHost(text: string, { name, task_template: { networks } }: ServiceSpec): boolean {
-  const names = [name, ...networks.flatMap(({ aliases }) => aliases)];
+export const mentionsServiceHost = (text: string, { name, task_template: { networks } }: ServiceSpec): boolean =>
+  mentionsHost(text, [name, ...networks.flatMap(({ aliases }) => aliases)]);
+
+/** Whether the text contains one of the names in a URL, before a port, or as the value of a host setting. */
+export function mentionsHost(text: string, names: readonly string[]): boolean {
   const host = `(?:tasks\\.)?(?:${names.map((alias) => alias.replace(/\W/g, '\\$&')).join('|')})`;
   const hostPrefix = `(?:://(?:[^\\s/@]*@)?|(?:host|hostname|addr|address|server|upstream|reverse_proxy)["']?[=: \\t]+["']?)`;
   return new RegExp(`${hostPrefix}${host}(?![\\w.-])|(?<![\\w./-])${host}:\\d{2,5}\\b`, 'i').test(text);

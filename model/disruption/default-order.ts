@@ -6,7 +6,7 @@
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
-import { recognizeServer } from '../directories/servers.js';
+import { recognizeContainerServer } from '../directories/servers.js';
 import { hasState } from '../directories/state.js';
 import { UNSET_ORDER_LEVEL } from '../features/table.js';
 import { withoutDigest } from '../image/reference.js';
@@ -34,6 +34,7 @@ export function shouldDefaultToStartFirst(
   { cluster, isCalled = false }: DefaultOrderContext,
 ): boolean {
   if (!canOverlap(spec, cluster)) return false;
+  if (hasDefault(cluster, 'more_servers_stop_first') && isRecentlyKnownServer(spec)) return false;
   if (withAllRoutes(spec).routes.some(leadsToTasks)) return hasDefault(cluster, 'routed_start_first');
   const isPublished = (spec.endpoint_spec?.ports.length ?? 0) > 0;
   // Without a health or readiness check, the new task would get connections before it listens.
@@ -68,15 +69,22 @@ const STATEFUL_IMAGE =
  * get only a part of the clients or the work.
  */
 function isSingleton({ mode, task_template: { container_spec: container } }: ServiceSpec): boolean {
-  const { image, command, args, env, hostname, mounts } = container;
+  const { image, hostname, mounts } = container;
+  const server = recognizeContainerServer(container);
   return (
     !mode.replicated ||
     hostname !== '' ||
     mounts.some(({ source }) => source.endsWith('/docker.sock')) ||
     STATEFUL_IMAGE.test(withoutDigest(image)) ||
-    recognizeServer({ image, env, words: [...command, ...args] }) !== undefined
+    (server !== undefined && !server.kind.isRecent)
   );
 }
+
+const isRecentlyKnownServer = ({ task_template: { container_spec: container } }: ServiceSpec): boolean =>
+  isKeycloak(container.image) || recognizeContainerServer(container)?.kind.isRecent === true;
+
+/** Keycloak migrates its database at the start of a new minor version, and the old version cannot use the result. */
+export const isKeycloak = (image: string): boolean => /(^|\/)keycloak(:[^/]*)?$/.test(withoutDigest(image));
 
 /**
  * Returns the update and rollback settings that the defaults change. `explicit`: the fields in which the user has set

@@ -29,7 +29,7 @@ export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 /**
  * Codes for the advice on how to avoid a downtime. format.ts has their texts. `room` means free resources for a second
  * task, `check` a health or readiness check, `latest_defaults` the cluster defaults of the newest version,
- * and `more_members` a larger quorum.
+ * `more_members` a larger quorum, and `quorum` a quorum group for the services of a replica set.
  */
 export type DowntimeRemedy =
   | 'parallelism'
@@ -42,6 +42,7 @@ export type DowntimeRemedy =
   | 'ingress_port'
   | 'other_node'
   | 'more_members'
+  | 'quorum'
   | 'no_deadline'
   | BackupRemedy;
 
@@ -52,6 +53,8 @@ export interface DowntimeContext extends DisruptionContext {
   isAtDeadline?: boolean | undefined;
   /** The action waits until a paused or drained node is active again. */
   isDeferred?: boolean | undefined;
+  /** How many services run a server of the same replica set, this one included. */
+  replicaSetSize?: number | undefined;
   node?: string | undefined;
   schedule?: string | undefined;
 }
@@ -85,6 +88,7 @@ export function forecastDowntime(
     hold: kind === 'held' ? Math.max(0, ...spec.routes.map(computeHoldTime)) : 0,
     has_published_ports: (spec.endpoint_spec?.ports.length ?? 0) > 0,
     members,
+    is_guessed_store: members > 0 && !spec.quorum?.group,
     sites: [],
     is_deferred: context.isDeferred ?? false,
   };
@@ -122,6 +126,7 @@ function chooseRemedy(
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which the user cannot change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;
+  if (!spec.quorum && (context.replicaSetSize ?? 0) >= 3) return 'quorum';
   if (context.servingTasks > 1) return 'parallelism';
   if (code === 'no_room') return 'room';
   const exclusiveResource = findExclusiveResource(spec, context);

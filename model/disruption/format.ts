@@ -10,6 +10,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import type { AffectedSite } from '../../proto/gen/swarm/v1/AffectedSite.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
+import { OPT_OUT_ADVICE } from './member-wait.js';
 import type { DisruptionReason } from './order.js';
 
 type Phrases<Code extends string> = Record<Code, (downtime: ServiceDowntime) => string>;
@@ -31,6 +32,8 @@ const WHEN_BY_ACTION: Phrases<DowntimeAction> = {
 
 const describeStop = ({ stopped_tasks: count, members }: ServiceDowntime): string =>
   members > 0 ? 'a member stops first' : count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
+/** A line on several services has no subject if theirs differ. */
+const nameVolume = (subject: string): string => (subject === '' ? 'its volume' : `the volume ${subject}`);
 const getUpdateOrRollbackWord = ({ action }: ServiceDowntime): string =>
   action === 'rollback' ? 'rollback' : 'update';
 const explainStop =
@@ -47,26 +50,26 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   default: describeStop,
   pod: ({ subject }) => `it shares its network with ${subject || 'another service'}`,
   volume: explainStop(
-    (volume) => `it writes to ${volume.startsWith('/') ? 'a volume without a name' : `the volume ${volume}`}`,
+    (volume) => `it writes to ${volume.startsWith('/') ? 'a volume without a name' : nameVolume(volume)}`,
   ),
-  folder: explainStop((folder) => `it writes to ${folder}`),
-  host_port: explainStop((port) => `it has port ${port} of its host`),
-  member: explainStop((store) => `it is a member of ${store}`),
+  folder: explainStop((folder) => `it writes to ${folder || 'a host folder'}`),
+  host_port: explainStop((port) => `it has ${port ? `port ${port}` : 'a port'} of its host`),
+  member: explainStop((store) => `it is a member of ${store || 'a store'}`),
   not_ready: explainStop(() => 'it is not ready'),
   no_room: explainStop(() => 'no node has room for a successor beside it'),
   no_successor: () => 'its tasks stop at once, and the new ones start elsewhere',
   deadline: () => 'the deadline leaves no time to start a successor first',
   restore: () => 'the whole stack stops while its data is replaced',
-  volume_restore: ({ subject }) => `it stops while the data of the volume ${subject} is replaced`,
-  volume_use: ({ subject }) => `it starts again on another copy of the volume ${subject}`,
-  no_node_for_copy: ({ subject }) => `no node that suits it may use the chosen data of the volume ${subject}`,
-  conversion: ({ subject }) => `it stops while the last changes in ${subject} are copied`,
+  volume_restore: ({ subject }) => `it stops while the data of ${nameVolume(subject)} is replaced`,
+  volume_use: ({ subject }) => `it starts again on another copy of ${nameVolume(subject)}`,
+  no_node_for_copy: ({ subject }) => `no node that suits it may use the chosen data of ${nameVolume(subject)}`,
+  conversion: ({ subject }) => `it stops while the last changes in ${subject || 'its folder'} are copied`,
   switchover: () => 'it stops until its standby has taken over',
   no_other_node: () => 'no other node can run it',
   data_on_node: () => 'its data is there',
-  volume_move: ({ subject }) => `it stops until the volume ${subject} is complete on the new node`,
+  volume_move: ({ subject }) => `it stops until ${nameVolume(subject)} is complete on the new node`,
   backup: ({ subject, stopped_tasks: count, members }) =>
-    `${count > 1 && members === 0 ? `all ${count} tasks stop together` : 'it stops'}, since the volume ${subject} has the method stop`,
+    `${count > 1 && members === 0 ? `all ${count} tasks stop together` : 'it stops'}, since ${nameVolume(subject)} has the method stop`,
 };
 
 const START_FIRST = 'the update order start-first';
@@ -87,6 +90,7 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
   other_node: () => 'To avoid that, add a node that can run it',
   more_members: () => 'To avoid that, run at least three members',
+  quorum: () => 'To stop the servers of its replica set in turn, give them the same x-quorum',
   no_deadline: () => 'Without --deadline, it keeps running',
   live: () => 'If it has only plain files and no database, the method live needs no stop',
   dump: () => 'The method dump, with the commands dump and load, needs no stop',
@@ -117,13 +121,16 @@ function describeOutage(downtime: ServiceDowntime): string {
     ...(members > 0 ? [`That stops the store, with ${down} of ${formatCount(members, 'member')} down`] : []),
     ...(kind === 'held' && sites.length === 0 ? [describeUnnamedRoutes(downtime)] : []),
     ...[formatPhrase(REMEDIES, remedy, downtime) ?? []].flat(),
+    ...(downtime.is_guessed_store ? [OPT_OUT_ADVICE] : []),
   ].join('. ');
 }
 
+/** Services whose outages differ at most in their subjects share a line. */
 const describeServices = (downtimes: readonly ServiceDowntime[]): string[] =>
-  [...groupBy(downtimes, describeOutage)].map(([outage, same]) => {
-    const names = formatNames(same.map(({ service }) => service));
-    return `Downtime: ${same.length > 1 ? 'each of ' : ''}${names} ${outage}`;
+  [...groupBy(downtimes, (downtime) => describeOutage({ ...downtime, subject: '' }))].map(([general, alike]) => {
+    const [outage, otherOutage] = new Set(alike.map(describeOutage));
+    const services = new Set(alike.map(({ service }) => service));
+    return `Downtime: ${services.size > 1 ? 'each of ' : ''}${formatNames([...services])} ${otherOutage ? general : outage}`;
   });
 
 /** A site, with the service whose downtime affects it. */

@@ -3,7 +3,7 @@
  * database, such as etcd. While one member (task) of that database is unavailable, no other member may be stopped.
  */
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
-import type { Service, Task } from '../../proto/types.js';
+import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { isUpdating } from '../service/update-state.js';
 import { isDesiredToRun } from '../task/state.js';
 
@@ -35,11 +35,20 @@ export const explainMemberWait = (wait: AwaitedMember, advice: string): string =
   `${describeMemberWait(wait)}${isMemberBroken(wait) ? `. ${advice}` : ''}`;
 
 /** Only an update or a rollback can be forced. A rebalance just waits. */
-export const adviseForcedUpdate = (service: Service): string =>
-  isUpdating(service)
+export function adviseForcedUpdate(service: Service): string {
+  const advice = isUpdating(service)
     ? `To go on without it, and risk the quorum, use "swarm service update --ignore-quorum ${service.spec.name}"`
     : 'It goes on when that member is back';
+  return withOptOutAdvice(advice, service.spec);
+}
 
-export const FORCE_DRAIN_ADVICE = 'To go on without it, and risk the quorum, add --deadline 0s to the drain';
+export const OPT_OUT_ADVICE = 'If the tasks are independent, set "x-quorum: false"';
+
+/** A group that no user has named is a guess from the service's volumes, and may be wrong. */
+export const withOptOutAdvice = (advice: string, { quorum }: ServiceSpec): string =>
+  quorum?.group ? advice : `${advice}. ${OPT_OUT_ADVICE}`;
+
+/** A drain's progress is made from tasks alone, which do not say whether their group is a guess. */
+export const FORCE_DRAIN_ADVICE = `To go on without it, and risk the quorum, add --deadline 0s to the drain. ${OPT_OUT_ADVICE}`;
 export const FORCE_REBOOT_ADVICE = 'To go on without it, and risk the quorum, add --force to the reboot';
 export const FORCE_MOVE_ADVICE = 'To go on without it, and risk the quorum, use "swarm volume move" with --force';

@@ -4,6 +4,7 @@
  */
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
+import { withoutDigest } from '../image/reference.js';
 import { STACK_LABEL } from '../labels.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isNamedBySlot, type MountingTask } from '../volume/names.js';
@@ -58,3 +59,15 @@ export const isGroupName = (name: string): boolean =>
 /** Returns the value of `x-quorum`, or "" if there is none. */
 export const formatQuorum = (quorum: ServiceSpec['quorum']): string =>
   quorum?.disabled ? 'false' : (quorum?.group ?? '');
+
+/** The flags and variables with which MongoDB, etcd, Galera, Redis and CockroachDB join their replicas. */
+const REPLICATION_SETTING =
+  /(?:^| )(--replSet[= ]+[\w-]+|--initial-cluster\b|ETCD_INITIAL_CLUSTER=|--wsrep[-_]cluster[-_]address\b|--cluster-enabled[= ]yes|--join\b)/;
+
+/** Returns a key that the services of one replica set share, or undefined if the service seems to be in none. */
+export function findReplicaSetKey({ labels, task_template }: ServiceSpec): string | undefined {
+  const { image, command, args, env } = task_template.container_spec;
+  const setting = REPLICATION_SETTING.exec([...command, ...args, ...env].join(' '))?.[1];
+  const repository = withoutDigest(image).replace(/:[^/]*$/, '');
+  return setting && [labels[STACK_LABEL], repository, setting.replace(/[= ]+/, ' ')].join(' ');
+}

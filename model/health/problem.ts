@@ -8,6 +8,7 @@ import type {
   AlertChannel,
   BackupTarget,
   Cluster,
+  Config,
   DnsZone,
   Incident,
   Network,
@@ -35,6 +36,7 @@ export interface HealthView extends CertificateView {
   services: ObjectTable<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
   networks: ObjectTable<Network>;
+  configs: ObjectTable<Config>;
   volumes: ObjectTable<Volume> & { byName(name: string): Iterable<Volume> };
   backupTargets: ObjectTable<BackupTarget>;
   stackBackups: ObjectTable<StackBackup>;

@@ -69,7 +69,10 @@ export function* buildHealthReport(
             ...buildQuorumNotes(context),
             ...buildAnonymousVolumeNotes(context),
             ...describeMissingBackups(listStackData(specs, view.volumes.values())),
-            ...describeNameConflicts(specs, (id) => view.networks.get(id)?.spec.name ?? id),
+            ...describeNameConflicts(specs, {
+              getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,
+              readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
+            }),
             ...buildLostImageNotes(context),
             ...buildEncryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...buildDegradationNotes([...view.nodes.values()]),

@@ -2,11 +2,13 @@
  * Finds DNS names that are ambiguous for a service, for warnings. A short name such as "db" resolves within the
  * caller's own stack first. If that stack lacks the name and several other stacks have it, the result depends on
  * chance, or on the order of the caller's networks. The "full name" of a service includes its stack ("shop_db"), and is
- * never ambiguous. Pure.
+ * never ambiguous. Only a caller that mentions the name counts, so that the use of full names ends the warning. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
+import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { mentionsHost } from '../disruption/callers.js';
 import { readStackLabel } from '../labels.js';
 import { isWalReceiver } from '../volume/archive.js';
 import { isStandby } from '../volume/standby.js';
@@ -20,7 +22,7 @@ interface AmbiguousDnsName {
   networks: string[];
   /** The services that have the name in these networks. */
   services: string[];
-  /** The services for which the name is ambiguous, since their own stack does not have it. */
+  /** The services that mention the name, although their own stack does not have it. */
   callers: string[];
 }
 
@@ -35,32 +37,40 @@ interface ServiceDnsName {
   stack: string;
 }
 
+export interface NameConflictLookups {
+  /** Resolves a specification's reference to a network. */
+  getNetworkName: (target: string) => string;
+  /** Returns "" for a config that cannot be read. */
+  readConfig: (reference: ConfigReference) => string;
+}
+
 /**
- * Returns warnings about ambiguous names and hostname conflicts. `getNetworkName` resolves a specification's reference
- * to a network. With `onlyServices`, returns just the warnings that involve one of these services.
+ * Returns warnings about ambiguous names and hostname conflicts. With `onlyServices`, returns just the warnings that
+ * involve one of these services.
  */
 export function describeNameConflicts(
   specs: readonly ServiceSpec[],
-  getNetworkName: (target: string) => string,
+  lookups: NameConflictLookups,
   onlyServices?: ReadonlySet<string>,
 ): string[] {
   const isRelevant = ({ services, callers }: Pick<AmbiguousDnsName, 'services' | 'callers'>): boolean =>
     !onlyServices || [...services, ...callers].some((name) => onlyServices.has(name));
   return [
-    ...findHostnameConflicts(specs, getNetworkName).filter(isRelevant).map(describeHostnameConflict),
-    ...describeAmbiguousNames(findAmbiguousNames(specs, getNetworkName).filter(isRelevant)),
+    ...findHostnameConflicts(specs, lookups.getNetworkName).filter(isRelevant).map(describeHostnameConflict),
+    ...describeAmbiguousNames(findAmbiguousNames(specs, lookups).filter(isRelevant)),
   ];
 }
 
 function findAmbiguousNames(
   specs: readonly ServiceSpec[],
-  getNetworkName: (target: string) => string,
+  { getNetworkName, readConfig }: NameConflictLookups,
 ): AmbiguousDnsName[] {
   // The helper services that the swarm creates for databases (WAL receivers and standbys) only use full names.
   const attachedServices = specs
     .filter(({ labels }) => !isWalReceiver(labels) && !isStandby(labels))
     .map(({ name: service, labels, task_template }) => ({
       service,
+      container: task_template.container_spec,
       stack: readStackLabel(labels),
       attached: listClusterNetworks(task_template).map(({ target, aliases }) => ({
         network: getNetworkName(target),
@@ -85,7 +95,7 @@ function findAmbiguousNames(
    * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
    */
   const ambiguousByKey = new Map<string, AmbiguousDnsName | undefined>();
-  for (const { service, stack, attached } of attachedServices) {
+  for (const { service, container, stack, attached } of attachedServices) {
     const networkNames = attached.map(({ network }) => network).sort();
     for (const name of new Set(networkNames.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
       /** The callback is called with the service's own stack first, and then with undefined, which means all stacks. */
@@ -104,7 +114,10 @@ function findAmbiguousNames(
         ambiguousByKey.set(key, spansStacks(all) ? { name, networks, services, callers: [] } : undefined);
       }
       const ambiguous = ambiguousByKey.get(key);
-      if (ambiguous && (stack !== '' || !ambiguous.services.includes(service))) ambiguous.callers.push(service);
+      if (!ambiguous || (stack === '' && ambiguous.services.includes(service))) continue;
+      const texts = [...container.env, [...container.command, ...container.args].join(' ')];
+      if (mentionsHost([...texts, ...container.configs.map(readConfig)].join('\n'), [name]))
+        ambiguous.callers.push(service);
     }
   }
   return [...ambiguousByKey.values()].flatMap((entry) =>

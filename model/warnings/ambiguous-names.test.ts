@@ -16,7 +16,7 @@ const PROXY = 'networks: [proxy]';
 const plain = (name: string, labels = {}, aliases: string[] = []): ServiceSpec =>
   makeServiceSpec({
     ...{ name, labels },
-    task_template: { container_spec: { image: 'app' }, networks: [{ target: 'proxy', aliases }] },
+    task_template: { container_spec: { image: 'app', env: ['DB_HOST=db'] }, networks: [{ target: 'proxy', aliases }] },
   });
 const app = (stack: string): ServiceSpec[] => convertSharing(stack, { app: PROXY, api: PROXY });
 
@@ -31,7 +31,7 @@ async function storeServices(specs: readonly ServiceSpec[]) {
   const { view } = store;
   const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
   const health = await runInSlices(buildHealthReport(facts), clock);
-  return { ask, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
+  return { ask, asAdmin, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
 }
 
 test('ambiguous names: production and its previews alone are quiet, also with the receiver of a WAL', async () => {
@@ -41,14 +41,16 @@ test('ambiguous names: production and its previews alone are quiet, also with th
 });
 
 test('ambiguous names: a third stack is warned, and so is the stack that takes the name a second time', async () => {
-  const edge = convertSharing('edge', { nginx: PROXY });
+  const edge = convertSharing('edge', { nginx: `${PROXY}, environment: [A=http://app/], command: proxy api:80` });
   const text =
     'in network proxy, the names "api" (pr-1_api, shop_api), "app" (pr-1_app, shop_app) are ambiguous for edge_nginx. Calls from there need full names';
   const withoutEdge = await storeServices([...app('shop'), ...app('pr-1')]);
   assert.deepEqual(await withoutEdge.warn(edge), [text]);
   const withoutShop = await storeServices([...edge, ...app('pr-1')]);
   assert.deepEqual(withoutShop.notes, []);
-  assert.deepEqual(await withoutShop.warn(app('shop'), {}, callAs('deploy', ['network:proxy'])), [text]);
+  assert.deepEqual(await withoutShop.warn(app('shop')), [text]);
+  const confined = callAs('deploy', ['network:proxy']);
+  assert.deepEqual(await withoutShop.warn(app('shop'), {}, confined), [], "it cannot read the caller's variables");
 
   const all = await storeServices([...edge, ...app('shop'), ...app('pr-1')]);
   assert.deepEqual(all.notes, [text]);
@@ -59,6 +61,21 @@ test('ambiguous names: a third stack is warned, and so is the stack that takes t
   assert.deepEqual(await all.warn(convertSharing('other', { job: 'networks: [mail]' })), []);
 });
 
+test('ambiguous names: only a caller that mentions the name counts, also in a config', async () => {
+  const traefik = convertSharing('edge', { traefik: `${PROXY}, command: --api, environment: [A=/app, B=shop_app:80]` });
+  const { warn, notes, asAdmin } = await storeServices([...traefik, ...app('shop'), ...app('pr-1')]);
+  assert.deepEqual([notes, await warn(traefik, { forecast: EMPTY_FORECAST })], [[], []]);
+  const nginx = makeServiceSpec({
+    name: 'nginx',
+    task_template: { container_spec: { configs: [{ config_name: 'site' }] }, networks: [{ target: 'proxy' }] },
+  });
+  const config = (host: string) => ({ name: 'site', data: Buffer.from(`proxy_pass http://${host};`) });
+  assert.deepEqual(await warn([nginx]), []);
+  await asAdmin('createConfig', { spec: config('app') });
+  assert.match((await warn([nginx])).join(), /"app" .* is ambiguous for nginx\./);
+  assert.deepEqual(await warn([nginx], { configs: [config('shop_app')] }), []);
+});
+
 test('ambiguous names: aliases count in any case, across the networks of a caller, and for services without a stack', async () => {
   const { warn } = await storeServices([
     ...convertSharing('shop', { db: PROXY }),
@@ -66,10 +83,13 @@ test('ambiguous names: aliases count in any case, across the networks of a calle
     plain('blue', {}, ['site']),
     plain('green', {}, ['site']),
   ]);
-  assert.deepEqual(await warn(convertSharing('crm', { app: 'networks: [proxy, mail]' })), [
+  assert.deepEqual(await warn(convertSharing('crm', { app: 'networks: [proxy, mail], command: db:5432' })), [
     'in networks mail, proxy, the name "db" (post_store, shop_db) is ambiguous for crm_app. Calls from there need full names',
   ]);
-  assert.deepEqual(await warn(convertSharing('crm', { app: 'networks: [proxy, mail]', db: 'networks: [mail]' })), []);
+  assert.deepEqual(
+    await warn(convertSharing('crm', { app: 'networks: [proxy, mail], command: db:5432', db: 'networks: [mail]' })),
+    [],
+  );
   assert.match((await warn([plain('db')])).join(), /"db" \(db, shop_db\) is ambiguous for blue, green\./);
 });
 

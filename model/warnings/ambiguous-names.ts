@@ -3,7 +3,9 @@
  * name. The `proposal` has each changed service's new `spec` and its spec `before`. `proposal.forecast` is set only if
  * the check is part of the plan (dry run) of a stack deploy.
  */
+import { SwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
+import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
@@ -41,5 +43,26 @@ export async function listAmbiguousNameWarnings(
   const networks = await collectItems((await access.cluster.listNetworks({ filters: {} }, access.call)).networks);
   const names = new Map(networks.map(({ id, spec }) => [id, spec.name]));
   const affectedNames = new Set(affected.map(({ spec }) => spec.name));
-  return describeNameConflicts(specs, (target) => names.get(target) ?? target, affectedNames);
+  const configs = new Map(proposal.configs?.map(({ name, data }) => [name, data.toString()]));
+  /** The stored configs that may mention an ambiguous name. Usually there are none, and one pass is enough. */
+  const unread = new Set<string>();
+  const readConfig = ({ config_name }: ConfigReference): string => {
+    if (!configs.has(config_name)) unread.add(config_name);
+    return configs.get(config_name) ?? '';
+  };
+  const lookups = { getNetworkName: (target: string) => names.get(target) ?? target, readConfig };
+  const warnings = describeNameConflicts(specs, lookups, affectedNames);
+  if (unread.size === 0) return warnings;
+  for (const name of unread) configs.set(name, await fetchConfigText(name, access));
+  return describeNameConflicts(specs, lookups, affectedNames);
+}
+
+/** Returns "" if the config is gone, or the user may not read it. */
+async function fetchConfigText(ref: string, { cluster, call }: WarningRuleAccess): Promise<string> {
+  try {
+    return (await cluster.getConfig({ ref }, call)).spec.data.toString();
+  } catch (error) {
+    if (error instanceof SwarmError) return '';
+    throw error;
+  }
 }

@@ -4,12 +4,21 @@ import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.j
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { summarizeImageConfig } from '../image/config.js';
 import { EMPTY_FORECAST } from '../service/forecast.js';
 import { listAnonymousVolumeWarnings } from './anonymous-volumes.js';
+import { fetchChangedImages } from './images.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 import { accessTo, h1, named, taskOf, warnings } from './testing/cluster.js';
 
-const NO_CHECK = { check_interval: 0, check_start_period: 0 };
 const { call } = accessTo({});
+
+type ImageCalls = Pick<WarningRuleAccess['cluster'], 'listAnonymousVolumes' | 'findImageVolumes'>;
+
+async function listWarnings(proposal: ProposedChanges, cluster: ImageCalls): Promise<string[]> {
+  const images = await fetchChangedImages(proposal, { cluster, call });
+  return listAnonymousVolumeWarnings({ ...proposal, images }, { cluster, call });
+}
 
 const redis = (version: number, mounts: MountInput[] = [], labels = {}): ServiceSpec =>
   makeServiceSpec({ name: 'db', labels, task_template: { container_spec: { image: `redis:${version}`, mounts } } });
@@ -23,10 +32,10 @@ async function plan(spec: ServiceSpec, before: ServiceSpec | null = null, bytes 
   const cluster = {
     listAnonymousVolumes: () => Promise.resolve({ volumes: [volume] }),
     findImageVolumes: ({ images }: { images: string[] }) =>
-      Promise.resolve({ images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/'] })) }),
+      Promise.resolve({ images: images.map((image) => summarizeImageConfig(image, { Volumes: { '/data/': {} } })) }),
   };
   const forecast = { ...EMPTY_FORECAST, restarted: before ? [taskOf(before)] : [], nodes: new Map([[h1.id, h1]]) };
-  return (await listAnonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+  return (await listWarnings({ services: [{ spec, before }], forecast }, cluster)).join('\n');
 }
 
 test('a new service is told of each anonymous volume that is no cache', async () => {
@@ -49,7 +58,7 @@ test('a deploy that changes nothing asks no node', async () => {
   const cluster = { listAnonymousVolumes: unexpected, findImageVolumes: unexpected };
   const spec = redis(7, [named('')]);
   const proposal = { services: [{ spec, before: spec }], forecast: EMPTY_FORECAST };
-  assert.deepEqual(await listAnonymousVolumeWarnings(proposal, { cluster, call }), []);
+  assert.deepEqual(await listWarnings(proposal, cluster), []);
 });
 
 test('a volume above the VOLUME of PostgreSQL gets a warning, also before any node has the image', async () => {
@@ -61,7 +70,7 @@ test('a volume above the VOLUME of PostgreSQL gets a warning, also before any no
       task_template: { container_spec: { image: `postgres:${version}`, mounts } },
     });
   const above = [named('db', home)];
-  const advice = new RegExp(`Mount db at ${data} instead of ${home},`);
+  const advice = new RegExp(`what it writes to ${data} is not in the volume db,`);
   assert.match(await warnings(postgres(15, above)), advice);
   assert.match(await warnings(postgres(15, above), { before: postgres(15, [named('db', data)]) }), advice);
   assert.doesNotMatch(await warnings(postgres(15, [...above, named('', data)])), advice);
@@ -76,11 +85,13 @@ async function planMongo(spec: ServiceSpec, before: ServiceSpec | null = null, v
     listAnonymousVolumes: () => Promise.resolve({ volumes }),
     findImageVolumes: ({ images }: { images: string[] }) =>
       Promise.resolve({
-        images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/configdb', '/data/db'] })),
+        images: images.map((image) =>
+          summarizeImageConfig(image, { Volumes: { '/data/configdb': {}, '/data/db': {} } }),
+        ),
       }),
   };
   const forecast = { ...EMPTY_FORECAST, restarted: before ? [taskOf(before)] : [] };
-  return (await listAnonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+  return (await listWarnings({ services: [{ spec, before }], forecast }, cluster)).join('\n');
 }
 
 const member = (image: string, args: string[] = [], mounts = [named('db', '/data/db')]): ServiceSpec =>

@@ -8,13 +8,12 @@ import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { Mount, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { recognizeServer } from '../directories/servers.js';
-import { parsePostgresMajor, getPostgresVolumePath } from '../image/postgres.js';
+import { recognizeContainerServer } from '../directories/servers.js';
 import { getNodeName } from '../node/name.js';
 import type { ChangeForecast } from '../service/forecast.js';
-import { isJob } from '../service/mode.js';
 import { formatRoundedBytes } from '../usage/disks.js';
 import {
   listAnonymousTargets,
@@ -23,42 +22,36 @@ import {
   RETENTION_DAYS_TEXT,
   normalizeMountTarget,
 } from '../volume/anonymous.js';
-import { findShadowedMount } from '../volume/shadows.js';
-import type { ProposedChanges } from './proposal.js';
+import { findShadowedMount, isWithinFolder } from '../volume/shadows.js';
+import { mayRelocateData } from './images.js';
+import { describeMountProblem, findPostgresData } from './postgres.js';
+import type { InspectedChanges } from './proposal.js';
 
 /**
  * Warns when a service gets an anonymous volume, and again only when tasks that have written to one are about to be
  * replaced. So a deploy that replaces no task queries no node.
  */
 export async function listAnonymousVolumeWarnings(
-  { services, forecast }: ProposedChanges,
-  { cluster, call }: ClusterAccess<'listAnonymousVolumes' | 'findImageVolumes'>,
+  { services, forecast, images }: InspectedChanges,
+  { cluster, call }: ClusterAccess<'listAnonymousVolumes'>,
 ): Promise<string[]> {
   if (!forecast) return [];
   const replacedServices = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
-  // Jobs are left out: one may use a database's image only for its client program, and then has no data to keep.
-  const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
-  const images = [...new Set(changed.flatMap(({ spec, before }) => [spec, before ?? spec].map(getImage)))];
-  const [volumesResponse, imagesResponse] = await Promise.all([
+  const volumesResponse =
     replacedServices.length > 0
-      ? ignoreSwarmError(cluster.listAnonymousVolumes({ services: replacedServices, node_ids: [] }, call))
-      : undefined,
-    images.length > 0 ? ignoreSwarmError(cluster.findImageVolumes({ images }, call)) : undefined,
-  ]);
-  const listDeclaredTargets = (spec: ServiceSpec): string[] => {
-    const image = getImage(spec);
-    const targets = imagesResponse?.images.find((entry) => entry.image === image)?.targets ?? guessImageVolumes(image);
-    return targets.filter((target) => mayHoldData(spec, normalizeMountTarget(target)));
-  };
+      ? await ignoreSwarmError(cluster.listAnonymousVolumes({ services: replacedServices, node_ids: [] }, call))
+      : undefined;
+  const findImage = ({ task_template }: ServiceSpec): ImageVolumes | undefined =>
+    images.get(task_template.container_spec.image);
   return services.flatMap((change) => {
     const { spec, before } = change;
     const existingVolumes = (volumesResponse?.volumes ?? []).filter(({ service }) => service === spec.name);
-    const declaredTargets = changed.includes(change) ? listDeclaredTargets(spec) : [];
+    const declaredTargets = mayRelocateData(change) ? listDataTargets(spec, findImage(spec)) : [];
     // The paths at which the previous spec already had anonymous volumes. They are taken from the spec as well as from
     // the nodes, since the volumes of a node that answers too late would otherwise look new.
-    const knownTargets = before ? listAnonymousTargets(before, listDeclaredTargets(before)) : [];
+    const knownTargets = before ? listAnonymousTargets(before, listDataTargets(before, findImage(before))) : [];
     return [
-      ...listShadowWarnings(spec, declaredTargets, existingVolumes),
+      ...listShadowWarnings(spec, declaredTargets, existingVolumes, findImage(spec)?.is_exact ?? false),
       ...listNewVolumeWarnings(spec, declaredTargets, [
         ...knownTargets,
         ...existingVolumes.map(({ target }) => normalizeMountTarget(target)),
@@ -69,36 +62,28 @@ export async function listAnonymousVolumeWarnings(
 }
 
 /**
- * Whether the service is likely to keep data at `target`, a VOLUME of its image. A database's image may declare volumes
- * that this service does not use, so for a recognized database only its data paths count. Its other volumes get a
- * warning only once a task has written to them. `isGuess` means that only the environment variables suggest a database,
- * so its data paths are not trusted.
+ * Returns the VOLUME paths of the image at which the service is likely to keep data. A database's image may declare
+ * volumes that this service does not use, so for a recognized database only those count that get its data directory.
+ * Its other volumes get a warning only once a task has written to them. A misplaced mount of PostgreSQL has a warning
+ * of its own, since a further volume would not help.
  */
-function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
-  const database = recognizeServer({ ...container, words: [...container.command, ...container.args] });
-  if (!database || database.isGuess) return true;
-  return database.dataPaths.some((path) => `${path}/`.startsWith(`${target}/`) || target.startsWith(`${path}/`));
+function listDataTargets(spec: ServiceSpec, image: ImageVolumes | undefined): string[] {
+  const { container_spec: container } = spec.task_template;
+  if (!image || describeMountProblem(container, image) !== undefined) return [];
+  const targets = image.targets.map(normalizeMountTarget);
+  const postgresData = findPostgresData(container, image);
+  const database = recognizeContainerServer(container);
+  const dataPaths = postgresData ? [postgresData] : database?.isGuess ? undefined : database?.dataPaths;
+  const getsData = (target: string, path: string): boolean =>
+    isWithinFolder(target, path) ||
+    (isWithinFolder(path, target) &&
+      !container.mounts.some((mount) => isWithinFolder(path, mount.target) && isWithinFolder(mount.target, target)));
+  return targets.filter((target) => dataPaths?.some((path) => getsData(target, path)) ?? true);
 }
-
-const getImage = ({ task_template }: ServiceSpec): string => task_template.container_spec.image;
 
 const getMounts = ({ task_template }: ServiceSpec): Mount[] => task_template.container_spec.mounts;
 
-/**
- * Whether the change may add anonymous volumes: the image is new, or a mount was removed that may have covered a VOLUME
- * of the image.
- */
-const mayGainVolumes = (spec: ServiceSpec, before: ServiceSpec): boolean =>
-  getImage(spec) !== getImage(before) ||
-  getMounts(before).some(({ target }) => !getMounts(spec).some((mount) => mount.target === target));
-
-/** Returns the VOLUME paths of well-known images, since at a first deploy no node has the image yet. */
-function guessImageVolumes(image: string): string[] {
-  const major = parsePostgresMajor(image);
-  return typeof major === 'number' ? [getPostgresVolumePath(major)] : [];
-}
-
-/** Turns a failed call into undefined, since older managers do not support these calls. */
+/** Turns a failed call into undefined, since older managers do not support it. */
 const ignoreSwarmError = <Answer>(request: Promise<Answer>): Promise<Answer | undefined> =>
   request.catch((error: unknown) => {
     if (error instanceof SwarmError) return undefined;
@@ -107,12 +92,14 @@ const ignoreSwarmError = <Answer>(request: Promise<Answer>): Promise<Answer | un
 
 /**
  * Warns about a VOLUME of the image that shadows a folder of a named volume. If running tasks write nothing there,
- * their data is elsewhere, as with PGDATA, and there is no warning.
+ * their data is elsewhere, as with PGDATA, and there is no warning. A moved mount loses the data if the VOLUME is only
+ * a wrong guess, so that advice needs a fact: the image itself (`isImageRead`), or a task's writes.
  */
 function listShadowWarnings(
   spec: ServiceSpec,
   declaredTargets: readonly string[],
   existingVolumes: readonly AnonymousVolume[],
+  isImageRead: boolean,
 ): string[] {
   const knownTargets = existingVolumes.map(({ target }) => normalizeMountTarget(target));
   const written = existingVolumes
@@ -125,10 +112,13 @@ function listShadowWarnings(
   return [...paths].flatMap((path) => {
     const mount = findShadowedMount(getMounts(spec), path);
     if (!mount || isCacheVolume(spec, path)) return [];
+    const advice =
+      isImageRead || written.includes(path)
+        ? `Mount ${mount.source} at ${path} instead of ${mount.target}, or a second named volume there`
+        : 'Mount a second named volume there';
     return (
       `${spec.name}: what it writes to ${path} is not in the volume ${mount.source}, since its image has a VOLUME there. ` +
-      `Each task starts without that data, and backups fail. Mount ${mount.source} at ${path} instead of ${mount.target}, ` +
-      `or a second named volume there. ${formatCacheLabelAdvice([path])}`
+      `Each task starts without that data, and backups fail. ${advice}. ${formatCacheLabelAdvice([path])}`
     );
   });
 }

@@ -9,11 +9,15 @@ const change = (from: string, to: string) => warnings(database(to), { before: da
 
 test('a plan warns of another major version of PostgreSQL on the same data', async () => {
   for (const [from, to] of [
-    ['postgres:15@sha256:a', 'registry.example:5000/library/postgres:16.2-alpine'],
+    ['postgres:15@sha256:a', 'docker.io/library/postgres:16.2-alpine'],
     ['postgis/postgis:15-3.4', 'pgvector/pgvector:0.8.0-pg16'],
     ['timescale/timescaledb:latest-pg15', 'timescale/timescaledb:2.17.2-pg16-oss'],
   ] as const)
     assert.match(await change(from, to), /^db: PostgreSQL 16 cannot read data that version 15 .* a new volume: /);
+  assert.match(
+    await change('postgres:15', 'registry.example:5000/postgres:16'),
+    /^db: if the tags name major versions/,
+  );
   assert.match(await change('postgres:15', 'postgres:18'), /a new volume, mounted at \/var\/lib\/postgresql:/);
   const moved = (image: string) => database(image, [named('db', '/pg')], ['PGDATA=/pg/data']);
   assert.match(await warnings(moved('postgres:16'), { before: moved('postgres:15') }), /cannot read/);

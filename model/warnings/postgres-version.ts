@@ -4,35 +4,70 @@
  * "latest".
  */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
+import type { ImageSummaries } from '../image/config.js';
 import { formatLibcWarning } from '../image/libc.js';
-import { POSTGRES_HOME, inferPostgresLibc, parsePostgresMajor, getPostgresVolumePath } from '../image/postgres.js';
+import { POSTGRES_HOME, inferPostgresLibc, isOfficialPostgres, parsePostgresMajor } from '../image/postgres.js';
 import { getImageDigest, withoutDigest } from '../image/reference.js';
 import { listPlaceholderNames } from '../variables/placeholders.js';
+import { normalizeMountTarget } from '../volume/anonymous.js';
 import { isWithinFolder } from '../volume/shadows.js';
 
 const UPGRADE_GUIDE_HINT = 'docs/guides/postgres-upgrade.md has the steps';
 
-export function listPostgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
-  const [old, next] = [before.task_template.container_spec, spec.task_template.container_spec];
-  const [oldMajor, newMajor] = [parsePostgresMajor(old.image), parsePostgresMajor(next.image)];
-  if (oldMajor === undefined || newMajor === undefined || isSameImage(old.image, next.image)) return [];
-  const dataSource = listDataMountSources(old).find((source) => next.mounts.some((mount) => mount.source === source));
-  if (dataSource === undefined) return [];
-  const libcWarning = formatLibcWarning(inferPostgresLibc(old.image), inferPostgresLibc(next.image));
-  const collationWarnings = libcWarning === '' ? [] : [`${spec.name}: ${libcWarning}`];
-  if (oldMajor === 'floating' || newMajor === 'floating')
+interface PostgresImage {
+  name: string;
+  major: number | 'floating';
+  /** Only the tag of an unofficial image suggests the version. */
+  isGuess: boolean;
+}
+
+function identifyPostgres(name: string, images: ImageSummaries): PostgresImage | undefined {
+  const summary = images.get(name);
+  if (summary?.is_exact && summary.postgres_major > 0) return { name, major: summary.postgres_major, isGuess: false };
+  const major = parsePostgresMajor(name);
+  return major === undefined ? undefined : { name, major, isGuess: !isOfficialPostgres(name) };
+}
+
+/** Returns undefined unless another PostgreSQL image gets the data of the old one, which is in `source`. */
+function findImageChange(
+  { task_template: { container_spec: container } }: ServiceSpec,
+  { task_template: { container_spec: former } }: ServiceSpec,
+  images: ImageSummaries,
+): { old: PostgresImage; next: PostgresImage; source: string } | undefined {
+  const [old, next] = [former, container].map(({ image }) => identifyPostgres(image, images));
+  if (!old || !next || isSameImage(old.name, next.name)) return undefined;
+  const source = listDataMountSources(former).find((one) => container.mounts.some((mount) => mount.source === one));
+  return source === undefined ? undefined : { old, next, source };
+}
+
+export function listPostgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
+  const change = findImageChange(spec, before, images);
+  if (!change) return [];
+  const { old, next, source } = change;
+  const floating = [next, old].find(({ major }) => major === 'floating');
+  if (floating)
     return [
-      `${spec.name}: ${withoutDigest((newMajor === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${dataSource}. ` +
+      `${spec.name}: ${withoutDigest(floating.name)} names no major version of PostgreSQL, so the new image may not read the data in ${source}. ` +
         'Use a tag with the major version that runs now, which the file PG_VERSION in its data names',
-      ...collationWarnings,
     ];
-  if (oldMajor === newMajor) return collationWarnings;
-  const path = getPostgresVolumePath(newMajor);
-  const mount = path === getPostgresVolumePath(oldMajor) ? '' : `, mounted at ${path}`;
+  if (old.major === next.major) return [];
+  const [oldPath, path] = [old, next].map(({ name }) => images.get(name)?.targets.map(normalizeMountTarget).join());
+  const mount = path === POSTGRES_HOME && path !== oldPath ? `, mounted at ${path}` : '';
+  const condition = old.isGuess || next.isGuess ? 'if the tags name major versions, ' : '';
   return [
-    `${spec.name}: PostgreSQL ${newMajor} cannot read data that version ${oldMajor} has written to ${dataSource}, so it would fail to start, or start empty. ` +
+    `${spec.name}: ${condition}PostgreSQL ${next.major} cannot read data that version ${old.major} has written to ${source}, so it would fail to start, or start empty. ` +
       `Dump the data first, and load it into a new volume${mount}: ${UPGRADE_GUIDE_HINT}`,
   ];
+}
+
+/** A dump into another major version builds new indexes anyway. */
+export function listCollationWarnings(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
+  const change = findImageChange(spec, before, images);
+  if (!change) return [];
+  const { old, next } = change;
+  if (old.major !== next.major && old.major !== 'floating' && next.major !== 'floating') return [];
+  const warning = formatLibcWarning(inferPostgresLibc(old.name), inferPostgresLibc(next.name));
+  return warning === '' ? [] : [`${spec.name}: ${warning}`];
 }
 
 const isSameImage = (a: string, b: string): boolean =>

@@ -3,8 +3,9 @@
  * warnings. They get the changes, and the part of the cluster API that they may call.
  */
 import { collectItems } from '../../lib/listing.js';
-import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
+import type { ConfigSpec, NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import type { ImageSummaries } from '../image/config.js';
 import type { ChangeForecast } from '../service/forecast.js';
 
 /** Changes that a user is about to make: to one service, or to a whole stack. */
@@ -17,11 +18,20 @@ export interface ProposedChanges {
   populatedVolumes?: readonly string[];
   /** New networks. */
   networks?: readonly NetworkSpec[];
+  /** The configs that a stack's files define. They may not be stored yet. */
+  configs?: readonly ConfigSpec[];
   /**
    * The managers' dry run of these changes, if the caller already has it, as when it plans a stack's deploy. Some rules
    * only run if this is set.
    */
   forecast?: ChangeForecast;
+  /** Returns the credentials for the service's registry, if the specifications lack them, as those of a plan do. */
+  findRegistryAuth?: (spec: ServiceSpec) => Promise<string>;
+}
+
+/** The changes, with what is known of the images that they concern. */
+export interface InspectedChanges extends ProposedChanges {
+  images: ImageSummaries;
 }
 
 /** The methods of `ClusterApi` that rules may call. None of them changes anything. */
@@ -31,6 +41,7 @@ export type WarningRuleMethod =
   | 'listNodes'
   | 'listVolumes'
   | 'getCluster'
+  | 'getConfig'
   | 'preview'
   | 'findListeners'
   | 'findComposeProjects'

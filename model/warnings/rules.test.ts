@@ -25,6 +25,7 @@ async function texts(
     listAnonymousVolumes: unexpected,
     listNetworks: unexpected,
     listRoutes: unexpected,
+    getConfig: unexpected,
     ...methods,
   };
   const warnings = await collectWarnings(proposal, {

@@ -17,12 +17,14 @@ import { listDockerSocketWarnings } from './docker-socket.js';
 import { listEncryptionWarnings } from './encryption.js';
 import { listHostPortWarnings } from './host-ports.js';
 import { listHostnameWarnings } from './hostnames.js';
+import { fetchChangedImages } from './images.js';
+import { listKeycloakWarnings } from './keycloak.js';
 import { listInheritedMaintenanceWarnings } from './maintenance.js';
 import { listMonitorWarnings } from './monitor.js';
 import { listPlacementWarnings, listRebalanceHints } from './placement.js';
 import { listPortTakeoverWarnings } from './port-listeners.js';
-import { listPostgresVersionWarnings } from './postgres-version.js';
-import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { listPostgresWarnings } from './postgres.js';
+import type { InspectedChanges, ProposedChanges, WarningRuleAccess } from './proposal.js';
 import { listRuleBypassWarnings, listDroppedRuleWarnings, listOldProxyWarnings } from './route-rules.js';
 import {
   listIngressShortageWarnings,
@@ -43,7 +45,7 @@ import { listEndedArchiveWarnings } from './wal-archives.js';
 
 type WarningTexts = string[] | Promise<string[]>;
 /** Most changes deserve no warning, so a rule should query the cluster only if the changes give it a reason. */
-type WarningRule = (proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
+type WarningRule = (proposal: InspectedChanges, access: WarningRuleAccess) => WarningTexts;
 type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
 
 /**
@@ -85,8 +87,9 @@ const RULES = {
   drivers: applyToEachUpdate(listDroppedOptionWarnings),
   volumes: listVolumeWarnings,
   anonymous: listAnonymousVolumeWarnings,
-  postgres: applyToEachUpdate(listPostgresVersionWarnings),
   hostnames: listHostnameWarnings,
+  postgres: listPostgresWarnings,
+  keycloak: applyToEachUpdate(listKeycloakWarnings),
   archives: listEndedArchiveWarnings,
   sealed: applyToEachService([listSealedVariableWarnings]),
   password: applyToEachUpdate(listDatabasePasswordWarnings),
@@ -101,9 +104,10 @@ export interface ChangeWarning {
 
 /** Call this before an update is stored: some rules compare the update with the running tasks. */
 export async function collectWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<ChangeWarning[]> {
+  const inspected = { ...proposal, images: await fetchChangedImages(proposal, access) };
   const warnings: ChangeWarning[] = [];
   for (const [topic, rule] of Object.entries(RULES) as [ChangeWarning['topic'], WarningRule][]) {
-    for (const text of await rule(proposal, access)) warnings.push({ topic, text });
+    for (const text of await rule(inspected, access)) warnings.push({ topic, text });
   }
   return warnings;
 }

@@ -1,6 +1,8 @@
-/** Warns about programs that did not exit on their stop signal, and had to be killed. Pure. */
+/** Warns about programs that did not exit on their stop signal, and had to be killed. */
 import { formatDuration } from '../../lib/units.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';
+import type { ClusterAccess } from '../cluster-access.js';
+import { fetchImageSummaries } from '../image/config.js';
 import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 
 /** 128 plus the number of SIGKILL. */
@@ -10,7 +12,10 @@ const SIGKILL_EXIT_CODE = 137;
  * Returns the warnings for `tasks`, which a change of their service has stopped. Tasks with `status.unheard` are
  * ignored: their node is down, and the status is only the last known one.
  */
-export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
+export async function listStopSignalWarnings(
+  tasks: readonly Task[],
+  access: ClusterAccess<'findImageVolumes'>,
+): Promise<string[]> {
   const killed = tasks.filter(
     ({ status }) =>
       status.state === 'shutdown' &&
@@ -18,10 +23,15 @@ export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
       status.oom_kills === 0 &&
       status.container_status?.exit_code === SIGKILL_EXIT_CODE,
   );
+  const images = await fetchImageSummaries(access, {
+    images: killed.flatMap(({ spec: { container_spec } }) => (container_spec.stop_signal ? [] : container_spec.image)),
+  });
   const texts = killed.flatMap(({ service_name: name, spec, stop_grace_period: taskGrace }) => {
-    const { stop_signal: signal, stop_grace_period: grace = DEFAULT_STOP_GRACE_NANOS } = spec.container_spec;
+    const { image, stop_signal, stop_grace_period: grace = DEFAULT_STOP_GRACE_NANOS } = spec.container_spec;
+    const summary = images.get(image);
+    const signal = stop_signal || (summary?.is_exact ? summary.stop_signal || 'SIGTERM' : 'its stop signal');
     if (grace === 0 || /^((SIG)?KILL|9)$/i.test(signal)) return [];
-    return `${name}: its program did not exit on ${signal || 'SIGTERM'}, and was killed after ${formatDuration(taskGrace ?? grace)}. ${adviseOnKill(spec.container_spec)}`;
+    return `${name}: its program did not exit on ${signal}, and was killed after ${formatDuration(taskGrace ?? grace)}. ${adviseOnKill(spec.container_spec)}`;
   });
   return [...new Set(texts)];
 }

@@ -36,7 +36,7 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
   const cluster = {
     ...plainEngines,
     ...{ listServices: unexpected, listTasks: unexpected, preview: unexpected, findListeners: unexpected },
-    ...{ listNetworks: unexpected, listRoutes: unexpected },
+    ...{ listNetworks: unexpected, listRoutes: unexpected, getConfig: unexpected },
     getCluster: () => Promise.resolve(stored),
     listVolumes: stored.feature_level < 2 ? unexpected : () => Promise.resolve({ volumes }),
     listNodes: () => Promise.resolve({ nodes }),

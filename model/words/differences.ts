@@ -46,7 +46,7 @@ export function diffServiceSpecs(old: ServiceSpec | null, next: ServiceSpec): Se
   const omitTaskTemplate = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
   const formatted = [...taskChanges, ...diffSettings(serviceFormat, old, next)];
   return fallBackToRawFields(
-    formatted.length > 0 ? formatted : diffExplicitUpdateOrder(old, next),
+    formatted.length > 0 ? formatted : [...diffExplicitUpdateOrder(old, next), ...diffEnvironmentSources(old, next)],
     omitTaskTemplate(old),
     omitTaskTemplate(next),
   );
@@ -63,6 +63,12 @@ function diffExplicitUpdateOrder(old: ServiceSpec | null, next: ServiceSpec): Se
     if (oldValue === undefined || newValue === undefined || oldValue === newValue) return [];
     return { key: `deploy.${which}.order`, old: oldValue ? null : 'stop-first', new: newValue ? null : 'stop-first' };
   });
+}
+
+/** Reports that the same values come from other variables or env files, as after `stack env import`. */
+function diffEnvironmentSources(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
+  if (!old || isDeepStrictEqual(old.environment_recipe, next.environment_recipe)) return [];
+  return [{ key: 'environment', old: 'its values', new: 'the same values, from other sources' }];
 }
 
 function diffTaskSpecs(old: TaskSpec | null, next: TaskSpec): SettingDifference[] {

@@ -16,7 +16,6 @@ import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
 import type { BackupPolicy } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NetworkAttachmentConfig } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { Placement } from '../../proto/gen/swarm/v1/Placement.js';
-import type { PortConfig } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ResourceRequirements } from '../../proto/gen/swarm/v1/ResourceRequirements.js';
 import type { Resources } from '../../proto/gen/swarm/v1/Resources.js';
 import type { ServiceDependency } from '../../proto/gen/swarm/v1/ServiceDependency.js';
@@ -47,6 +46,7 @@ import {
   enumValue,
   type SettingFormatter,
 } from './formatters.js';
+import { formatPorts } from './ports.js';
 
 export const FORCED_RESTARTS_KEY = 'forced restarts';
 
@@ -130,14 +130,6 @@ const updateConfigFormat = message<UpdateConfig>({
   order_unset: hidden,
 });
 
-/** Returns the port in Compose's short syntax, followed by the options that only the long syntax has. */
-function formatPort({ host_ip, published_port, target_port, protocol, publish_mode, ...rest }: PortConfig): string {
-  const address = host_ip.includes(':') ? `[${host_ip}]` : host_ip;
-  const numbers = `${address && `${address}:`}${published_port || ''}:${target_port}`.replace(/^:/, '');
-  const more = formatInline({ mode: publish_mode === 'ingress' ? '' : publish_mode, ...rest });
-  return `${numbers}${protocol === 'tcp' ? '' : `/${protocol}`}${more === '{}' ? '' : ` ${more}`}`;
-}
-
 const COMPOSE_CONDITIONS = {
   started: 'service_started',
   healthy: 'service_healthy',
@@ -191,7 +183,7 @@ export const serviceFormat = message<ServiceSpec>({
   task_template: hidden,
   mode: at('deploy', modeFormat),
   endpoint_spec: message({
-    ports: at('ports', list(formatPort)),
+    ports: at('ports', formatPorts),
     mode: at('deploy.endpoint_mode', withDefault('vip', enumValue)),
   }),
   depends_on: at(

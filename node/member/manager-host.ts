@@ -157,7 +157,7 @@ export class ManagerHost implements LifecyclePart {
       start,
       registry: {
         distribution: (image, login) => engine.distribution(image, login),
-        reachesHubDirectly: async () => (await engine.info()).reachesHubDirectly,
+        getSettings: () => engine.info(),
       },
       signal: this.#cancelled.signal,
     });

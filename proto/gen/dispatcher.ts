@@ -90,6 +90,7 @@ import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
+import type { ImageLookupInput as _swarm_v1_ImageLookupInput, ImageLookup as _swarm_v1_ImageLookup } from './swarm/v1/ImageLookup.js';
 import type { ImageVolumesInput as _swarm_v1_ImageVolumesInput, ImageVolumes as _swarm_v1_ImageVolumes } from './swarm/v1/ImageVolumes.js';
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from './swarm/v1/IpamOptions.js';
@@ -376,6 +377,7 @@ export interface ProtoGrpcType {
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
       HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
+      ImageLookup: MessageTypeDefinition<_swarm_v1_ImageLookupInput, _swarm_v1_ImageLookup>
       ImageVolumes: MessageTypeDefinition<_swarm_v1_ImageVolumesInput, _swarm_v1_ImageVolumes>
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
       IpamOptions: MessageTypeDefinition<_swarm_v1_IpamOptionsInput, _swarm_v1_IpamOptions>

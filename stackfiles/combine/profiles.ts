@@ -9,7 +9,7 @@ import type { MapEntry, MapNode, StackNode } from '../yaml/parse.js';
  */
 export function withProfiles(tree: MapNode, active: ReadonlySet<string>): MapNode {
   const services = [...getEntries(tree, 'services')];
-  const inactive = new Set(services.filter(([, { value }]) => !isActive(value, active)).map(([key]) => key));
+  const inactive = new Set(listInactiveServices(tree, active));
   if (inactive.size === 0) return tree;
   const findUnneeded = (kind: 'secrets' | 'configs'): ReadonlySet<string> => {
     const needed = new Set(
@@ -33,6 +33,9 @@ export function withProfiles(tree: MapNode, active: ReadonlySet<string>): MapNod
   }
   return { ...tree, entries };
 }
+
+export const listInactiveServices = (tree: MapNode, active: ReadonlySet<string>): string[] =>
+  [...getEntries(tree, 'services')].flatMap(([key, { value }]) => (isActive(value, active) ? [] : key));
 
 function getEntries(node: StackNode, key: string): ReadonlyMap<string, MapEntry> {
   const value = node.kind === 'map' ? node.entries.get(key)?.value : undefined;

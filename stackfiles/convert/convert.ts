@@ -52,6 +52,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const { gaps } = project.source.uses;
   const plainValues = project.source.stored.listPlainValues();
   const defaultRestartKeys = [...runOnceKeys].filter((key) => project.services[key]?.restart === undefined);
+  const inactiveKeys = project.source.inactiveServices;
   return {
     ...(defaultRestartKeys.length > 0 && { retriedMigrations: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
     services: Object.entries(project.services).flatMap(([key, service]) => {
@@ -65,6 +66,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
     configs,
     ...(plainValues.size > 0 && { plainValues }),
     ...(gaps.length > 0 && { gaps }),
+    ...(inactiveKeys.length > 0 && { inactiveServices: inactiveKeys.map((key) => `${stack}_${key}`) }),
     ...(original.backup && { inferredBackups: listInferredBackupVolumes(original, stack) }),
     ...(explicitOrders.length > 0 && { chosenOrders: Object.fromEntries(explicitOrders) }),
   };

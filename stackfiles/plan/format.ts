@@ -4,6 +4,7 @@
  * `orphans` are services that still run, but are no longer in the stack files. `setVariables` names the variables that
  * the deploy stores in the cluster.
  */
+import { groupBy } from '../../lib/group-by.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -34,6 +35,9 @@ const ACTION_LABELS: Record<PlanAction, string> = {
   unchanged: 'unchanged',
 };
 
+/** `--verbose` and JSON name all tasks that restart. */
+const TASK_NAMES_MAX = 12;
+
 export interface PlanRenderOptions {
   /** Lists every setting of a new service, instead of a summary. */
   verbose?: boolean | undefined;
@@ -43,29 +47,50 @@ export interface PlanRenderOptions {
 /** Renders the whole plan as text: its operations in order, with every setting that changes. */
 export function renderPlan(plan: DeployPlan, impact: PlanImpact, options: PlanRenderOptions = {}): string {
   const { services, warnings, notes = [], downtimes = [] } = impact;
-  const { stack, operations, restores, orphans, setVariables } = plan;
+  const { stack, operations, restores, orphans, inactive, setVariables } = plan;
   const counts = Object.entries(ACTION_LABELS).flatMap(([action, label]) => {
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${label}`] : [];
   });
   const listEffectLines = (operation: PlanOperation): string[] =>
-    listOperationEffects(operation, plan, services).map(({ text }) => text);
+    listOperationEffects(operation, plan, services, options.verbose ? Infinity : TASK_NAMES_MAX).map(
+      ({ text }) => text,
+    );
   return joinLines([
     `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
     ...operations.flatMap((operation) => formatEntry(withoutStackKeys(operation), options, listEffectLines(operation))),
     ...formatStackLevelChanges(operations, options),
-    ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
+    ...describeOrphans(orphans, inactive).map((note) => `Note: ${note}`),
     ...(setVariables ? [`Note: the deploy stores ${setVariables.join(', ')}`] : []),
     ...notes.map((note) => `Note: ${note}`),
     ...describeDowntimes(downtimes),
-    ...warnings.map((warning) => `Warning: ${warning}`),
+    ...mergeWarnings(warnings).map((warning) => `Warning: ${warning}`),
   ]);
 }
 
-export const describeOrphans = (names: readonly string[]): string =>
-  names.length === 1
-    ? `${names.join()} is not in the file, and stays. --prune removes it`
-    : `${names.join(', ')} are not in the file, and stay. --prune removes them`;
+/** `inactive`: those of the orphans whose profiles are not active. */
+export function describeOrphans(orphans: readonly string[] = [], inactive: readonly string[] = []): string[] {
+  const describe = (names: readonly string[], place: string): string[] => {
+    if (names.length === 0) return [];
+    return names.length === 1
+      ? [`${names.join()} is ${place}, and stays. --prune removes it`]
+      : [`${names.join(', ')} are ${place}, and stay. --prune removes them`];
+  };
+  const removed = orphans.filter((name) => !inactive.includes(name));
+  return [...describe(removed, 'not in the file'), ...describe(inactive, 'in no active profile')];
+}
+
+/** Gives one line to the warnings that differ only in the service with which they begin. */
+export function mergeWarnings(warnings: readonly string[]): string[] {
+  const parsed = [...new Set(warnings)].map((text) => {
+    const [, service = '', finding = text] = /^([\w.-]+_[\w.-]+)(: .*)$/s.exec(text) ?? [];
+    return { service, finding };
+  });
+  return [...groupBy(parsed, ({ finding }) => finding)].map(
+    ([finding, alike]) =>
+      `${alike.length > 1 ? 'each of ' : ''}${alike.map(({ service }) => service).join(', ')}${finding}`,
+  );
+}
 
 /** Escapes line breaks, since the key of a label could otherwise pose as a further operation. */
 const joinLines = (lines: readonly string[]): string =>

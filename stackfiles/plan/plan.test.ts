@@ -257,7 +257,8 @@ test('warnings: services that keep the earlier version of a secret, and until wh
 test('plan: a change of the mode is refused before anything is done', () => {
   assert.throws(() => planned(deployed(two), 'services: {a: {image: y}, b: {image: x, deploy: {mode: global}}}'), {
     code: 'MODE_CHANGE',
-    message: 'service mode change is not allowed: service st_b is replicated',
+    message:
+      'service mode change is not allowed: service st_b is replicated. Keep that mode, or first run "swarm service rm st_b"',
   });
 });
 

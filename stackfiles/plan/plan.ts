@@ -74,7 +74,8 @@ export function computePlan(input: PlanInput): DeployPlan {
     ...configs.planRemovals(used, prune),
   ];
   const orphans = findOrphans(input, services);
-  return { stack, operations, ...(orphans.length > 0 && { orphans }) };
+  const inactive = orphans.filter((name) => wanted.inactiveServices?.includes(name));
+  return { stack, operations, ...(orphans.length > 0 && { orphans }), ...(inactive.length > 0 && { inactive }) };
 }
 
 /**

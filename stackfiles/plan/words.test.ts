@@ -21,6 +21,11 @@ test('differences have the keys and units of the stack file', () => {
   const cases: [old: string, next: string, ...lines: string[]][] = [
     ['', 'healthcheck: {interval: 3s}', 'healthcheck.interval: unset -> 3s'],
     ['mem_limit: 512M', 'mem_limit: 128M', 'deploy.resources.limits.memory: 512M -> 128M'],
+    [
+      'ports: ["80-81:90-91", "82:93"]',
+      'ports: ["10000-10999:20000-20999/udp", 7-9]',
+      'ports: [80-81:90-91, 82:93] -> [7-9, 10000-10999:20000-20999/udp]',
+    ],
     ['cpus: 0.5', 'cpus: 10', 'deploy.resources.limits.cpus: 0.5 -> 10'],
     ['mem_limit: 1G', 'mem_limit: 1G, memswap_limit: 2G', 'memswap_limit: unset -> 2G'],
     ['secrets: [key]', 'secrets: [{source: key, mode: 0400}]', 'secrets.key.mode: 0444 -> 0400'],

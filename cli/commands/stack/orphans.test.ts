@@ -21,3 +21,21 @@ test('a plan and a deploy name the running services that the file lacks', async 
   }
   assert.doesNotMatch((await deploy(file('web'), '--dry-run --prune')).out, /Note/);
 });
+
+test('a service of an inactive profile is called that, and a renamed one with a port is told the way on', async (t) => {
+  const { deploy } = await liveSwarm(t);
+  const shop = (name: string): string =>
+    `services: { ${name}: { image: "app:1", ports: ["8080:80"] }, debug: { image: "app:1", profiles: [tools] } }`;
+  await deploy(shop('web'), '-d --profile tools');
+  assert.match((await deploy(shop('web'), '--dry-run')).out, /^Note: shop_debug is in no active profile, and stays\./m);
+  assert.match((await deploy(shop('site'))).err, /already in use .*\. If this deploy replaces shop_web, add --prune$/m);
+  assert.equal((await deploy(shop('site'), '-d --prune')).code, 0);
+});
+
+test('services with the same finding share a line, but not in the JSON of a plan', async (t) => {
+  const { deploy } = await liveSwarm(t);
+  const text = 'services: { a: &same { image: "app:1", volumes: [/data] }, b: *same }';
+  assert.match((await deploy(text, '--dry-run')).out, /^Warning: each of shop_a, shop_b: each task gets a new anon/m);
+  const { warnings } = JSON.parse((await deploy(text, '--dry-run --format json')).out) as { warnings: string[] };
+  assert.equal(warnings.filter((warning) => /^shop_[ab]: each task gets/.test(warning)).length, 2);
+});

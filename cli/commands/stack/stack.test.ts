@@ -203,16 +203,9 @@ test('the error for a stack file comes with warnings about unset variables', asy
   files = { 'shop.yml': 'services: {web: {image: "busybox:${TAG}", user: "$OWNER"}}' };
   for (const verb of ['config', 'plan', 'deploy']) {
     const { code, err } = await stack(verb, '-c', 'shop.yml', ...(verb === 'config' ? [] : ['shop']));
-    const [first, second, third = ''] = err.split('\n');
-    assert.deepEqual(
-      [code, first, second],
-      [
-        1,
-        'The "OWNER" variable is not set. Defaulting to a blank string.',
-        'The "TAG" variable is not set. Defaulting to a blank string.',
-      ],
-    );
-    assert.match(third, /^Error: shop\.yml:1:\d+: services\.web\.image: "busybox:" is not an image/);
+    const [first, second = ''] = err.split('\n');
+    assert.deepEqual([code, first], [1, '2 variables are not set. Defaulting to blank strings: OWNER, TAG']);
+    assert.match(second, /^Error: shop\.yml:1:\d+: services\.web\.image: "busybox:" is not an image/);
   }
 });
 

@@ -87,6 +87,24 @@ test('registry: images are pinned to digests, pulled with credentials, and run o
     assert.deepEqual(await versions(), Array(3).fill(`VERSION=${version}`), 'each node asks what the tag stands for');
   }
 
+  const layout = ['--env=PG_MAJOR=18', '--env=PGDATA=/var/lib/postgresql/18/docker', '--volume=/var/lib/postgresql'];
+  const database = await registry.push('db', '1', LOGIN, [...layout, '--stop-signal=SIGKILL']);
+  const stack = async (verb: string, target: string, more: object = {}): Promise<string> => {
+    const db = { image: database, volumes: [`db:${target}`], ...more };
+    const argv = ['env', `DOCKER_CONFIG=${LOGIN}`, 'swarm', 'stack', verb, '--with-registry-auth', '-c', '-', 'shop'];
+    const input = JSON.stringify({ services: { db }, volumes: { db: {} } });
+    const { code, stdout, stderr } = await cluster.lab.exec('h1', argv, { input });
+    assert.equal(code, 0, stderr);
+    return stdout + stderr;
+  };
+  const advice = /PostgreSQL 18 .* Mount shop_db at \/var\/lib\/postgresql instead/;
+  assert.match(await stack('plan', '/var/lib/postgresql/data'), advice, 'only the registry has the image');
+  await stack('deploy', '/var/lib/postgresql', { command: LOOP });
+  const replaced = await stack('deploy', '/var/lib/postgresql', { command: LOOP, environment: ['X=1'] });
+  await cluster.caughtUp();
+  assert.ok(cluster.tasks('shop_db').some(({ status }) => status.container_status?.exit_code === 137));
+  assert.doesNotMatch(replaced, /did not exit|anonymous/);
+
   await registry.stop();
   const alone = await swarm('service', 'update', '--env-add', 'X=1', '--force', 'web');
   assert.equal(alone.code, 0, alone.stderr);

@@ -113,14 +113,14 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
 
     assert.match(await ci(`swarm run --entrypoint node pr-7_web --eval "${CALLS}"`), /^web draft,db draft$/m);
 
-    const edge = `{ services: { nginx: { image: notes, pull_policy: never, networks: [proxy], deploy: { replicas: 0 } } }, networks: { proxy: { external: true } } }`;
+    const edge = `{ services: { nginx: { image: notes, pull_policy: never, environment: [UPSTREAM=web], networks: [proxy], deploy: { replicas: 0 } } }, networks: { proxy: { external: true } } }`;
     const ambiguous = /n network proxy, the name "web" \(pr-7_web, shop_web\) is ambiguous for edge_nginx/;
     assert.match(
       await ana(`mkdir ../edge; cd ../edge; echo '${edge}' >compose.yaml; swarm stack deploy edge`),
       ambiguous,
     );
     assert.match(await ci('swarm status || true'), ambiguous);
-    assert.match(await ci('swarm stack plan'), ambiguous);
+    assert.match(await ana('swarm stack plan'), ambiguous);
     await ana('swarm network verify; swarm stack rm edge; swarm stack rm --volumes pr-7');
   });
 

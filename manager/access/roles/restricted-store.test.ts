@@ -163,6 +163,7 @@ test('role deploy: it neither changes the objects of others, nor learns whether 
     ['preview', { specs: [serviceOf('shop', 'x', { name: 'bank_db' })] }],
     ['preview', { remove_services: ['bank_db'] }],
     ['resolveImage', { image: 'app:1', services: ['bank_db'] }],
+    ['findImageVolumes', { lookups: [{ image: 'app:1', services: ['bank_db'] }] }],
     ['matchSecret', { ref: 'bank_key', data }],
     ['updateSecret', { ref: 'bank_key', spec: { name: 'bank_key', data, labels: labelsOf('shop') } }],
     ['updateConfig', { ref: 'bank_conf', spec: { name: 'bank_conf', data, labels: labelsOf('shop') } }],

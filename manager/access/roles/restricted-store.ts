@@ -183,11 +183,7 @@ export const REQUEST_CHECKS: {
     for (const name of remove_services) authorizer.checkOwnership('service', resolveService(view, name).spec);
     for (const spec of services) authorizer.checkStackUnprivileged(spec);
   },
-  // The call uses the registry credentials of these services.
-  resolveImage: ({ services }, authorizer, view) =>
-    services
-      .flatMap((name) => view.services.byName(name) ?? [])
-      .forEach(({ spec }) => authorizer.checkOwnership('service', spec)),
+  resolveImage: ({ services }, authorizer, view) => checkLoginOwners(services, authorizer, view),
 
   createSecret: checkedOnWrite,
   updateSecret: ({ ref }, authorizer, view) => authorizer.checkOwnership('secret', resolveSecret(view, ref).spec),
@@ -201,7 +197,9 @@ export const REQUEST_CHECKS: {
   createNetwork: checkedOnWrite,
   removeNetwork: checkedOnWrite,
   setMaintenance: checkedOnWrite,
-  findImageVolumes: () => undefined, // needs no check: it names no node, and a task of the image would reveal the same
+  // The images need no check: the answer names no node, and a task of the image would reveal the same.
+  findImageVolumes: ({ lookups }, authorizer, view) =>
+    lookups.forEach(({ services }) => checkLoginOwners(services, authorizer, view)),
   findListeners: () => undefined, // only names the programs that a published port would displace
   listBackups: ({ ref }, authorizer) => {
     if (ref === MANAGERS_VOLUME_ID || ref === '')
@@ -211,3 +209,9 @@ export const REQUEST_CHECKS: {
     if (stack === '') authorizer.throwAdminRequired('a list of other backup sets than those of one stack');
   },
 };
+
+/** For a call that uses the registry credentials of these services. */
+function checkLoginOwners(services: readonly string[], authorizer: StackAuthorizer, view: StoreView): void {
+  for (const { spec } of services.flatMap((name) => view.services.byName(name) ?? []))
+    authorizer.checkOwnership('service', spec);
+}

@@ -1,13 +1,8 @@
-/**
- * Asks the nodes what their engines have besides the cluster's objects: Compose projects, the volumes that images
- * declare, and anonymous volumes.
- */
+/** Asks the nodes what their engines have besides the cluster's objects: Compose projects and anonymous volumes. */
 import { limits } from '../../../lib/limits.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { FindComposeProjectsRequest } from '../../../proto/gen/swarm/v1/FindComposeProjectsRequest.js';
 import type { FindComposeProjectsResponse } from '../../../proto/gen/swarm/v1/FindComposeProjectsResponse.js';
-import type { FindImageVolumesRequest } from '../../../proto/gen/swarm/v1/FindImageVolumesRequest.js';
-import type { FindImageVolumesResponse } from '../../../proto/gen/swarm/v1/FindImageVolumesResponse.js';
 import type { ListAnonymousVolumesRequest } from '../../../proto/gen/swarm/v1/ListAnonymousVolumesRequest.js';
 import type { ListAnonymousVolumesResponse } from '../../../proto/gen/swarm/v1/ListAnonymousVolumesResponse.js';
 import { pollNodes, type NodePollOptions } from './poll-nodes.js';
@@ -30,11 +25,6 @@ export class EngineInventory {
       projects: answers.flatMap(({ node, projects }) => projects.map((one) => ({ ...one, node: getNodeName(node) }))),
       existing_volumes: [...new Set(answers.flatMap(({ existing }) => existing))],
     };
-  }
-
-  async findImageVolumes({ images }: FindImageVolumesRequest, signal: AbortSignal): Promise<FindImageVolumesResponse> {
-    const answers = await pollNodes(this.#options, 'image-volumes', { images }, { signal });
-    return { images: [...new Map(answers.flatMap(({ images }) => images).map((one) => [one.image, one])).values()] };
   }
 
   /** Asks the nodes in `node_ids`, or if there are none, the nodes on which tasks of `services` run. */

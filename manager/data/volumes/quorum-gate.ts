@@ -8,7 +8,12 @@ import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
-import { describeMemberWait, explainMemberWait, FORCE_MOVE_ADVICE } from '../../../model/disruption/member-wait.js';
+import {
+  describeMemberWait,
+  explainMemberWait,
+  FORCE_MOVE_ADVICE,
+  withOptOutAdvice,
+} from '../../../model/disruption/member-wait.js';
 import { moveIgnoresQuorum } from '../../../model/volume/activity.js';
 import { decideStop, buildLockWrites, type StopDecision } from '../../rules/disruption/budget.js';
 import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
@@ -38,14 +43,15 @@ export class QuorumGate implements HoldGate {
     const isMove = operationRun.operation.kind === 'move';
     let reportedStep = '';
     for (let { awaited } = this.#decide(); awaited; { awaited } = this.#decide()) {
+      const advice = withOptOutAdvice(FORCE_MOVE_ADVICE, awaited.service.spec);
       if (operationRun.clock.monotonic() >= deadline) {
         const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}`;
         const { name } = operationRun.volume;
         throw isMove
-          ? swarmError('MOVE_REFUSED', { name, why: `${why}. ${FORCE_MOVE_ADVICE}` })
+          ? swarmError('MOVE_REFUSED', { name, why: `${why}. ${advice}` })
           : swarmError('BACKUP_IMPOSSIBLE', { name, why: `${why}. The stop for the backup would risk the quorum` });
       }
-      const step = `waiting for ${isMove ? explainMemberWait(awaited, FORCE_MOVE_ADVICE) : describeMemberWait(awaited)}`;
+      const step = `waiting for ${isMove ? explainMemberWait(awaited, advice) : describeMemberWait(awaited)}`;
       if (step !== reportedStep) operationRun.report({ step });
       reportedStep = step;
       await operationRun.waitUntil(() => false, POLL_INTERVAL);

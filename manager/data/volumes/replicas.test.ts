@@ -39,7 +39,7 @@ function accessTo({ view, clock }: VolumeCluster): WarningRuleAccess {
   return {
     cluster: {
       ...plainEngines,
-      ...{ findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
+      ...{ findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected, getConfig: unexpected },
       getCluster: () => Promise.resolve(view.cluster()!),
       listVolumes: () => Promise.resolve({ volumes: [...view.volumes.values()] }),
       listNodes: () => Promise.resolve({ nodes: [...view.nodes.values()] }),

@@ -137,6 +137,34 @@ test('downtime of a store: it is down without its majority', async () => {
   assert.match(forecastDrain(cluster, MINUTE), /2 of 3 members down\. Without --deadline/);
 });
 
+test('downtime of a guessed store: the line says how to opt out, and that ends the guess', async () => {
+  const workers = { ...SLOTS, ...replicas(2) };
+  const cluster = await deploy(workers);
+  await takeLatestDefaults(cluster);
+  assert.match(forecastChange(cluster, { app: { ...workers, image: 'app:2' } }), /set "x-quorum: false"$/);
+  assert.equal(forecastChange(cluster, { app: { ...workers, image: 'app:2', quorum: { disabled: true } } }), '');
+});
+
+test('downtime of a replica set: its services share a line, which names x-quorum', async () => {
+  const cluster = await deploy(STATELESS);
+  const members = (names: string[], more: SpecOverrides = {}) =>
+    Object.fromEntries(
+      names.map((name): [string, SpecOverrides] => [
+        name,
+        { mounts: [name], args: ['mongod', '--replSet', 'rs0'], ...more },
+      ]),
+    );
+  await cluster.deployAll(members(['a']));
+  await cluster.settle(MINUTE);
+  assert.match(forecastChange(cluster, members(['a'], { image: 'app:2' })), /since it writes to the volume a$/);
+  await cluster.deployAll(members(['b', 'c']));
+  await cluster.settle(MINUTE);
+  assert.match(
+    forecastChange(cluster, members(['a', 'b', 'c'], { image: 'app:2' })),
+    /^Downtime: each of a, b, c is down .* since it writes to its volume\. .* the same x-quorum$/,
+  );
+});
+
 test('downtime of a rollback: its own order counts', async () => {
   const cluster = await deploy({ ...STATELESS, ...START_FIRST });
   const app = { ...STATELESS, ...START_FIRST, image: 'app:0' };
@@ -304,7 +332,7 @@ test('downtime of backups: a set stops all members together, and their own polic
   const volumes: SpecOverrides['volumes'] = [{ source: 'data-{{.Task.Slot}}', backup: { method: 'stop' } }];
   assert.equal(forecastChange(cluster, { db: { ...SLOTS, volumes } }), '');
   const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, { mounts: [name], quorum, stack_backup }]));
-  assert.equal(forecastChange(cluster, members).match(/3 of 3 members down/g)?.length, 3);
+  assert.match(forecastChange(cluster, members), /^Downtime: each of a, b, c is down .* 3 of 3 members down.*$/);
   const sharing = { a: { mounts: ['a'], stack_backup }, b: { mounts: ['a:ro'], stack_backup } };
   assert.match(forecastChange(cluster, sharing), /^Downtime: each of a, b is down during a backup: [^\n]*$/);
 });

@@ -6,6 +6,7 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
+import { findReplicaSetKey } from '../../../model/disruption/members.js';
 import type { DisruptionReason, ReplacingAction } from '../../../model/disruption/order.js';
 import { isTaskUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -77,9 +78,17 @@ export function predictDowntime(
     servingTasks: serving.length,
     affectedTasks: affected.length,
     ...countQuorumMembers(view, service, action, ids, isForced),
+    replicaSetSize: countReplicaSet(view, service),
     ...overrides,
   };
   return [forecastDowntime(service.spec, action, context) ?? []].flat();
+}
+
+function countReplicaSet(view: StoreView, { spec }: Service): number {
+  const key = findReplicaSetKey(spec);
+  return key === undefined
+    ? 0
+    : [...view.services.values()].filter((one) => findReplicaSetKey(one.spec) === key).length;
 }
 
 const isReplacing = (action: DowntimeAction): action is ReplacingAction =>

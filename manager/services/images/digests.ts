@@ -40,7 +40,7 @@ export async function queryRegistry(
 }
 
 /** Returns the stored credentials of the first service that has some for the image's registry. */
-function findStoredAuth(view: StoreView, image: string, services: readonly string[]): string {
+export function findStoredAuth(view: StoreView, image: string, services: readonly string[]): string {
   for (const name of services) {
     const container = view.services.byName(name)?.spec.task_template.container_spec;
     const auth = container ? selectRegistryLogin(image, container) : '';
@@ -78,6 +78,15 @@ export interface ImageRegistry {
     registryAuth: string,
     purpose?: { isDryRun: boolean },
   ): Promise<{ digest: string; platforms: Platform[] }>;
-  /** Whether the engine contacts Docker Hub without a mirror or a proxy, in which case the manager may do so too. */
-  reachesHubDirectly?(): Promise<boolean>;
+  /** Without this method, the manager contacts no registry itself. */
+  getSettings?(): Promise<RegistrySettings | undefined>;
+}
+
+/** How the engine reaches registries. The manager contacts one itself only in a way that the engine would. */
+export interface RegistrySettings {
+  /** With neither a mirror nor a proxy. */
+  reachesHubDirectly: boolean;
+  usesProxy: boolean;
+  /** Names and subnets. */
+  insecureRegistries: readonly string[];
 }

@@ -14,10 +14,10 @@ import {
 import { readLoginField } from '../../../model/image/registry-login.js';
 
 /** The URLs are fixed and redirects are not followed, so that no response can send credentials to another host. */
-const DOCKER_HUB = { tokens: 'https://auth.docker.io/token', registry: 'https://registry-1.docker.io' };
+export const DOCKER_HUB = { tokens: 'https://auth.docker.io/token', registry: 'https://registry-1.docker.io' };
 
 /** The formats that engines accept. With fewer, Docker Hub would return the digest of a different manifest. */
-const MANIFEST_MEDIA_TYPES = [
+export const MANIFEST_MEDIA_TYPES = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -58,7 +58,7 @@ export async function fetchHubDigest(
   }
 }
 
-function toBasicAuthHeaders(login: string): Record<string, string> {
+export function toBasicAuthHeaders(login: string): Record<string, string> {
   const [user, password] = [readLoginField(login, 'username'), readLoginField(login, 'password')];
   return password === '' ? {} : { Authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` };
 }

@@ -26,7 +26,8 @@ async function setUp() {
     store,
     clock,
     engine: {
-      reachesHubDirectly: () => Promise.resolve(hub.isDirect),
+      getSettings: () =>
+        Promise.resolve({ reachesHubDirectly: hub.isDirect, usesProxy: false, insecureRegistries: [] }),
       distribution: () => {
         hub.pulls++;
         return Promise.resolve({ digest: hub.digest, platforms });

@@ -5,7 +5,7 @@ import { toCanonicalImageName } from '../../../model/image/pulled.js';
 import { DOCKER_HUB_CONFIG_KEY, parseImageRegistry, withDigest } from '../../../model/image/reference.js';
 import type { Platform } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
-import type { ImageRegistry } from './digests.js';
+import type { ImageRegistry, RegistrySettings } from './digests.js';
 
 interface Options {
   engine: ImageRegistry;
@@ -32,6 +32,10 @@ export class RegistryLookup implements ImageRegistry {
     this.#options = options;
   }
 
+  async getSettings(): Promise<RegistrySettings | undefined> {
+    return this.#options.engine.getSettings?.();
+  }
+
   /**
    * Returns the image's digest and platforms, like the engine's `/distribution` call. A dry run may get no platforms.
    */
@@ -55,7 +59,7 @@ export class RegistryLookup implements ImageRegistry {
     const { engine, peekDigest, clock } = this.#options;
     if (parseImageRegistry(image) !== DOCKER_HUB_CONFIG_KEY || clock.monotonic() < this.#skipPeekUntil)
       return undefined;
-    if (!(await engine.reachesHubDirectly?.())) return undefined;
+    if (!(await engine.getSettings?.())?.reachesHubDirectly) return undefined;
     const timeout = new AbortController();
     const cancel = clock.after(limits.hub_lookup_ms, () => {
       this.#skipPeekUntil = clock.monotonic() + limits.registry_pause_ms_first;

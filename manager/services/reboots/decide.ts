@@ -8,7 +8,7 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { explainMemberWait, FORCE_REBOOT_ADVICE } from '../../../model/disruption/member-wait.js';
+import { explainMemberWait, FORCE_REBOOT_ADVICE, withOptOutAdvice } from '../../../model/disruption/member-wait.js';
 import { describeDnsWait } from '../../../model/dns/withdrawal.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { getDesiredReplicas, shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -56,7 +56,9 @@ export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDe
 
 function findQuorumGroupBlocker(view: StoreView, node: Node, now: Millis): string | undefined {
   const { awaited } = decideNodeStop(view, node, now);
-  return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT_ADVICE)}`;
+  if (!awaited) return undefined;
+  const advice = withOptOutAdvice(FORCE_REBOOT_ADVICE, awaited.service.spec);
+  return `it needs ${explainMemberWait(awaited, advice)}`;
 }
 
 /**

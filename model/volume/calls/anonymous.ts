@@ -8,9 +8,6 @@ export interface AnonymousCalls {
    * tasks, and the anonymous volumes that the node has kept after their tasks exited.
    */
   'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
-  /**
-   * Returns the volumes and health checks that these images declare. Pulls nothing, and omits images that the node
-   * lacks.
-   */
+  /** Returns what these images declare. Pulls nothing, and omits images that the node lacks. */
   'image-volumes': { request: { images: string[] }; result: { images: ImageVolumes[] } };
 }

@@ -9,6 +9,7 @@ import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask, makeVolu
 import type { Node, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { ClusterAccess } from '../../cluster-access.js';
 import { VOLUMES_LEVEL } from '../../features/table.js';
+import { summarizeImageConfig } from '../../image/config.js';
 import { EMPTY_FORECAST, type ChangeForecast } from '../../service/forecast.js';
 import type { WarningRuleAccess } from '../proposal.js';
 import { collectWarnings } from '../rules.js';
@@ -54,6 +55,8 @@ export interface Setting {
   unmovable?: string[];
   /** What each move would wait for. */
   obstacle?: string;
+  /** The configurations of the images that can be read, by name. */
+  images?: Record<string, object>;
 }
 
 /** The answers of nodes whose engines have neither projects of Compose nor anonymous volumes. */
@@ -71,6 +74,7 @@ export function accessTo({
   level = VOLUMES_LEVEL,
   unmovable = [],
   obstacle = '',
+  images = {},
 }: Setting): WarningRuleAccess & ClusterAccess<'previewMove'> {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
@@ -80,6 +84,9 @@ export function accessTo({
     cluster: {
       ...{ preview: unexpected, findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
       ...plainEngines,
+      getConfig: unexpected,
+      findImageVolumes: () =>
+        Promise.resolve({ images: Object.entries(images).map(([name, config]) => summarizeImageConfig(name, config)) }),
       findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: existing }),
       getCluster: () => Promise.resolve({ ...cluster, feature_level: level }),
       previewMove: ({ ref }) => {

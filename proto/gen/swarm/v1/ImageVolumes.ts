@@ -7,6 +7,10 @@ export interface ImageVolumesInput {
   'targets'?: (string)[];
   'check_interval'?: (number | string | Long);
   'check_start_period'?: (number | string | Long);
+  'is_exact'?: (boolean);
+  'stop_signal'?: (string);
+  'postgres_data'?: (string);
+  'postgres_major'?: (number);
 }
 
 export interface ImageVolumes {
@@ -14,4 +18,8 @@ export interface ImageVolumes {
   'targets': (string)[];
   'check_interval': (number);
   'check_start_period': (number);
+  'is_exact': (boolean);
+  'stop_signal': (string);
+  'postgres_data': (string);
+  'postgres_major': (number);
 }

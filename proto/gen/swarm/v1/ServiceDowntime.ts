@@ -18,6 +18,7 @@ export interface ServiceDowntimeInput {
   'members'?: (number);
   'sites'?: (_swarm_v1_AffectedSiteInput)[];
   'is_deferred'?: (boolean);
+  'is_guessed_store'?: (boolean);
 }
 
 export interface ServiceDowntime {
@@ -35,4 +36,5 @@ export interface ServiceDowntime {
   'members': (number);
   'sites': (_swarm_v1_AffectedSite)[];
   'is_deferred': (boolean);
+  'is_guessed_store': (boolean);
 }

@@ -1,0 +1,78 @@
+/** Reads the configurations of images for plans: on the nodes, or else in the registry. */
+import { getErrorMessage } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
+import { summarizeImageConfig } from '../../../model/image/config.js';
+import { toCanonicalImageName } from '../../../model/image/pulled.js';
+import { getImageDigest } from '../../../model/image/reference.js';
+import type { FindImageVolumesRequest } from '../../../proto/gen/swarm/v1/FindImageVolumesRequest.js';
+import type { FindImageVolumesResponse } from '../../../proto/gen/swarm/v1/FindImageVolumesResponse.js';
+import type { ImageLookup } from '../../../proto/gen/swarm/v1/ImageLookup.js';
+import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
+import { pollNodes, type NodePollOptions } from '../../data/volumes/poll-nodes.js';
+import { checkImage } from '../../rules/validate/image.js';
+import { findStoredAuth, type ImageRegistry } from './digests.js';
+import { downloadImageConfig, listRegistryOrigins } from './registry-client.js';
+
+interface Options extends NodePollOptions {
+  registry: Pick<ImageRegistry, 'getSettings'>;
+  log: Log;
+}
+
+export class ImageInspector {
+  readonly #options: Options;
+  /** By canonical name. Docker Hub counts each download as a pull, and the content of a digest never changes. */
+  readonly #downloaded = new Map<string, ImageVolumes>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async inspect({ images, lookups }: FindImageVolumesRequest, signal: AbortSignal): Promise<FindImageVolumesResponse> {
+    for (const { image } of lookups) checkImage(image);
+    const answers = await pollNodes(this.#options, 'image-volumes', { images }, { signal });
+    const found = new Map<string, ImageVolumes>();
+    for (const summary of answers.flatMap((answer) => answer.images))
+      if (!found.get(summary.image)?.is_exact) found.set(summary.image, { ...OLDER_NODE_FIELDS, ...summary });
+    const missing = lookups.filter(({ image }) => getImageDigest(image) !== '' && !found.get(image)?.is_exact);
+    const downloads = missing.slice(0, limits.image_lookups_max).map((lookup) => this.#lookUp(lookup, signal));
+    for (const summary of await Promise.all(downloads)) if (summary) found.set(summary.image, summary);
+    return { images: [...found.values()] };
+  }
+
+  async #lookUp(lookup: ImageLookup, signal: AbortSignal): Promise<ImageVolumes | undefined> {
+    const key = toCanonicalImageName(lookup.image);
+    const summary =
+      this.#downloaded.get(key) ??
+      (await runWithTimeout(this.#options.clock, { ms: limits.hub_lookup_ms, signal }, (deadline) =>
+        this.#download(lookup, deadline),
+      ));
+    if (!summary) return undefined;
+    if (this.#downloaded.size >= limits.image_contents_max) this.#downloaded.clear();
+    this.#downloaded.set(key, summary);
+    return { ...summary, image: lookup.image };
+  }
+
+  async #download(
+    { image, registry_auth, services }: ImageLookup,
+    signal: AbortSignal,
+  ): Promise<ImageVolumes | undefined> {
+    const { registry, store, log } = this.#options;
+    const logFailure = (error: unknown): undefined =>
+      void log.info({ image, reason: getErrorMessage(error) }, 'cannot read the configuration of an image');
+    const settings = await registry.getSettings?.().catch(logFailure);
+    const login = registry_auth || findStoredAuth(store.view, image, services);
+    for (const origin of settings ? listRegistryOrigins(image, settings) : []) {
+      try {
+        return summarizeImageConfig(image, await downloadImageConfig({ origin, image, login }, signal));
+      } catch (error) {
+        logFailure(error);
+      }
+    }
+    return undefined;
+  }
+}
+
+/** Nodes before 0.23 send none of these. */
+const OLDER_NODE_FIELDS = { is_exact: false, stop_signal: '', postgres_data: '', postgres_major: 0 };
