@@ -79,9 +79,13 @@ function assessSlot(slotTasks: readonly Task[], service: Service, view: StoreVie
   // The successor may be created by a later commit than the stop. A global service may have left the node for good.
   const isReturning = successor
     ? !isStuck(successor)
-    : stopped === tasks.at(-1) && !hasLeftNode(stopped, service, view);
+    : !hasEndedSuccessor(stopped, tasks) && !hasLeftNode(stopped, service, view);
   return isPlanned && isReturning ? { is: 'restarting', stopped, successor } : { is: 'down' };
 }
+
+/** A successor that was given up before the stop, as after a drain that has ended, says nothing about the next. */
+const hasEndedSuccessor = (stopped: Task, tasks: readonly Task[]): boolean =>
+  tasks.slice(tasks.indexOf(stopped) + 1).some(({ version }) => version.index >= stopped.version.index);
 
 /** A host may go at any moment once its reboot is prepared, and need not tell anybody. */
 function isUp(task: Task, view: StoreView): boolean {

@@ -100,6 +100,18 @@ test('the wait ends when the successor fits on no node', async () => {
   assert.deepEqual(awaited(), []);
 });
 
+test('a successor that was given up earlier does not end the wait', async () => {
+  const { w, awaited, stop } = await shop();
+  w.fitsNode = ({ service_id }) => service_id !== 'db';
+  await w.setNode('n1', { spec: { availability: 'drain' } });
+  await rest(w);
+  await w.setNode('n1', { spec: { availability: 'active' } });
+  await rest(w);
+  assert.deepEqual([w.tasks('db').length, w.wanted('db').length], [2, 1]);
+  await stop(w.wanted('db')[0]!);
+  assert.deepEqual(awaited(), ['db']);
+});
+
 test('a site waits for the majority of a quorum group', async () => {
   const { w, awaited, stop } = await shop({ db: { mode: { replicated: { replicas: 3 } }, quorum: { group: 'db' } } });
   await stop(w.wanted('db')[0]!);
