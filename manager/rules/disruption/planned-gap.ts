@@ -12,7 +12,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isExcludedFromTraffic } from '../tasks/canary-traffic.js';
-import { hasTerminated, isAboutToRun, isOnLostNode, mayHaveContainer } from '../tasks/task.js';
+import { hasTerminated, isOnLostNode, mayHaveContainer } from '../tasks/task.js';
 import { isMeantToServe, isStuck } from './expected-task.js';
 
 export interface PlannedGap {
@@ -74,7 +74,7 @@ function assessSlot(slotTasks: readonly Task[], service: Service, view: StoreVie
   const stopped = desired.find(hasServed) ?? lastEnded;
   if (!stopped || !isMeantToServe(service, view)) return { is: 'down' };
   const successors = desired.filter((task) => !hasServed(task));
-  const successor = successors.find(isAboutToRun) ?? successors.at(-1);
+  const successor = successors.find((task) => task.desired_state === 'running' && !isStuck(task)) ?? successors.at(-1);
   const isPlanned = wasOrderedToStop(stopped, view) || isOnRebootingNode(stopped, view);
   // The successor may be created by a later commit than the stop. A global service may have left the node for good.
   const isReturning = successor

@@ -112,6 +112,19 @@ test('a successor that was given up earlier does not end the wait', async () => 
   assert.deepEqual(awaited(), ['db']);
 });
 
+test('a site goes on waiting for a task that does not listen yet, if a drain cannot move it', async () => {
+  const { w, awaited, report, startSlowly } = await shop();
+  await w.setService('db', runs('v2'));
+  await startSlowly('db');
+  await report(w.wanted('db')[0]!, { state: 'running', listener: 'awaited' });
+  w.fitsNode = () => false;
+  await w.setNode('n1', { spec: { availability: 'drain' } });
+  await rest(w);
+  const successor = w.wanted('db')[1] ?? assert.fail('no move has begun');
+  await report(successor, { err: 'no suitable node', reason_code: 'no_node' });
+  assert.deepEqual(awaited(), ['db']);
+});
+
 test('a site waits for the majority of a quorum group', async () => {
   const { w, awaited, stop } = await shop({ db: { mode: { replicated: { replicas: 3 } }, quorum: { group: 'db' } } });
   await stop(w.wanted('db')[0]!);
