@@ -11,6 +11,7 @@ import {
   hasFault,
   isAbsent,
   isPostgres,
+  isRefused,
   isStopRequested,
   overlaps,
 } from './facts.js';
@@ -73,7 +74,7 @@ function isGivenUp({ commands }: History, [{ service, start }, second]: Pair): b
   const replacesServices = (command: CommandRecord): boolean =>
     /^(leave|init|restore|node rm|stack restore)/.test(formatCommand(command)) ||
     getOutput(command).includes('Rolling back stack');
-  const deploy = commands.findLast((each) => each.args[1] === 'deploy' && each.start < during.end);
+  const deploy = commands.findLast((each) => each.args[1] === 'deploy' && each.start < during.end && !isRefused(each));
   // A site's own rollback brings back a server that the same deploy has removed.
   const mayRollBack =
     deploy !== undefined &&
