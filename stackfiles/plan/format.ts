@@ -7,6 +7,7 @@
 import { groupBy } from '../../lib/group-by.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
+import { formatPlaceholder } from '../../model/variables/placeholders.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type SettingDifference } from '../../model/words/differences.js';
@@ -129,9 +130,16 @@ function formatSettings(
   { verbose, showPasswords }: PlanRenderOptions,
 ): string[] {
   const differences = showPasswords ? allDifferences : maskDifferences(allDifferences);
-  if (action !== 'create') return differences.map(describeDifference);
+  if (action !== 'create') return withoutImpliedVersions(differences).map(describeDifference);
   return kind === 'service' && !verbose ? [summarizeNewService(differences)] : differences.map(formatSetting);
 }
+
+/** A service's first version of a stored variable says nothing more than the placeholder in another of its lines. */
+const withoutImpliedVersions = (differences: readonly SettingDifference[]): SettingDifference[] =>
+  differences.filter(({ key, old }) => {
+    const name = old === null ? /^stored\.(\w+)$/.exec(key)?.[1] : undefined;
+    return name === undefined || !differences.some((other) => other.new?.includes(formatPlaceholder(name)));
+  });
 
 const formatSetting = ({ key, new: value }: SettingDifference): string => `${key}: ${value}`;
 

@@ -17,6 +17,13 @@ const web = (keys: string): ServiceSpec =>
   );
 const container = (container_spec: object): ServiceSpec => makeServiceSpec({ task_template: { container_spec } });
 
+test('other sources of the same environment are named without internal fields', () => {
+  const withRecipe = (local_variables: string[]) => makeServiceSpec({ environment_recipe: { local_variables } });
+  assert.deepEqual(lines(withRecipe(['A']), withRecipe([])), [
+    'environment: its values -> the same values, from other sources',
+  ]);
+});
+
 test('differences have the keys and units of the stack file', () => {
   const cases: [old: string, next: string, ...lines: string[]][] = [
     ['', 'healthcheck: {interval: 3s}', 'healthcheck.interval: unset -> 3s'],

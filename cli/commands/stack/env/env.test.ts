@@ -26,7 +26,9 @@ test('after an import, CI and a laptop with another .env plan no change, and not
   const ana = folder({ ...SHOP, '.env': DOTENV });
   await ana('deploy shop');
   const before = containerOf('shop_web');
-  assert.match(await ana('env import --dry-run shop'), /DATABASE_URL: .*shop:\(hidden\)@.* -> .*stored:DB_PASSWORD/);
+  const preview = await ana('env import --dry-run shop');
+  assert.match(preview, /DATABASE_URL: .*shop:\(hidden\)@.* -> .*stored:DB_PASSWORD/);
+  assert.doesNotMatch(preview, /stored\.SESSION_KEY/);
   assert.doesNotMatch(await ana('env ls shop'), /TAG/);
   assert.match(await ana('env import shop'), /Plain, and not sealed: TAG\./);
   assert.deepEqual(containerOf('shop_web').env, before.env);
