@@ -176,7 +176,7 @@ test('older data: a node accepts the rollback from a release that has failed the
   assert.deepEqual([hasDataToAccept(cluster.view, next), hasDataToAccept(cluster.view, unnamed)], [false, true]);
 });
 
-test('older data: the next task waits for the last record of the old one, and is held if that shows a write', async () => {
+test('older data: the next task waits for the last record of the old one, and the switch is undone if that shows a write', async () => {
   for (const evidence of ['unwritten', 'served'] as const) {
     const shop = await Shop.start();
     const { cluster } = shop;
@@ -187,11 +187,9 @@ test('older data: the next task waits for the last record of the old one, and is
     assert.match(cluster.shown('web'), /^ready on h\d$/);
     await shop.report('second', { in_use: false }, evidence);
     await cluster.settle(1000);
-    if (evidence === 'served') {
-      assert.equal(cluster.shown('web'), 'pending: older_data');
-      await shop.write(app('web', 'first', START_FIRST), { acceptsOlderData: true });
-    }
     assert.match(cluster.shown('web'), /^running on h\d$/);
+    assert.equal(cluster.task('web').spec.container_spec.mounts[0]?.source, evidence === 'served' ? 'second' : 'first');
+    assert.deepEqual(shop.listRefused([app('web', 'first', START_FIRST)]).includes('user'), evidence === 'served');
   }
 });
 

@@ -121,6 +121,16 @@ function wasUsed(view: StoreView, name: string, mount: TrackedMount, newer: Node
 export const findUnacceptedData = (view: StoreView, stored: Service): OlderDataMount[] =>
   listFirstPerMount(listUnaccepted(findInSpec(view, { stored, spec: stored.spec }), stored));
 
+/**
+ * Returns the older data of a switch that was accepted only because the last writes of the previous version were not
+ * known yet. That version can go on without any loss.
+ */
+export function findOvertakenSwitch(view: StoreView, stored: Service): OlderDataMount | undefined {
+  const { spec, previous_spec: previous } = stored;
+  if (!previous || hasSameDirectories(previous, spec)) return undefined;
+  return findUnacceptedData(view, stored).find(({ newer }) => isMounted(newer, listSpecMounts(previous)));
+}
+
 export function describeUnacceptedData(olderData: OlderDataMount, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
   const keepNewerAdvice =

@@ -5,12 +5,15 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import type { UpdateMessage } from '../../../model/reasons.js';
+import { describeOlderData } from '../../../model/directories/older-data-text.js';
+import { getTaskReason } from '../../../model/reasons.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
 import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
-import { mayRollBackTo } from '../../rules/directories/older-data.js';
+import { findOvertakenSwitch, mayRollBackTo } from '../../rules/directories/older-data.js';
 import { getPreviousVersionOutcome } from '../../rules/specs/good-version.js';
 import { withLatestCredentials, buildRevisionedWrites } from '../../rules/specs/service-history.js';
-import type { ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rules/tasks/track-record.js';
 import { isMigration } from '../../rules/tasks/slot-version.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
@@ -25,6 +28,24 @@ export interface UpdateFailure {
   failedTask?: Task;
   because: string;
   reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
+  /** The update would have been refused, so it is undone whatever its failure action. */
+  isRefused?: boolean;
+}
+
+/** Returns a failure if the update has stopped a task whose last writes its successor would lack. */
+export function findLateRefusal(
+  { view }: ReconcilePlan,
+  service: Service,
+  slots: readonly TaskSlot[],
+): UpdateFailure | undefined {
+  const isHeld = (task: Task): boolean => isDesiredToRun(task) && getTaskReason(task.status) === 'older_data';
+  const olderData =
+    service.update_status?.state === 'updating' &&
+    slots.some(({ tasks }) => tasks.some(isHeld)) &&
+    findOvertakenSwitch(view, service);
+  return olderData
+    ? { because: `since ${describeOlderData(olderData)}`, reason_code: 'task_failed', isRefused: true }
+    : undefined;
 }
 
 export function toUpdateFailure(failedTask: Task): UpdateFailure {
@@ -44,11 +65,12 @@ export function toUpdateFailure(failedTask: Task): UpdateFailure {
 export function pauseOrRollBack(
   plan: ReconcilePlan,
   service: Service,
-  { failedTask, because, reason_code }: UpdateFailure,
+  { failedTask, because, reason_code, isRefused = false }: UpdateFailure,
 ): void {
   const { previous_spec: previous } = service;
   /** A database schema migration is never rolled back automatically, since the schema may already be newer. */
-  const mayRollBack = getUpdateRules(service).failureAction === 'rollback' && !isMigration(service, plan.view);
+  const mayRollBack =
+    (isRefused || getUpdateRules(service).failureAction === 'rollback') && !isMigration(service, plan.view);
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
     // `rollback`.
