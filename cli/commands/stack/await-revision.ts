@@ -7,13 +7,11 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { describeCircle, findCircle } from '../../../model/convergence/circle.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { findStackRollback, appendRollbackAdvice } from '../../../model/health/rollback-advice.js';
 import { listKeptPolicyWarnings } from '../../../model/revision/kept-policies.js';
 import { isRevisionInEffect, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { followRevision, type DeployState, type FollowProgress } from '../../../client/follow.js';
+import { followRevision, type FollowProgress } from '../../../client/follow.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
@@ -21,6 +19,7 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { ConvergenceView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
+import { CircleWatch } from './circle-watch.js';
 import { printFailedTaskLogs } from './last-lines.js';
 
 const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
@@ -46,17 +45,22 @@ export async function waitForRevision(
     ...flags,
     hint: `swarm stack ps ${shellQuote(stack)}`,
   });
+  let latest: FollowProgress | undefined;
+  const circleWatch = await CircleWatch.start(app, deployed, () => latest && report(latest));
   const report = (progress: FollowProgress): void => {
+    latest = progress;
     if (progress.type === 'reconnecting') return progressView.showObstacle(progress.obstacle);
     const { revision } = progress;
     if (!revision || !isRevisionInEffect(revision)) return;
-    progressView.show(progress, getProgressNotes(revision));
+    progressView.show(progress, [...getProgressNotes(revision), ...circleWatch.listProgressNotes(progress)]);
   };
   const followOptions = { revision: startedRevision, until: 'ended', deployed } as const;
-  const outcome = await followRevision(createClusterContext(app), followOptions, report).catch((error: unknown) => {
-    progressView.printContinuesInBackground();
-    throw error;
-  });
+  const outcome = await followRevision(createClusterContext(app), followOptions, report)
+    .finally(circleWatch.stop)
+    .catch((error: unknown) => {
+      progressView.printContinuesInBackground();
+      throw error;
+    });
   if (outcome.interrupted) {
     progressView.printContinuesInBackground(outcome);
     return exitCodes.interrupted;
@@ -76,10 +80,11 @@ export async function waitForRevision(
   if (rollback || revision.state === 'failed')
     app.result.addError(swarmError('DEPLOY_FAILED', { what: revisionLabel, why: revision.message }));
   const failure = { since: parseTime(startedRevision.created_at), faultyService: revision.fault?.service };
+  const printCircle = (): void => circleWatch.listFailureNotes(outcome).forEach((note) => io.err(`${note}\n`));
   if (rollback) {
     printError(`${revisionLabel} has failed: ${revision.message}`);
     await printFailedTaskLogs(app, deployed, failure);
-    await warnAboutCircle(app, deployed, outcome);
+    printCircle();
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     await warnAboutRetainedPolicies(app, rollback);
@@ -90,7 +95,7 @@ export async function waitForRevision(
   if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
     await printFailedTaskLogs(app, deployed, failure);
-    await warnAboutCircle(app, deployed, outcome);
+    printCircle();
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
@@ -105,16 +110,6 @@ export async function waitForRevision(
     );
   await warnAboutFault(app, revision);
   return exitCodes.done;
-}
-
-async function warnAboutCircle(
-  app: App,
-  deployed: readonly ServiceSpec[],
-  { names, verdicts }: DeployState,
-): Promise<void> {
-  const circle = findCircle(deployed.filter(({ name }) => verdicts[names.indexOf(name)]?.running === 0));
-  if (circle.length > 0 && !hasDefault(await app.cluster.getCluster({}), 'members_meet'))
-    app.io.err(`${describeCircle(circle)}\n`);
 }
 
 /** `settled_at` is set once all tasks run, and the leader only watches how the stack's HTTP routes respond. */

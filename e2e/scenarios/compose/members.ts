@@ -22,8 +22,8 @@ function deploy(cluster: Cluster, stack: string, getName: (member: number) => st
 export async function checkMembersMeet(cluster: Cluster): Promise<void> {
   const byService = (member: number): string => `ring.node${member}`;
   await cluster.swarm('update', '--defaults', '0.22');
-  const stuck = await deploy(cluster, 'a', byService, '--timeout', '10s');
-  assert.match(stuck.stderr, /a_ring\.node1.* may wait for each other.*--defaults latest/);
+  const stuck = await deploy(cluster, 'a', byService, '--timeout', '35s');
+  assert.match(stuck.stdout + stuck.stderr, /a_ring\.node1.* may wait for each other.*--defaults latest/);
   await cluster.swarm('update', '--defaults', 'latest');
   await cluster.until('they meet', () => MEMBERS.every((member) => cluster.running(`a_ring.node${member}`)[0]));
 
