@@ -26,6 +26,7 @@ import {
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
+import { classifyStorage } from '../../../model/directories/storage.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { getHostPathState } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -181,8 +182,9 @@ export class DirectoryRequirement implements PlacementRequirement {
     return this.#compare(workload, node, isLeaving, mayBeFormer);
   }
   #compare(workload: Workload, node: Node | undefined, isLeaving: boolean, mayBeFormer = false): DirectoryHolder[] {
+    // Each node has a tmpfs volume of its own, so a task would not wait there, but leave the volume's other users.
     const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
-      own.mayConflict && own.isSoleTask && other.mayConflict;
+      own.mayConflict && own.isSoleTask && other.mayConflict && classifyStorage(own.expanded).kind !== 'memory';
     return findMountOverlaps(this.#workload, workload, node)
       .filter((overlap) => isConflict(overlap, this.#view.cluster()) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));

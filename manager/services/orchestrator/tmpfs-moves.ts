@@ -33,7 +33,12 @@ export function requestTmpfsMove(plan: ReconcilePlan, service: Service): boolean
 
   plan.scheduleWakeup(now + RETRY_MS);
   const task = placed.find((member) => member.service.id === service.id)?.current;
-  if (!task || task.relocation || computeWaitEnd(parseTime(task.updated_at), RETRY_MS, now) > now) return false;
+  if (!task || task.relocation) return false;
+  const settledAt = computeWaitEnd(parseTime(task.updated_at), RETRY_MS, now);
+  if (settledAt > now) {
+    plan.scheduleWakeup(settledAt);
+    return false;
+  }
   const nodeId = chooseMeetingNode(group, placed, view);
   if (nodeId === undefined || nodeId === task.node_id) return false;
   plan.requestRelocation(task, { reason: 'tmpfs volume', requested_at: formatRfc3339(now), node_id: nodeId });
