@@ -106,10 +106,11 @@ function findEarliestMiss(answers: readonly Answer[], miss: Miss, isIgnored: (mi
 
 /** The switch is to the last server that has started during the command, or else to the first one after it. */
 function findSwitchTime(history: History, consent: Consent, reads: readonly Answer[]): Millis | undefined {
-  const couldNotStop = ({ run, start }: Answer): boolean =>
-    run !== undefined &&
-    run.start < consent.start &&
-    hasFault(history, run.host, { start: start - AFTERMATH, end: start });
+  const couldNotStop = ({ run, start }: Answer): boolean => {
+    const before = { start: start - AFTERMATH, end: start };
+    if (!run || run.start >= consent.start) return false;
+    return hasFault(history, run.host, before) || isAbsent(history, run.host, before);
+  };
   // Once the site has answered after a finished command, later servers have nothing to do with it.
   const settled = consent.isUnfinished
     ? undefined
