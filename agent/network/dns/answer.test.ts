@@ -20,6 +20,7 @@ const table = new DnsNameTable(
     ],
     [
       endpoint('web.1.x', { in: 'front', addresses: ['10.0.1.5', 'fd00:1::5'] }),
+      endpoint('web.2.x', { in: 'front', addresses: ['10.0.1.7'] }),
       endpoint('key.1.x', { in: 'vault', addresses: ['10.0.4.5'] }),
       endpoint(long, { in: 'front', addresses: ['10.0.1.6'] }),
       ...many,
@@ -216,13 +217,18 @@ test('message: names that it can contain', () => {
   for (const [name, expected] of cases) assert.equal(fitsMessage(name), expected, name);
 });
 
-test('answer: a task that does not serve reaches itself by its service’s names, unless it may want the others', () => {
-  const ask = (name: string, source: string, has: { peer: boolean; check: boolean }): string => {
+test('answer: a task reaches itself by its service’s names, unless it may want the others', () => {
+  const ask = (name: string, source: string, has: { peer: boolean; check: boolean; both?: true }): string => {
     const starting = new DnsNameTable(
       records(
         [network('front', { '10.0.1.0/24': '10.0.1.1' })],
         [
-          endpoint('api.1.x', { in: 'front', addresses: ['10.0.1.5'], serving: false, starting: true }),
+          endpoint('api.1.x', {
+            in: 'front',
+            addresses: ['10.0.1.5'],
+            serving: has.both ?? false,
+            starting: !has.both,
+          }),
           endpoint('api.2.x', { in: 'front', addresses: ['10.0.1.6'], serving: has.peer }),
           endpoint('web.1.x', { in: 'front', addresses: ['10.0.1.7'], serving: false }),
         ],
@@ -239,7 +245,8 @@ test('answer: a task that does not serve reaches itself by its service’s names
     assert.equal(ask(name, '10.0.1.5', { peer: false, check: false }), 'NOERROR 10.0.1.5', name);
     assert.equal(ask(name, '10.0.1.5', { peer: true, check: true }), 'NOERROR 10.0.1.5', name);
     assert.equal(ask(name, '10.0.1.5', { peer: true, check: false }), 'NOERROR 10.0.1.2', 'it joins the others');
-    assert.equal(ask(name, '10.0.1.6', { peer: true, check: true }), 'NOERROR 10.0.1.2', 'a task that serves');
+    assert.equal(ask(name, '10.0.1.6', { peer: true, check: false }), 'NOERROR 10.0.1.6', 'it serves alone');
+    assert.equal(ask(name, '10.0.1.6', { peer: true, check: true, both: true }), 'NOERROR 10.0.1.2', 'both serve');
     assert.equal(ask(name, '10.0.1.7', { peer: false, check: true }), 'NOERROR 10.0.1.2', 'another service');
   }
   assert.equal(ask('tasks.api', '10.0.1.5', { peer: true, check: true }), 'NOERROR 10.0.1.6');

@@ -159,14 +159,13 @@ export class DnsNameTable {
   }
 
   /**
-   * Returns the client's own addresses if it is not serving yet and looks up the name of its own service, in two cases.
-   * (1) Its health check calls the service by name (`checked_by_name`), and would otherwise find no task, or test
-   * another task. (2) No other task of the service is serving. In all other cases returns undefined, so that the name
-   * resolves to the serving tasks, which a new task may want to join.
+   * Returns the client's own addresses if it looks up the name of its own service, in two cases. (1) It is not serving
+   * yet, and its health check calls the service by name (`checked_by_name`), which would otherwise find no task, or test
+   * another task. (2) No other task of the service is serving. A program can then listen at its service's name, as under
+   * Compose. In all other cases returns undefined, so that the name resolves to the serving tasks, which a new task may
+   * want to join.
    */
   findOwnAddresses({ id, stack, networks }: DnsClient, name: string): readonly string[] | undefined {
-    const endpoints = this.#getEndpointIndex().byOwner.get(id) ?? [];
-    if (endpoints.every(({ serving }) => serving)) return undefined;
     // If the client's service has the name, then the client's stack has it too.
     const scope = this.#getScope(stack === '' ? undefined : stack);
     for (const [unqualified, candidateNetworks] of listNameInterpretations(name, networks)) {
@@ -179,10 +178,10 @@ export class DnsNameTable {
           if (scope.lookUp(network.id, unqualified)?.length) return undefined; // another service has the name first
           continue;
         }
-        if (clientEndpoint.serving) return undefined;
+        const { addresses, serving } = clientEndpoint;
         const backends = scope.lookUp(network.id, `tasks.${unqualified}`) ?? [];
-        const isAlone = !backends.some((address) => this.#isServing(address));
-        return service.checked_by_name || isAlone ? clientEndpoint.addresses : undefined;
+        const isAlone = !backends.some((address) => !addresses.includes(address) && this.#isServing(address));
+        return isAlone || (service.checked_by_name && !serving) ? addresses : undefined;
       }
     }
     return undefined;

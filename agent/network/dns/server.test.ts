@@ -41,6 +41,7 @@ const some = records(
   [front, back],
   [
     endpoint('web.1.x', { in: 'front', addresses: [WEB] }),
+    endpoint('web.2.x', { in: 'front', addresses: ['10.0.1.199'], node_id: 'n' }),
     endpoint('db.1.y', { in: 'back', addresses: [DB] }),
     endpoint('tool', { in: 'back', addresses: [TOOL], task_id: '' }),
     ...Array.from({ length: 60 }, (_, i) =>
