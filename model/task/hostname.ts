@@ -56,3 +56,9 @@ export function findLastHostname(tasks: readonly Task[]): string | undefined {
     .map(getHostname)
     .findLast((hostname) => hostname !== '');
 }
+
+/** Returns the host name that the engine has chosen, if the task has a container and no other host name. */
+export function findContainerHostname({ spec, default_hostname, status }: Task): string | undefined {
+  if (spec.container_spec.hostname !== '' || default_hostname !== '') return undefined;
+  return status.container_status?.container_id.slice(0, CONTAINER_ID_DIGITS) || undefined;
+}

@@ -38,7 +38,7 @@ import { findVolumeStopReason } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
-import { expandSlotHostname, listSharedHostname, listStableDnsNames } from './stable-names.js';
+import { expandSlotHostname, listComposeNames, listSharedHostname, listStableDnsNames } from './stable-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
@@ -86,7 +86,7 @@ export function buildEndpointRecords(task: Task, view: StoreView, isInterim = fa
   const isCandidate = mayMeetPeers(task, view) && !not_ready && !withdrawn;
   const isDraining = isInterim && state === 'running';
   const isStarting = !isDraining && !servesOwnNode && (isInterim || (isCandidate && state === 'starting'));
-  const sharedNames = isCandidate || isInterim ? listSharedHostname(task, node) : [];
+  const sharedNames = isCandidate || isInterim ? [...listSharedHostname(task, node), ...listComposeNames(task)] : [];
   return task.networks.map(({ network_id, addresses }) => {
     const bareAddresses = addresses.map(stripPrefixLength);
     // The ingress network has no DNS names, since only published ports and routes lead into it. Every node gets its

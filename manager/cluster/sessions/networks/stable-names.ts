@@ -5,9 +5,11 @@
  */
 import { SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
+import { readStackLabel, stripStackPrefix } from '../../../../model/labels.js';
 import { SLOT_PLACEHOLDER } from '../../../../model/network/short-names.js';
 import { isPrivateHost } from '../../../../model/route/hosts.js';
 import { isValidAlias } from '../../../../model/service/names-and-paths.js';
+import { findContainerHostname } from '../../../../model/task/hostname.js';
 import { expandForNode } from '../../../../model/template/context.js';
 import { expandTemplate } from '../../../../model/template/template.js';
 import type { Node, Service, Task } from '../../../../proto/types.js';
@@ -47,6 +49,20 @@ export function listSharedHostname(task: Task, node: Node | undefined): string[]
   const { hostname } = task.spec.container_spec;
   const expanded = expandForNode(node, task, hostname);
   return expanded && isSharedHostname(hostname, expanded) ? [expanded] : [];
+}
+
+/** Tasks with these names share no pattern in packed records, so a large service would cost every node far more. */
+const COMPOSE_NAMES_SLOT_MAX = 16;
+
+/**
+ * Returns the names that Compose gives a container besides those of its service: "shop-db-1", and the host name that
+ * the engine has chosen, which programs advertise to their peers. The next task does not inherit the latter.
+ */
+export function listComposeNames(task: Task): string[] {
+  const stack = readStackLabel(task.service_labels);
+  if (stack === '' || task.slot === 0 || task.slot > COMPOSE_NAMES_SLOT_MAX) return [];
+  const hostname = findContainerHostname(task);
+  return [`${stack}-${stripStackPrefix(stack, task.service_name)}-${task.slot}`, ...(hostname ? [hostname] : [])];
 }
 
 /**
