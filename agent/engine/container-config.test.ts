@@ -5,6 +5,8 @@ import { formatContainerName } from '../../model/task/name.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
+import { buildTaskNetworking } from '../network/task-networking.js';
+import { network } from '../testing/dns.js';
 import { buildContainerConfig } from './container-config.js';
 
 const plain = { nodeId: 'n1', files: [], selinux: false, apiVersion: '1.41', cpus: 4 };
@@ -447,4 +449,19 @@ test('container config: settings of the first network interface move to its netw
   assert.deepEqual(on('1.48', 'front', { [OPTION]: 'x=1' }), [others, 'front', { [OPTION]: `${ofCard},x=1` }]);
   assert.deepEqual(on('1.48', '', {}), [others, 'default', { [OPTION]: ofCard }]);
   assert.deepEqual(on('1.48', 'host', {}), [sysctls, 'host'], 'the engine says why not');
+});
+
+test('container config: a known host name leads to the task’s own network before the ingress network', () => {
+  const [back, ingress] = [network('back', {}), network('ingress', {}, { ingress: true })];
+  const listHosts = (container_spec: ContainerSpecInput, networks = [back, ingress], more: TaskInput = {}) => {
+    const attachments = networks.map((_, at) => ({ addresses: [`10.0.${at}.5/24`] }));
+    const task = makeTask({ ...base, ...more, spec: { container_spec }, networks: attachments });
+    const networking = buildTaskNetworking(task, networks);
+    return buildContainerConfig(task, { ...plain, networking }).HostConfig?.ExtraHosts as unknown;
+  };
+  assert.deepEqual(listHosts({ hostname: 'box', hosts: ['127.0.0.1 box'] }), ['box:127.0.0.1', 'box:10.0.0.5']);
+  assert.deepEqual(listHosts({ hostname: 'box', domainname: 'a.test' }), ['box.a.test box:10.0.0.5']);
+  assert.deepEqual(listHosts({}, [back, ingress], { default_hostname: 'web-2' }), ['web-2:10.0.0.5']);
+  assert.equal(listHosts({}), undefined);
+  for (const only of [back, ingress]) assert.equal(listHosts({ hostname: 'box' }, [only]), undefined);
 });

@@ -14,6 +14,7 @@ import {
   DEFAULT_NETWORKING,
   buildNetworkingConfig,
   buildNetworkMode,
+  listOwnHostEntries,
   type TaskNetworking,
 } from './config/networking.js';
 import { buildResourceEnv, buildResourceLimits, buildSwapLimits } from './config/resources.js';
@@ -47,6 +48,7 @@ export function buildContainerConfig(task: Task, host: ContainerHostContext): Co
   const { nodeId, files, selinux, apiVersion, cpus } = host;
   const { sysctls, networking } = placeSysctls(spec.sysctls, host.networking ?? DEFAULT_NETWORKING, apiVersion);
   const name = formatContainerName(task);
+  const hostname = spec.hostname || task.default_hostname;
   // In the host's own network there is nothing to publish.
   const hostPorts = networking.mode === 'host' ? [] : task.ports.filter((port) => port.publish_mode === 'host');
   return {
@@ -66,7 +68,7 @@ export function buildContainerConfig(task: Task, host: ContainerHostContext): Co
     Env: [...spec.env, ...buildResourceEnv(task.assigned_generic_resources)],
     User: spec.user,
     WorkingDir: spec.dir,
-    Hostname: spec.hostname || task.default_hostname,
+    Hostname: hostname,
     ...(spec.domainname !== '' && { Domainname: spec.domainname }),
     Tty: spec.tty,
     OpenStdin: spec.open_stdin,
@@ -82,7 +84,7 @@ export function buildContainerConfig(task: Task, host: ContainerHostContext): Co
         ReadonlyRootfs: spec.read_only,
         PortBindings: buildPortBindings(hostPorts),
         ...buildMountOptions(withDockerApi(spec, host.dockerApi), files, { selinux, apiVersion }),
-        ...buildIsolationOptions(spec),
+        ...buildIsolationOptions(spec, listOwnHostEntries(hostname, spec.domainname, networking)),
         Sysctls: sysctls,
         ...buildNetworkMode(networking),
         ...buildDnsOptions(spec, networking),

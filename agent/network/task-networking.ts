@@ -55,10 +55,13 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
     task.spec.container_spec.dns_config?.nameservers ?? [],
     networks,
   );
+  const isAlsoInIngress = predefined === undefined && networks.findIndex(({ ingress }) => ingress) > 0;
+  const peerAddress = isAlsoInIngress ? listTaskAddresses(task)[0] : undefined;
   return {
     mode: predefined ?? endpoints[0]?.network ?? '',
     endpoints,
     nameservers: gateway === undefined ? [] : [gateway, ...containerOnlyNameservers],
     ...(predefined === undefined && networks.every(({ internal }) => internal) && { isInternal: true }),
+    ...(peerAddress !== undefined && { peerAddress }),
   };
 }

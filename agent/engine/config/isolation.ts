@@ -24,7 +24,8 @@ export type IsolationOptions = Pick<
   | 'ExtraHosts'
 > & { CgroupnsMode?: string; Annotations?: Record<string, string> };
 
-export function buildIsolationOptions(spec: ContainerSpec): IsolationOptions {
+/** `ownHosts` follow the entries of the specification, which so take precedence. */
+export function buildIsolationOptions(spec: ContainerSpec, ownHosts: readonly string[]): IsolationOptions {
   return {
     Privileged: spec.privileged,
     CapAdd: spec.capability_add,
@@ -51,7 +52,7 @@ export function buildIsolationOptions(spec: ContainerSpec): IsolationOptions {
     CgroupnsMode: spec.cgroupns_mode,
     Runtime: spec.runtime,
     Annotations: spec.annotations,
-    ExtraHosts: spec.hosts.flatMap(toExtraHosts),
+    ExtraHosts: [...spec.hosts.flatMap(toExtraHosts), ...ownHosts],
   };
 }
 

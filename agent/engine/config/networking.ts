@@ -13,6 +13,8 @@ export interface TaskNetworking {
   nameservers: string[];
   /** Set if all networks of the container are internal. */
   isInternal?: true;
+  /** The address at which other services reach a container that is also in the ingress network. */
+  peerAddress?: string;
 }
 
 export const DEFAULT_NETWORKING: TaskNetworking = { mode: '', endpoints: [], nameservers: [] };
@@ -25,6 +27,17 @@ export const createSharedNetworking = (containerId: string | undefined): TaskNet
   ...DEFAULT_NETWORKING,
   mode: containerId === undefined ? 'none' : `container:${containerId}`,
 });
+
+/**
+ * Returns the line of /etc/hosts that makes the host name lead to `peerAddress`. The engine adds a line for each network
+ * after it, in random order. A program that advertises the first address could otherwise choose the one in the ingress
+ * network, where no other service can connect.
+ */
+export function listOwnHostEntries(hostname: string, domainname: string, { peerAddress }: TaskNetworking): string[] {
+  if (hostname === '' || peerAddress === undefined) return [];
+  // Both names are on one line, since `hostname -f` prints the first name of the host name's line.
+  return [`${domainname === '' ? '' : `${hostname}.${domainname} `}${hostname}:${peerAddress}`];
+}
 
 export function buildNetworkMode({ mode }: TaskNetworking): Pick<Docker.HostConfig, 'NetworkMode'> {
   return mode === '' ? {} : { NetworkMode: mode };
