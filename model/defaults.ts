@@ -27,11 +27,12 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
  * - `more_servers_stop_first`: Keycloak, and the databases that 0.23 has learned, update stop-first.
  * - `shared_databases_wait`: a database on shared storage waits for its lost host, as one on a local volume does.
  * - `node_removal_asks`: removing a node with the only copy of a host folder needs consent.
+ * - `links_are_dependencies`: `links` in a stack file implies `depends_on`, as in Compose.
  * - `lost_data_outlasts_removal`: a stack that is removed and brought back still waits for data on a removed node.
  * - `routes_wait_for_dependencies`: a route holds its requests during a planned stop of a service that it needs.
  * - `transfers_survive_deploys`: a replaced task keeps its open requests while they make progress.
  * - `stable_hostnames`: a task that keeps its data keeps its host name.
- * - `members_meet`: a service's names, with its `hostname`, lead to its starting tasks while none serves.
+ * - `members_meet`: a service's names, with its `hostname` and Compose's, lead to its starting tasks while none serves.
  */
 const INTRODUCED_IN = {
   routed_start_first: '0.17',
@@ -48,6 +49,7 @@ const INTRODUCED_IN = {
   more_servers_stop_first: '0.23',
   shared_databases_wait: '0.23',
   node_removal_asks: '0.23',
+  links_are_dependencies: '0.23',
   lost_data_outlasts_removal: '0.23',
   routes_wait_for_dependencies: '0.23',
   transfers_survive_deploys: '0.23',

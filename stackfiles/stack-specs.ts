@@ -41,6 +41,10 @@ export interface StackSpecs {
    * default they would be retried after a failure.
    */
   retriedMigrations?: string[];
+  /** By service name: the dependencies that only `links` gives. They apply if the swarm has that default. */
+  linkedDependencies?: Record<string, string[]>;
+  /** By service name: its dependencies with `restart: true`, which a deploy does not follow. */
+  restartsWith?: Record<string, string[]>;
 }
 
 /** A network in the stack's files. */

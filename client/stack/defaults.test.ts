@@ -114,3 +114,22 @@ test('defaults: servers that 0.23 has learned stop first only with its defaults'
     assert.equal(await startsFirst(keys, '', { defaults: '0.23' }), false, keys);
   }
 });
+
+test('defaults: a link is a dependency, unless it is one already or would close a cycle', async () => {
+  const text = `services:
+  api: {image: a, links: [db, "cache:redis", "cache:sessions", missing], depends_on: {db: {condition: service_healthy}}}
+  cache: {image: a, links: [cache, web]}
+  db: {image: a}
+  web: {image: a, depends_on: [api]}`;
+  const listDependencies = async (defaults: string): Promise<string[]> => {
+    const cluster = { getCluster: () => Promise.resolve(makeCluster({ spec: { defaults } })) };
+    const context = { cluster, call: localCall(), clock: new SimClock(), random: new SeededRandom(1) };
+    const { services } = await withSwarmDefaults(context, convertProject(loadFiles({ 'a.yml': text }).project, 's'));
+    return services.flatMap(({ name, depends_on }) =>
+      (depends_on ?? []).map(({ service, condition }) => `${name} ${service} ${condition}`),
+    );
+  };
+  const written = ['s_api s_db healthy', 's_web s_api started'];
+  assert.deepEqual(await listDependencies('0.22'), written);
+  assert.deepEqual(await listDependencies('0.23'), ['s_api s_cache started', ...written]);
+});

@@ -133,6 +133,7 @@ export async function planDeploy(
     ...backupWarnings,
     ...variableWarnings,
     ...lostValueWarnings,
+    ...(basePlan.warnings ?? []),
   ];
   /** `converted`: the host folders that this deploy copies into volumes (`--convert-folders`). */
   const annotatedPlan = {

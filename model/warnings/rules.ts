@@ -21,6 +21,7 @@ import { fetchChangedImages } from './images.js';
 import { listKeycloakWarnings } from './keycloak.js';
 import { listInheritedMaintenanceWarnings } from './maintenance.js';
 import { listMonitorWarnings } from './monitor.js';
+import { listOverlayWarnings } from './overlay.js';
 import { listPlacementWarnings, listRebalanceHints } from './placement.js';
 import { listPortTakeoverWarnings } from './port-listeners.js';
 import { listPostgresWarnings } from './postgres.js';
@@ -68,6 +69,7 @@ const RULES = {
   canary: listFirstVersionWarnings,
   encryption: listEncryptionWarnings,
   names: listAmbiguousNameWarnings,
+  overlay: listOverlayWarnings,
   ports: listPortTakeoverWarnings,
   proxies: listProxyPortWarnings,
   routes: listRoutedNetworkWarnings,

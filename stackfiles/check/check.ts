@@ -9,6 +9,7 @@ import { checkNetworks, suggestDefinition } from './networks.js';
 import { checkPods } from './pods.js';
 import { checkRoutes } from './routes.js';
 import { withDeclaredVolumes } from '../project-files/rewrite.js';
+import { listFileModeWarnings } from './file-modes.js';
 import { checkFolders } from './folders.js';
 import { checkVolumePolicies } from './volume-policies.js';
 import { findPreDeployOwner, getPreDeployJobName } from '../convert/pre-deploy.js';
@@ -82,6 +83,7 @@ export function checkProject(project: Project, context: CheckContext): void {
   checkVolumePolicies(withDeclaredVolumes(project), reporter);
   checkCycles(project, context);
   if (!context.toDeploy) return;
+  for (const warning of listFileModeWarnings(project)) context.warnings.add(warning);
   const routePorts = checkRoutes(project, context.stack ?? '', {
     isRefused,
     locate: (path, item) => (item && context.itemPositions.get(item)) ?? locate(path),

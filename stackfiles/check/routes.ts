@@ -15,7 +15,7 @@ import { normalizeRoute } from '../../model/route/syntax.js';
 import { parseHtpasswd } from '../../model/route/users.js';
 import type { Route } from '../../proto/types.js';
 import { findHostOrNoneNetwork } from '../convert/networks.js';
-import { getClusterObjectName, readSecretData } from '../convert/objects.js';
+import { getClusterObjectName, readObjectData } from '../convert/objects.js';
 import { convertRoutes } from '../convert/routes.js';
 import type { SourcePosition, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
@@ -78,7 +78,7 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
     const key = Object.keys(project.secrets).find(
       (secretKey) => getClusterObjectName(project.secrets[secretKey], secretKey, stack) === name,
     );
-    const data = key === undefined ? undefined : readSecretData(project, key);
+    const data = key === undefined ? undefined : readObjectData(project, 'secret', key);
     for (const use of usesOfSecret) {
       // An external secret has no data here, so the managers validate it. A sealed variable is a secret value that the
       // cluster stores and gives only to tasks, so a route cannot use it.

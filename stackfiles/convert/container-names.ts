@@ -6,12 +6,14 @@
 import { isValidAlias } from '../../model/service/names-and-paths.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
+import { listLinks } from './links.js';
 
 /**
  * Returns the additional DNS names of each service, by service key. A name that another service has as its key or alias
  * is left to that service. A name that two services claim is given to neither.
  */
-export function computeExtraAliases({ services }: Project): ReadonlyMap<string, readonly string[]> {
+export function computeExtraAliases(project: Project): ReadonlyMap<string, readonly string[]> {
+  const { services } = project;
   const taken = new Set(Object.entries(services).flatMap(([key, service]) => [key, ...listAliases(service)]));
   const owners = new Map<string, Set<string>>();
   const claim = (name: unknown, key: string): void => {
@@ -19,12 +21,8 @@ export function computeExtraAliases({ services }: Project): ReadonlyMap<string, 
       owners.set(name, (owners.get(name) ?? new Set()).add(key));
   };
   for (const [key, { container_name: name }] of Object.entries(services)) claim(name, key);
-  for (const { links } of Object.values(services)) {
-    for (const link of Array.isArray(links) ? links : []) {
-      const [key = '', alias] = String(link).split(':');
-      if (Object.hasOwn(services, key)) claim(alias, key);
-    }
-  }
+  for (const service of Object.values(services))
+    for (const { key, alias } of listLinks(service, project)) claim(alias, key);
   const names = new Map<string, string[]>();
   for (const [name, [key = '', secondOwner]] of owners)
     if (secondOwner === undefined) names.set(key, [...(names.get(key) ?? []), name]);

@@ -19,6 +19,7 @@ import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import { convertContainer } from './container.js';
 import { computeExtraAliases } from './container-names.js';
+import { computeLinkedDependencies } from './links.js';
 import { convertAttachments, convertNetworks, findHostOrNoneNetwork, type ServiceNames } from './networks.js';
 import { convertConfigs, convertSecrets } from './objects.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
@@ -53,7 +54,11 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const plainValues = project.source.stored.listPlainValues();
   const defaultRestartKeys = [...runOnceKeys].filter((key) => project.services[key]?.restart === undefined);
   const inactiveKeys = project.source.inactiveServices;
+  const linkedDependencies = computeLinkedDependencies(project, stack);
+  const restartDependencies = listRestartDependencies(project, stack);
   return {
+    ...(Object.keys(linkedDependencies).length > 0 && { linkedDependencies }),
+    ...(restartDependencies.length > 0 && { restartsWith: Object.fromEntries(restartDependencies) }),
     ...(defaultRestartKeys.length > 0 && { retriedMigrations: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
     services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
@@ -80,6 +85,13 @@ function listExplicitOrders({ services }: Project, stack: string): [name: string
   return Object.entries(services).flatMap(([key, { deploy }]) => {
     const explicit = ROLLOUT_FIELDS.filter((field) => deploy?.[field]?.order !== undefined);
     return explicit.length > 0 ? [[`${stack}_${key}`, explicit]] : [];
+  });
+}
+
+function listRestartDependencies({ services }: Project, stack: string): [name: string, dependencies: string[]][] {
+  return Object.entries(services).flatMap(([key, { depends_on = {} }]) => {
+    const names = Object.entries(depends_on).flatMap(([other, { restart }]) => (restart ? `${stack}_${other}` : []));
+    return names.length > 0 ? [[`${stack}_${key}`, names]] : [];
   });
 }
 

@@ -32,13 +32,13 @@ export function checkContents(project: Project, problems: ProblemCollector): voi
 }
 
 /**
- * Returns an empty buffer for an external secret, or for a secret that cannot be read. `checkContents` reports the
+ * Returns an empty buffer for an external secret or config, or for one that cannot be read. `checkContents` reports the
  * latter.
  */
-export function readSecretData(project: Project, key: string): Buffer {
-  const definition = project.secrets[key];
+export function readObjectData(project: Project, kind: StackObject['kind'], key: string): Buffer {
+  const definition = project[`${kind}s`][key];
   return definition && !definition.external
-    ? readContent('secret', key, definition, project, new ProblemCollector())
+    ? readContent(kind, key, definition, project, new ProblemCollector())
     : Buffer.alloc(0);
 }
 

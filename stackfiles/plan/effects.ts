@@ -5,6 +5,7 @@ import { isJob } from '../../model/service/mode.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { STANDBY_EFFECTS, STANDBY_REMOVAL } from '../../model/volume/standby-text.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { isAwaitedWithoutRun } from './dependents.js';
 import type { PlanOperation, DeployPlan } from './operations.js';
 
 export interface ServiceImpact {
@@ -61,7 +62,7 @@ export function listTaskEffects(impact: ServiceImpact, maxNames = Infinity): Pla
  */
 export function listOperationEffects(
   operation: PlanOperation,
-  { skipped = [] }: DeployPlan,
+  { skipped = [], operations }: DeployPlan,
   impacts: ReadonlyMap<string, ServiceImpact>,
   maxNames = Infinity,
 ): PlannedTaskEffect[] {
@@ -73,6 +74,8 @@ export function listOperationEffects(
     return isJob(spec)
       ? [...effects, { kind: 'note', text: 'the job is not run again' }]
       : [{ kind: 'note', text: 'the migration is not run again' }];
+  if (isAwaitedWithoutRun(operation, operations))
+    effects.push({ kind: 'note', text: 'is not run again, since it has not changed' });
   if (spec && action !== 'create' && !isJob(spec)) effects.push(...listSharedNetworkEffects(spec, impacts));
   const changesOnlyPolicies =
     action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));

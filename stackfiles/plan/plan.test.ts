@@ -8,6 +8,7 @@ import { convertProject } from '../convert/convert.js';
 import { loadStack } from '../load.js';
 import { toPlanStep, type PlanOperation, type DeployPlan, type ServiceOperation } from './operations.js';
 import { listPlanWarnings } from './warnings.js';
+import { listOperationEffects } from './effects.js';
 import { formatStepProgress } from './format.js';
 import { computePlan, type PlanInput } from './plan.js';
 import type { StackSpecs } from '../stack-specs.js';
@@ -287,4 +288,23 @@ test('plan: the order of keys in the file does not matter', () => {
   const before = deployed('services: {a: {image: x, environment: {A: 1, B: 2}, labels: {l: 1, m: 2}}}');
   const after = 'services: {a: {labels: {m: 2, l: 1}, environment: [B=2, A=1], image: x}}';
   assert.deepEqual(lines(before, after), ['Unchanged service st_a (id: id0)']);
+});
+
+test('plan: says what Compose would restart or run again, only when that matters', () => {
+  const file = (db: string, web: string): string => `services:
+  db: {image: a, ${db}}
+  migrate: {image: a}
+  web: {image: a, depends_on: {db: {restart: true}, migrate: {condition: service_completed_successfully}}, ${web}}`;
+  const before = deployed(file('', ''));
+  const describe = (db: string, web: string): string => {
+    const plan = planned(before, file(db, web));
+    const notes = plan.operations.flatMap((operation) =>
+      listOperationEffects(operation, plan, new Map()).map(({ text }) => `${operation.name} ${text}`),
+    );
+    return [...listPlanWarnings(plan, before), ...notes].join('\n');
+  };
+  assert.equal(describe('', ''), '');
+  assert.equal(describe('deploy: {replicas: 2}', ''), '');
+  assert.match(describe('user: db', ''), /^st_web: "restart: true" in depends_on has no effect[^\n]*$/);
+  assert.equal(describe('user: db', 'user: web'), 'st_migrate is not run again, since it has not changed');
 });

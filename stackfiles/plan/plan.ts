@@ -9,6 +9,7 @@ import type { Config, Network, Secret, Service, ServiceSpec, Task } from '../../
 import type { PlanOperation, DeployPlan, ServiceOperation } from './operations.js';
 import { mapNetworkTargets } from '../../model/network/targets.js';
 import { mapSecrets, listSecretRefs } from '../../model/route/secrets.js';
+import { listDependentRestartWarnings } from './dependents.js';
 import { NetworkPlanner } from './networks.js';
 import { ObjectPlanner } from './objects.js';
 import { getPreDeployTarget } from './pre-deploy.js';
@@ -75,7 +76,14 @@ export function computePlan(input: PlanInput): DeployPlan {
   ];
   const orphans = findOrphans(input, services);
   const inactive = orphans.filter((name) => wanted.inactiveServices?.includes(name));
-  return { stack, operations, ...(orphans.length > 0 && { orphans }), ...(inactive.length > 0 && { inactive }) };
+  const warnings = listDependentRestartWarnings(services, wanted.restartsWith);
+  return {
+    stack,
+    operations,
+    ...(orphans.length > 0 && { orphans }),
+    ...(inactive.length > 0 && { inactive }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 /**

@@ -1,0 +1,39 @@
+/** What `docker compose up` would restart or run again, and a deploy leaves alone since it has not changed. */
+import { formatShortList } from '../../lib/short-list.js';
+import { isSameTaskTemplate } from '../../model/revision/version.js';
+import type { PlanOperation, ServiceOperation } from './operations.js';
+
+const listReplacingUpdates = (operations: readonly PlanOperation[]): ServiceOperation[] =>
+  operations
+    .filter((operation) => operation.kind === 'service')
+    .filter(
+      ({ action, current, spec }) =>
+        action === 'update' && current && spec && !isSameTaskTemplate(current.spec.task_template, spec.task_template),
+    );
+
+/** `restartsWith`: the dependencies with `restart: true`, by the names of services. */
+export function listDependentRestartWarnings(
+  operations: readonly ServiceOperation[],
+  restartsWith: Readonly<Record<string, readonly string[]>> = {},
+): string[] {
+  const replaced = new Set(listReplacingUpdates(operations).map(({ name }) => name));
+  const left = operations
+    .filter(({ name, current }) => current && !current.stopped && !replaced.has(name))
+    .flatMap(({ name }) => (restartsWith[name]?.some((dependency) => replaced.has(dependency)) ? name : []));
+  if (left.length === 0) return [];
+  return [
+    `${formatShortList(left)}: "restart: true" in depends_on has no effect. To restart a service after its dependency, use "swarm service update --force"`,
+  ];
+}
+
+/** Whether a service gets new tasks that wait for this one to complete, although it does not run again. */
+export const isAwaitedWithoutRun = (
+  { action, name }: ServiceOperation,
+  operations: readonly PlanOperation[],
+): boolean =>
+  action === 'unchanged' &&
+  listReplacingUpdates(operations.filter((operation) => awaitsCompletion(operation, name))).length > 0;
+
+const awaitsCompletion = (operation: PlanOperation, name: string): boolean =>
+  operation.kind === 'service' &&
+  (operation.spec?.depends_on ?? []).some(({ service, condition }) => service === name && condition === 'completed');
