@@ -7,6 +7,8 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { prepareComparison } from '../../compose/comparison.js';
+import { SHOP } from '../../compose/projects/shop.js';
 import { composeIn } from '../../lab/compose.js';
 import { until } from '../../lab/run.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
@@ -156,5 +158,10 @@ test('Compose projects from a laptop, beside the real Docker Compose', async (t)
     await lab.boot('h3');
     await lab.startSwarmd('h3');
     await compare();
+  });
+
+  await chapter('programs observe the same after a start and a crash, except as documented', async () => {
+    const compareStep = await prepareComparison(cluster, compose, [SHOP]);
+    for (const step of ['start', 'crash'] as const) assert.deepEqual(await compareStep(step), []);
   });
 });
