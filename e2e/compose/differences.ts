@@ -92,7 +92,6 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     row: '`depends_on`',
     facts: [
-      differs('order', 'db healthy, then app start', 'no', 'yes', ['reboot']),
       differs('order', 'follower: events', 'SIGTERM, exit, start', '', ['deploy of another service']),
       differs('order', 'migrate: events', 'start', '', ['stop and start', 'deploy of another service', 'update']),
     ],

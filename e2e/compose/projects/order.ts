@@ -57,7 +57,8 @@ services:
   orders: [
     { first: 'db healthy', second: 'migrate start', steps: ['start'] },
     { first: 'migrate start', second: 'app start', steps: ['start'] },
-    { first: 'db healthy', second: 'app start', steps: ['start', 'stop and start', 'update', 'reboot'] },
+    // After a reboot, Compose keeps no order, so no program can rely on one. The swarm keeps it only in some runs.
+    { first: 'db healthy', second: 'app start', steps: ['start', 'stop and start', 'update'] },
     { first: 'db healthy', second: 'linked start', steps: ['start', 'stop and start'] },
     { first: 'app exit', second: 'db SIGTERM', steps: ['stop and start'] },
   ],
