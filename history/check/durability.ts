@@ -140,7 +140,9 @@ function isAccepted(history: History, { consent, at }: Switch, { read, write }: 
   if (at === undefined || writer.start >= at || reader.start < consent.start) return false;
   if (write.start <= Math.max(at, consent.end)) return reader.start <= at;
   // The replaced server has gone on confirming numbers.
-  return consent.isExplicit || hasFault(history, writer.host, consent, ['cut', 'power-loss']);
+  const isUnreachable =
+    hasFault(history, writer.host, consent, ['cut', 'power-loss']) || hasFault(history, reader.host, consent, ['cut']);
+  return consent.isExplicit || isUnreachable;
 }
 
 /** A new swarm cannot know of data on a host that has not joined it, unless its own hosts have a copy of that data. */
