@@ -59,7 +59,7 @@ export async function limitTests(t: TestContext, it: ProxyStage, { hasClientTime
       const beforeUsual = (end: Promise<unknown>): Promise<unknown> =>
         Promise.race([end, new Promise((resolve) => idle.on('close', () => resolve('the usual timeout')))]);
       assert.equal(await beforeUsual(visitor.status('http://short.test/quiet')), 504);
-      assert.equal(await beforeUsual((await visitor.webSocket('short.test')).closed), undefined);
+      assert.equal(await beforeUsual((await visitor.webSocket('short.test')).closed), 1006);
       if (hasClientTimeouts) {
         const short = await twoWay('short.shop.test');
         assert.equal(await beforeUsual(new Promise<void>((resolve) => short.on('close', resolve))), undefined);
