@@ -20,6 +20,16 @@ test('a deploy that has not succeeded goes back to the last success, or else to 
   assert.equal(targetAfter(['a', 'failed']), undefined);
 });
 
+test('a deploy does not go back to a release from which the user had begun a rollback', () => {
+  const history = [
+    makeStackRevision({ number: 1, state: 'succeeded' }),
+    makeStackRevision({ number: 2, state: 'succeeded' }),
+    makeStackRevision({ number: 3, state: 'superseded', cause: 'rolled_back', restores: 1 }),
+    makeStackRevision({ number: 4, state: 'failed' }),
+  ];
+  assert.equal(findRollbackTarget(history)?.number, 1);
+});
+
 test('a success goes back to another version that succeeded, and never to no services', () => {
   assert.equal(targetAfter(['a', 'succeeded'], ['b', 'succeeded'], ['c', 'failed'], ['b', 'succeeded']), 1);
   assert.equal(targetAfter(['a', 'failed'], ['', 'succeeded'], ['b', 'succeeded']), undefined);

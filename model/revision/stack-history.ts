@@ -36,9 +36,18 @@ export const canFinishEarly = ({ state, rollback_on_failure }: StackRevision): b
 
 export const hasRevisionFailed = ({ state, fault }: StackRevision): boolean => state === 'failed' || fault !== null;
 
-/** Returns the last revision that has succeeded, and has no fault. */
-export const findLastGoodStackRevision = (history: StackHistory): StackRevision | undefined =>
-  history.findLast(({ state, fault }) => state === 'succeeded' && !fault);
+/**
+ * Returns the last revision that has succeeded, and has no fault. A rollback that a deploy has cut short counts as its
+ * target, since the user has given up the revisions in between.
+ */
+export function findLastGoodStackRevision(history: StackHistory): StackRevision | undefined {
+  const good = history.filter(({ state, fault }) => state === 'succeeded' && !fault);
+  const findCounterpart = (revision: StackRevision): StackRevision | undefined =>
+    revision.cause === 'rolled_back' && revision.state === 'superseded'
+      ? good.find(({ number }) => number === revision.restores)
+      : good.find((each) => each === revision);
+  return history.map(findCounterpart).findLast((revision) => revision !== undefined);
+}
 
 export const getRevisionDisplayState = ({ state, fault }: StackRevision): StackRevision['state'] | 'faulty' =>
   state === 'succeeded' && fault ? 'faulty' : state;
