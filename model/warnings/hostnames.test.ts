@@ -4,7 +4,7 @@ import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.
 import { makeCluster, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 import { deriveHostname } from '../task/hostname.js';
-import { listHostnameWarnings } from './hostnames.js';
+import { listHostnameWarnings, listRestoredHostnameWarnings } from './hostnames.js';
 import { accessTo, named, taskOf } from './testing/cluster.js';
 
 const define = (more: ContainerSpecInput = {}, name = 'mq'): ServiceSpec =>
@@ -21,7 +21,7 @@ async function warn(defaults: string, spec: ServiceSpec, ...tasks: Task[]): Prom
   const { cluster, call } = accessTo({});
   const getCluster = () => Promise.resolve(makeCluster({ spec: { defaults } }));
   const access = { cluster: { ...cluster, getCluster, listTasks: () => Promise.resolve({ tasks }) }, call };
-  const before = tasks.length > 0 && spec.name === MQ.name ? MQ : null;
+  const before = tasks[0] && spec.name === MQ.name ? define(tasks[0].spec.container_spec) : null;
   const removed = spec.name === MQ.name ? [] : [MQ.name];
   return (await listHostnameWarnings({ services: [{ spec, before }], removed }, access)).join('\n');
 }
@@ -37,6 +37,23 @@ test('without the default, RabbitMQ is told how to keep its data', async () => {
 test('with the default, it is warned only of an inherited name, and of a rename', async () => {
   assert.equal(await warn('0.23', MQ), '');
   assert.equal(await warn('0.23', MQ, NAMED), '');
-  assert.match(await warn('0.23', MQ, OLD), /if the service is removed.*'0123456789ab'/);
+  assert.match(await warn('0.23', MQ, OLD), /if the service is removed or restored.*'0123456789ab'/);
   assert.match(await warn('0.23', define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
+});
+
+test('a hostname that is set, changed or removed is warned of, unless it is the present name', async () => {
+  const explicit = taskOf(define({ hostname: 'rabbit' }));
+  for (const hostname of ['', 'other'])
+    assert.match(await warn('0.23', define({ hostname }), explicit), /with this update.*Set "hostname: 'rabbit'"/);
+  assert.match(await warn('0.23', define({ hostname: 'rabbit' }), NAMED), /with this update.*'mq-1-[0-9a-f]{6}'/);
+  assert.equal(await warn('0.23', define({ hostname: 'rabbit' }), explicit), '');
+  assert.equal(await warn('0.23', define({ hostname: '0123456789ab' }), OLD), '');
+  assert.equal(await warn('0.23', define({ hostname: 'rabbit', mounts: [named('new')] }), NAMED), '');
+});
+
+test('a restore is warned of an inherited name, and a copy of any name that is not set', () => {
+  assert.match(listRestoredHostnameWarnings(MQ, [OLD], false).join(), /changes with the restore/);
+  assert.deepEqual(listRestoredHostnameWarnings(MQ, [NAMED], false), []);
+  assert.match(listRestoredHostnameWarnings(MQ, [], true).join(), /changes in a copy/);
+  assert.deepEqual(listRestoredHostnameWarnings(define({ hostname: 'rabbit' }), [OLD], true), []);
 });

@@ -18,35 +18,66 @@ const RABBITMQ_IMAGE = /(?<!bitnami\w*\/)(?<![^/])rabbitmq(:[^/]*)?$/;
 const FIXED_NODE_NAME = /^RABBITMQ_NODENAME=.+@/;
 
 function keepsDataUnderHostname({ task_template: template }: ServiceSpec): boolean {
-  const { image, env, hostname, mounts } = template.container_spec;
+  const { image, env, mounts } = template.container_spec;
   const isRabbitMq = RABBITMQ_IMAGE.test(withoutDigest(image)) && !env.some((entry) => FIXED_NODE_NAME.test(entry));
-  return isRabbitMq && hostname === '' && hasOwnHostname(template) && mounts.some(outlastsTask);
+  return isRabbitMq && hasOwnHostname(template) && mounts.some(outlastsTask);
+}
+
+const getHostname = ({ task_template }: ServiceSpec): string => task_template.container_spec.hostname;
+
+const describeRisk = ({ name }: ServiceSpec, risk: string, remedy: string): string =>
+  `${name}: RabbitMQ keeps its data under its host name, which changes ${risk}. It then starts empty. ${remedy}`;
+
+const adviseKeeping = (hostname: string): string => `Set "hostname: '${hostname}'" to keep its present data`;
+
+/** Returns the names that the slots have without a `hostname`, and whether a new service would get the same. */
+function findSlotHostnames(tasks: readonly Task[]): { names: string[]; areDerived: boolean } {
+  const sorted = tasks.toSorted((a, b) => a.created_at.localeCompare(b.created_at));
+  const slots = [...groupBy(sorted, ({ slot, node_id }) => slot || node_id).values()];
+  const names = slots.flatMap((slotTasks) => findLastHostname(slotTasks) ?? []);
+  return { names, areDerived: names.every((name) => tasks.some((task) => deriveHostname(task) === name)) };
 }
 
 export async function listHostnameWarnings(
   { services, removed = [] }: ProposedChanges,
   { cluster: api, call }: WarningRuleAccess,
 ): Promise<string[]> {
-  const affected = services.filter(({ spec }) => keepsDataUnderHostname(spec));
+  const affected = services.filter(
+    ({ spec, before }) =>
+      keepsDataUnderHostname(spec) && (getHostname(spec) === '' || getHostname(spec) !== getHostname(before ?? spec)),
+  );
   if (affected.length === 0) return [];
   const isStable = hasDefault(await api.getCluster({}, call), 'stable_hostnames');
   const tasks = await collectItems((await api.listTasks({ filters: {} }, call)).tasks);
   return affected.flatMap(({ spec, before }) => {
     const isPredecessor = (task: Task): boolean =>
-      before ? task.service_name === spec.name : removed.includes(task.service_name) && sharesData(task, spec);
-    const predecessors = tasks.filter(isPredecessor).sort((a, b) => a.created_at.localeCompare(b.created_at));
-    const slots = [...groupBy(predecessors, ({ slot, node_id }) => slot || node_id).values()];
-    const names = slots.flatMap((slotTasks) => findLastHostname(slotTasks) ?? []);
-    const isDerived = (name: string): boolean => predecessors.some((task) => deriveHostname(task) === name);
+      (before ? [spec.name] : removed).includes(task.service_name) && sharesData(task, spec);
+    const predecessors = tasks.filter(isPredecessor);
+    const { names, areDerived } = findSlotHostnames(predecessors);
+    const remedy = names.length === 1 ? adviseKeeping(names.join()) : undefined;
+    if (before && getHostname(before) !== getHostname(spec)) {
+      const present = getHostname(before) || names.join();
+      if (predecessors.length === 0 || present === '' || present === getHostname(spec)) return [];
+      const advice = getHostname(before) ? adviseKeeping(present) : remedy;
+      return describeRisk(spec, 'with this update', advice ?? 'Leave the hostname unset to keep its present data');
+    }
     const isKept = isStable && getsDefaultHostname(spec);
-    if (isKept && (before ? names.every(isDerived) : names.length === 0)) return [];
-    const risk = !isKept ? 'with each new task' : before ? 'if the service is removed' : "with the service's name";
-    const remedy =
-      names.length === 1
-        ? `Set "hostname: '${names[0]}'" to keep its present data`
-        : `Set a hostname${isStable ? '' : ', or use "swarm update --defaults latest"'}`;
-    return `${spec.name}: RabbitMQ keeps its data under its host name, which changes ${risk}. It then starts empty. ${remedy}`;
+    if (isKept && (before ? areDerived : names.length === 0)) return [];
+    const lossOfName = before ? 'if the service is removed or restored' : "with the service's name";
+    return describeRisk(
+      spec,
+      isKept ? lossOfName : 'with each new task',
+      remedy ?? `Set a hostname${isStable ? '' : ', or use "swarm update --defaults latest"'}`,
+    );
   });
+}
+
+/** A restore creates the service anew, so it inherits no name. `tasks` are those of the service that it replaces. */
+export function listRestoredHostnameWarnings(spec: ServiceSpec, tasks: readonly Task[], isCopy: boolean): string[] {
+  if (!keepsDataUnderHostname(spec) || getHostname(spec) !== '') return [];
+  if (!isCopy && findSlotHostnames(tasks).areDerived) return [];
+  const remedy = 'Afterwards, set its hostname to the NAME of its folder mnesia/rabbit@NAME';
+  return [describeRisk(spec, isCopy ? 'in a copy' : 'with the restore', remedy)];
 }
 
 const sharesData = (task: Task, { task_template: { container_spec } }: ServiceSpec): boolean =>

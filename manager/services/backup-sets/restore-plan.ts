@@ -19,6 +19,7 @@ import { formatRehearsalStackName } from '../../../model/stack/backup.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import { resolveNodeIndependentVolumeName, writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../../../model/volume/policy.js';
+import { listRestoredHostnameWarnings } from '../../../model/warnings/hostnames.js';
 import type { Service, ServiceSpec, SetManifest, StackOperation } from '../../../proto/types.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import { buildServiceCreation, toValidatedSpec } from '../../rules/specs/service-writes.js';
@@ -109,6 +110,10 @@ export function planStackRestore(
       (name) =>
         `the image ${name} is in use, and stays as it is. If its tag has moved since the backup, the newer image runs on the restored data`,
     ),
+    ...services.flatMap(({ spec }) => {
+      const tasks = view.tasks.byService(view.services.byName(spec.name)?.id ?? '');
+      return listRestoredHostnameWarnings(spec, [...tasks], isCopy);
+    }),
     ...describeMissingContents(manifest),
   );
   return {
