@@ -94,6 +94,7 @@ test('networks: a task’s container gets its networks in order, its addresses, 
       { network: '0-swarm-ingress', endpoint: { addresses: ['10.0.0.11'], mac: '02:42:0a:00:00:0b', options: {} } },
     ],
     nameservers: ['10.0.1.1'],
+    peerAddress: '10.0.1.11',
   });
   await networks.close();
 });
