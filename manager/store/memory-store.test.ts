@@ -282,6 +282,7 @@ test('an update of a task can change each field that may change, to any value an
     extra_start_time: 7,
     checks_ports: true,
     shares_tmpfs: true,
+    default_hostname: 's1-1-3fa9c2',
     quick_checks: 'from_start',
     owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],
