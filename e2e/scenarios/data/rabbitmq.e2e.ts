@@ -54,7 +54,8 @@ test('RabbitMQ without a hostname keeps a durable message', async (t) => {
       const { id } = getTask();
       await act();
       await cluster.until('a new task runs', () => cluster.running('shop_mq').some((task) => task.id !== id));
-      assert.equal(await listQueues(), 'orders\t1\n');
+      const listing = await cluster.swarm('exec', 'shop_mq', 'sh', '-c', 'hostname; ls /var/lib/rabbitmq/mnesia');
+      assert.equal(await listQueues(), 'orders\t1\n', `its host name and its folders:\n${listing}`);
     });
   const kill = (): Promise<string> => {
     const task = getTask();
