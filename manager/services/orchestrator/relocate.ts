@@ -1,5 +1,5 @@
 /**
- * Moves running tasks of replicated services to other nodes without losing requests: the tasks of a drained node, and
+ * Moves started tasks of replicated services to other nodes without losing requests: the tasks of a drained node, and
  * tasks with a request to move (`Task.relocation`, as by rebalancing). Moves use the order and the `parallelism` of
  * the service's updates. So there are `parallelism` "turns", and each slot that is moving, starting or not ready takes
  * one. A moving task gets a successor (`Task.replaces`) while it keeps running. With start-first, it stops when the

@@ -310,7 +310,8 @@ const isUnstartedOnLostNode = (task: Task, view: StoreView): boolean =>
 
 /**
  * Of several desired tasks, keeps one: a task of the service's current spec, unless that must wait for other services.
- * The old task that serves stops when its successor can take over. Returns false if the caller may start the successor.
+ * An old task that serves, or is about to, stops when its successor can take over. Returns false if the caller may
+ * start the successor.
  */
 function keepOneTask(plan: ReconcilePlan, service: Service, desiredTasks: readonly Task[]): boolean {
   const { view } = plan;

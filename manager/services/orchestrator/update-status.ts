@@ -59,8 +59,8 @@ export function toUpdateFailure(failedTask: Task): UpdateFailure {
 }
 
 /**
- * Handles a failed update. Rolls it back if its failure action says so, and otherwise pauses it. It also pauses if the
- * previous version has failed too, or would get older data than the service has last written.
+ * Handles a failed update. Rolls it back if its failure action says so or it `isRefused`, and otherwise pauses it. It
+ * also pauses if the previous version has failed too, or would get older data than the service has last written.
  */
 export function pauseOrRollBack(
   plan: ReconcilePlan,
