@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeVolume } from '../../proto/objects.js';
+import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
+import { summarizeCopy } from './copy-status.js';
+import { listKnownCopies } from './refs.js';
+
+const listStatuses = (fields: VolumeInput): string[] =>
+  listKnownCopies(makeVolume({ name: 'db', node_id: 'a', in_use: true, ...fields })).map(
+    (copy) => summarizeCopy(copy).status,
+  );
+
+test('copy status: only a copy that may have other data needs a decision, not the one in use beside it', () => {
+  const copies = (['stale', 'copied', 'split'] as const).map((state) => ({ node_id: state, state }));
+  assert.deepEqual(listStatuses({ copies }), ['in use', 'old', 'old', 'needs a decision']);
+});
+
+test('copy status: the copy in use needs a decision if it is missing, bypassed or perhaps outdated', () => {
+  for (const fields of [{ missing: 'gone' }, { bypassed: true }, { awaited_nodes: ['b'] }] satisfies VolumeInput[])
+    assert.deepEqual(listStatuses(fields), ['needs a decision']);
+});
+
+test('copy status: the data of a removed service is not called old', () => {
+  assert.deepEqual(listStatuses({ in_use: false }), ['in use']);
+});
