@@ -128,6 +128,19 @@ test('host paths: an empty folder needs no copy, unless it was filled since the 
   }
 });
 
+test('host paths: a folder that was filled since the last look is remembered after its service is removed', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  await c.deploy('db', mounting(['/d:create']));
+  const home = c.task('db').node_id;
+  hosts.put('files', [`${home}:/d`]);
+  await c.remove('db');
+  await c.settle(1_000);
+  await c.setDown(home);
+  await c.deploy('db', mounting(['/d:create']));
+  assert.equal(c.shown('db'), 'pending: awaits_volume');
+});
+
 test('host paths: services that share a new folder start together, where all of them can', async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;

@@ -45,6 +45,8 @@ export class HostPathUsage {
   readonly #needs = new Map<string, Map<string, HostPathNeed>>();
   /** Keyed by node id. */
   readonly #writes = new Map<string, PathWrite[]>();
+  /** The paths to which tasks may still write, keyed by node id. */
+  readonly #openPaths = new Map<string, Set<string>>();
   /** The node with the data, by path and then by service name, for services that have their data on one node. */
   readonly #dataNodes = new Map<string, Map<string, string>>();
 
@@ -58,6 +60,7 @@ export class HostPathUsage {
       const { path } = bind;
       if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
+      if (!isTerminal(task.status.state)) getOrCreate(this.#openPaths, task.node_id, () => new Set()).add(path);
       const isPinnedToData = service !== undefined && mustFollowData(service.spec, bind, task);
       // For a service that must run where its data is, only the task that last wrote to the path counts. For other
       // services, only tasks that have not terminated count. Otherwise an older task could bring back a record that was
@@ -95,12 +98,15 @@ export class HostPathUsage {
       services: this.#listPathServices(node, entry),
     }));
     const hasService = ({ services }: HostPath): boolean => services.some((name) => this.#view.services.byName(name));
+    // A task may have filled the folder since any earlier answer.
+    const isProvenEmpty = (entry: HostPath): boolean =>
+      answers.has(entry.path) && isMissingOrEmpty(entry) && !this.#openPaths.get(node.id)?.has(entry.path);
     /**
      * Paths that no task needs now, but that a task has written to. A limited number is kept, first those whose service
      * still exists.
      */
     const unused = allEntries.filter(
-      (entry) => !needs.has(entry.path) && entry.written && (!isMissingOrEmpty(entry) || hasService(entry)),
+      (entry) => !needs.has(entry.path) && entry.written && (!isProvenEmpty(entry) || hasService(entry)),
     );
     unused.sort((a, b) => Number(hasService(b)) - Number(hasService(a)));
     return [...allEntries.filter(({ path }) => needs.has(path)), ...unused.slice(0, limits.host_paths_unused_max)].sort(
