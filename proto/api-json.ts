@@ -130,6 +130,7 @@ const NEVER_SHOWN = new Set([
   'checks_ports',
   'shares_tmpfs',
   'default_hostname',
+  'restored_hostnames',
   'awaits_port',
   'reports_listener',
   'listener',

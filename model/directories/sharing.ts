@@ -27,7 +27,13 @@ import {
   type DirectoryMount,
 } from './directory.js';
 import { hasDefaultCommand, haveSameCommand, haveSameImage } from './programs.js';
-import { findServerDataPath, isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
+import {
+  findServerDataPath,
+  isDatabasePath,
+  isDataTarget,
+  recognizeContainerServer,
+  type DatabaseServer,
+} from './servers.js';
 import { hasState } from './state.js';
 
 /** A workload is an existing task, or the task that would be created from a specification. */
@@ -88,8 +94,7 @@ export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
   const directoryMounts = listDirectoryMounts(task);
-  const words = [...container.command, ...container.args];
-  const recognized = directoryMounts.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  const recognized = directoryMounts.length > 0 ? recognizeContainerServer(container) : undefined;
   const server = recognized?.isGuess ? undefined : recognized;
   /** Whether the task is a one-off task of `swarm run`, or belongs to a job. */
   const isTemporary = Boolean(task.run ?? task.job_iteration) || (spec !== undefined && isJob(spec));

@@ -222,6 +222,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
   { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
   { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
+  { name: 'the host names of restored services', level: 22, indicators: ['Service.restored_hostnames'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
 ];
 

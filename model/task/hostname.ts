@@ -3,6 +3,7 @@
  * task. Programs such as RabbitMQ keep their data under their host name, and would then start empty. Pure.
  */
 import { createHash } from 'node:crypto';
+import { groupBy } from '../../lib/group-by.js';
 import type { Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 import { hasState } from '../directories/state.js';
 import { classifyStorage } from '../directories/storage.js';
@@ -33,13 +34,15 @@ function needsStableHostname(template: TaskSpec): boolean {
 export const getsDefaultHostname = (spec: ServiceSpec): boolean =>
   needsStableHostname(spec.task_template) && !isJob(spec);
 
+export const getSlotKey = ({ slot, node_id }: Pick<Task, 'slot' | 'node_id'>): string => String(slot || node_id);
+
 /**
  * Returns a name such as "shop-mq-1-3fa9c2". It is the same after the service was removed, and in another swarm. The
  * hash keeps it from hiding a service or an outside host, since an engine resolves the host names of its containers.
  */
 export function deriveHostname({ service_name, slot, node_id }: SlotIdentity): string {
   const prefix = (service_name.toLowerCase().match(/[a-z0-9]+/g) ?? []).join('-').slice(0, PREFIX_LENGTH_MAX);
-  const hash = createHash('sha256').update(`${service_name}/${slot || node_id}`);
+  const hash = createHash('sha256').update(`${service_name}/${getSlotKey({ slot, node_id })}`);
   return [prefix, ...(slot > 0 ? [slot] : []), hash.digest('hex').slice(0, 6)].join('-');
 }
 
@@ -55,6 +58,23 @@ export function findLastHostname(tasks: readonly Task[]): string | undefined {
     .filter(({ spec }) => spec.container_spec.hostname === '' && spec.container_spec.mounts.some(outlastsTask))
     .map(getHostname)
     .findLast((hostname) => hostname !== '');
+}
+
+interface SlotHostname {
+  slotKey: string;
+  hostname: string;
+  /** A new service of the same name would get another: this one is the id of a container from before the default. */
+  isInherited: boolean;
+}
+
+/** `tasks` are those of one service. */
+export function listSlotHostnames(tasks: readonly Task[]): SlotHostname[] {
+  const sorted = tasks.toSorted((a, b) => a.created_at.localeCompare(b.created_at));
+  return [...groupBy(sorted, getSlotKey)].flatMap(([slotKey, slotTasks]) => {
+    const hostname = findLastHostname(slotTasks);
+    if (hostname === undefined) return [];
+    return { slotKey, hostname, isInherited: !slotTasks.some((task) => deriveHostname(task) === hostname) };
+  });
 }
 
 /** Returns the host name that the engine has chosen, if the task has a container and no other host name. */

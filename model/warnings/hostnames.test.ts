@@ -37,7 +37,7 @@ test('without the default, RabbitMQ is told how to keep its data', async () => {
 test('with the default, it is warned only of an inherited name, and of a rename', async () => {
   assert.equal(await warn('0.23', MQ), '');
   assert.equal(await warn('0.23', MQ, NAMED), '');
-  assert.match(await warn('0.23', MQ, OLD), /if the service is removed or restored.*'0123456789ab'/);
+  assert.match(await warn('0.23', MQ, OLD), /if the service is removed.*'0123456789ab'/);
   assert.match(await warn('0.23', define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
 });
 
@@ -51,9 +51,14 @@ test('a hostname that is set, changed or removed is warned of, unless it is the 
   assert.equal(await warn('0.23', define({ hostname: 'rabbit', mounts: [named('new')] }), NAMED), '');
 });
 
-test('a restore is warned of an inherited name, and a copy of any name that is not set', () => {
-  assert.match(listRestoredHostnameWarnings(MQ, [OLD], false).join(), /changes with the restore/);
-  assert.deepEqual(listRestoredHostnameWarnings(MQ, [NAMED], false), []);
-  assert.match(listRestoredHostnameWarnings(MQ, [], true).join(), /changes in a copy/);
-  assert.deepEqual(listRestoredHostnameWarnings(define({ hostname: 'rabbit' }), [OLD], true), []);
+test('a restore is warned of an inherited name that the set lacks, and a copy of any name that is not set', () => {
+  const restored = { spec: MQ, restored_hostnames: {} };
+  assert.match(listRestoredHostnameWarnings(restored, [OLD], false).join(), /changes with the restore/);
+  assert.deepEqual(listRestoredHostnameWarnings({ spec: MQ, restored_hostnames: { 1: 'a' } }, [OLD], false), []);
+  assert.deepEqual(listRestoredHostnameWarnings(restored, [NAMED], false), []);
+  assert.match(listRestoredHostnameWarnings(restored, [], true).join(), /changes in a copy/);
+  assert.deepEqual(
+    listRestoredHostnameWarnings({ ...restored, spec: define({ hostname: 'rabbit' }) }, [OLD], true),
+    [],
+  );
 });

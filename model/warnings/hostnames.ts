@@ -1,16 +1,9 @@
 /** Warns about programs that keep their data under their host name, if that name can change. */
-import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
-import type { ServiceSpec, Task } from '../../proto/types.js';
+import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { withoutDigest } from '../image/reference.js';
-import {
-  deriveHostname,
-  findLastHostname,
-  getsDefaultHostname,
-  hasOwnHostname,
-  outlastsTask,
-} from '../task/hostname.js';
+import { listSlotHostnames, getsDefaultHostname, hasOwnHostname, outlastsTask } from '../task/hostname.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 /** Bitnami's image calls its node rabbit@localhost. */
@@ -30,13 +23,8 @@ const describeRisk = ({ name }: ServiceSpec, risk: string, remedy: string): stri
 
 const adviseKeeping = (hostname: string): string => `Set "hostname: '${hostname}'" to keep its present data`;
 
-/** Returns the names that the slots have without a `hostname`, and whether a new service would get the same. */
-function findSlotHostnames(tasks: readonly Task[]): { names: string[]; areDerived: boolean } {
-  const sorted = tasks.toSorted((a, b) => a.created_at.localeCompare(b.created_at));
-  const slots = [...groupBy(sorted, ({ slot, node_id }) => slot || node_id).values()];
-  const names = slots.flatMap((slotTasks) => findLastHostname(slotTasks) ?? []);
-  return { names, areDerived: names.every((name) => tasks.some((task) => deriveHostname(task) === name)) };
-}
+const hasInheritedHostname = (tasks: readonly Task[]): boolean =>
+  listSlotHostnames(tasks).some(({ isInherited }) => isInherited);
 
 export async function listHostnameWarnings(
   { services, removed = [] }: ProposedChanges,
@@ -53,7 +41,7 @@ export async function listHostnameWarnings(
     const isPredecessor = (task: Task): boolean =>
       (before ? [spec.name] : removed).includes(task.service_name) && sharesData(task, spec);
     const predecessors = tasks.filter(isPredecessor);
-    const { names, areDerived } = findSlotHostnames(predecessors);
+    const names = listSlotHostnames(predecessors).map(({ hostname }) => hostname);
     const remedy = names.length === 1 ? adviseKeeping(names.join()) : undefined;
     if (before && getHostname(before) !== getHostname(spec)) {
       const present = getHostname(before) || names.join();
@@ -62,8 +50,8 @@ export async function listHostnameWarnings(
       return describeRisk(spec, 'with this update', advice ?? 'Leave the hostname unset to keep its present data');
     }
     const isKept = isStable && getsDefaultHostname(spec);
-    if (isKept && (before ? areDerived : names.length === 0)) return [];
-    const lossOfName = before ? 'if the service is removed or restored' : "with the service's name";
+    if (isKept && (before ? !hasInheritedHostname(predecessors) : names.length === 0)) return [];
+    const lossOfName = before ? 'if the service is removed' : "with the service's name";
     return describeRisk(
       spec,
       isKept ? lossOfName : 'with each new task',
@@ -72,10 +60,15 @@ export async function listHostnameWarnings(
   });
 }
 
-/** A restore creates the service anew, so it inherits no name. `tasks` are those of the service that it replaces. */
-export function listRestoredHostnameWarnings(spec: ServiceSpec, tasks: readonly Task[], isCopy: boolean): string[] {
+/** Sets of earlier versions have no host names. `tasks` are those of the service that the restore replaces. */
+export function listRestoredHostnameWarnings(
+  { spec, restored_hostnames }: Pick<Service, 'spec' | 'restored_hostnames'>,
+  tasks: readonly Task[],
+  isCopy: boolean,
+): string[] {
   if (!keepsDataUnderHostname(spec) || getHostname(spec) !== '') return [];
-  if (!isCopy && findSlotHostnames(tasks).areDerived) return [];
+  const losesInheritedName = hasInheritedHostname(tasks) && Object.keys(restored_hostnames).length === 0;
+  if (!isCopy && !losesInheritedName) return [];
   const remedy = 'Afterwards, set its hostname to the NAME of its folder mnesia/rabbit@NAME';
   return [describeRisk(spec, isCopy ? 'in a copy' : 'with the restore', remedy)];
 }

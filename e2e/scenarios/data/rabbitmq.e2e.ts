@@ -1,7 +1,6 @@
 // Tier: rest
 /** RabbitMQ keeps its queues in a folder that is named after its host. */
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { loadImage } from '../../images/load.js';
@@ -12,6 +11,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
+import { Vault } from '../sets/vault.js';
 
 const STOMP_PORT = 61613;
 const STACK = {
@@ -24,7 +24,8 @@ const STACK = {
       healthcheck: { test: `netstat -ltn | grep -q :${STOMP_PORT}`, interval: '2s', start_period: '10m' },
     },
   },
-  volumes: { data: { 'x-backup': { to: 'vault', method: 'stop' } } },
+  volumes: { data: {} },
+  'x-backup': { to: 'vault', schedule: '@never' },
 };
 
 test('RabbitMQ without a hostname keeps a durable message', async (t) => {
@@ -34,8 +35,7 @@ test('RabbitMQ without a hostname keeps a durable message', async (t) => {
   const { lab } = cluster;
   const [write, chapter] = [folder(t), chapters(t)];
   for (const image of images) await loadImage(lab, image);
-  const password = write('password', 'a long password');
-  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  await new Vault(t).addTo(cluster, ['shop_data', '_stack.shop']);
 
   const deploy = (): Promise<string> =>
     cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', write('mq.yml', JSON.stringify(STACK)), 'shop');
@@ -81,4 +81,8 @@ test('RabbitMQ without a hostname keeps a durable message', async (t) => {
     await cluster.swarm('update', '--defaults', 'latest');
   });
   await survives('a kill of a server from before the default', kill);
+  await survives('a restore of that server', async () => {
+    await cluster.swarm('stack', 'backup', 'shop');
+    await cluster.swarm('stack', 'restore', '--yes', 'shop');
+  });
 });

@@ -54,7 +54,8 @@ export function buildServiceCreation(
   storeAtTime: StoreMoment,
   id: string,
   spec: ServiceSpec,
-  options: RestoreOptions & Pick<ChangeOrigin, 'former'> & { isStopped?: boolean },
+  options: RestoreOptions &
+    Pick<ChangeOrigin, 'former'> & { isStopped?: boolean; restoredHostnames?: Service['restored_hostnames'] },
 ): StoreChange[] {
   const { view } = storeAtTime;
   checkCapabilityNames(spec.task_template.container_spec);
@@ -66,6 +67,7 @@ export function buildServiceCreation(
     stopped,
     spec: withStoredIds(view, spec),
     run_skipped: options.skipsRun ?? false,
+    restored_hostnames: options.restoredHostnames ?? {},
   };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update, and
   // show the reason of this second error.

@@ -10,7 +10,7 @@ import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { deriveHostname, findLastHostname, getsDefaultHostname } from '../../../model/task/hostname.js';
+import { deriveHostname, findLastHostname, getSlotKey, getsDefaultHostname } from '../../../model/task/hostname.js';
 import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
@@ -221,7 +221,7 @@ export function createTask(
 /** A slot keeps the name that it has, even a container's id from before the default, since its data may be under it. */
 function chooseDefaultHostname(
   view: StoreView,
-  { id, spec }: Service,
+  { id, spec, restored_hostnames }: Service,
   { slot = 0, node_id = '' }: Partial<Pick<Task, 'slot' | 'node_id'>>,
 ): string {
   const cluster = view.cluster();
@@ -229,6 +229,7 @@ function chooseDefaultHostname(
   if (!isEnabled || !getsDefaultHostname(spec)) return '';
   return (
     findLastHostname(listSlotTasks(view, { service_id: id, slot, node_id })) ??
+    restored_hostnames[getSlotKey({ slot, node_id })] ??
     deriveHostname({ service_name: spec.name, slot, node_id })
   );
 }

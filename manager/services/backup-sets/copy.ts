@@ -141,6 +141,8 @@ class ManifestCopier {
     return {
       ...service,
       run_skipped: service.run_skipped || spec.schedule !== '',
+      // The original goes on under these names, perhaps in a network that both share.
+      restored_hostnames: {},
       spec: {
         ...this.#copySpec(spec),
         task_template: this.#copyTask(spec),

@@ -110,9 +110,9 @@ export function planStackRestore(
       (name) =>
         `the image ${name} is in use, and stays as it is. If its tag has moved since the backup, the newer image runs on the restored data`,
     ),
-    ...services.flatMap(({ spec }) => {
-      const tasks = view.tasks.byService(view.services.byName(spec.name)?.id ?? '');
-      return listRestoredHostnameWarnings(spec, [...tasks], isCopy);
+    ...services.flatMap((service) => {
+      const tasks = view.tasks.byService(view.services.byName(service.spec.name)?.id ?? '');
+      return listRestoredHostnameWarnings(service, [...tasks], isCopy);
     }),
     ...describeMissingContents(manifest),
   );

@@ -15,6 +15,7 @@ import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
+import { makeService } from '../../../proto/objects.js';
 import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
@@ -270,8 +271,9 @@ function createRestoreDeploy(
   };
   const { changes, requested } = acceptDeploy(storeAndTime, request, { author });
   const steps = requested.steps.map((step) => {
-    const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
-    return { ...step, run_skipped, stopped, dependents: [] };
+    const { run_skipped, stopped, restored_hostnames } =
+      services.find(({ spec }) => spec.name === step.service) ?? makeService({});
+    return { ...step, run_skipped, stopped, restored_hostnames, dependents: [] };
   });
   // Removals come first and stopped services last, since a new service is created stopped if all other services in its
   // stack are stopped.

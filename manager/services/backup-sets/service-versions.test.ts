@@ -117,6 +117,25 @@ test('of the services that a failed release has added, the set has only those th
   );
 });
 
+test('in a new swarm, a restored task has the host name under which its data was written', async () => {
+  const takeDefaults = ({ cluster: c }: SetWorld): Promise<void> => {
+    const cluster = c.view.cluster()!;
+    const object = { ...cluster, spec: { ...cluster.spec, defaults: '0.23' } };
+    return c.change({ action: 'update', kind: 'cluster', object });
+  };
+  const old = await release([service('web:1', WITH_DATA)]);
+  const { status, default_hostname } = old.cluster.task('shop_web');
+  assert.equal(default_hostname, '');
+  await takeDefaults(old);
+  assert.match(await old.backUp(), /^succeeded/);
+  const { world } = await openCluster('new');
+  await takeDefaults(world);
+  for (const [name, snapshots] of old.nodes.repositories) world.nodes.repositories.set(name, snapshots);
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  assert.equal(world.cluster.task('shop_web').default_hostname, status.container_status!.container_id.slice(0, 12));
+});
+
 test('while canaries wait, the set has the stable version', async () => {
   const canary = { canary: { tasks: 1 } };
   const world = await release([service('web:1', canary)], [service('web:2', canary)]);

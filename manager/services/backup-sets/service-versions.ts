@@ -8,6 +8,7 @@
  * restore. Pure.
  */
 import { assessJob } from '../../../model/convergence/job.js';
+import { HOSTNAMES_LEVEL } from '../../../model/features/table.js';
 import { findFolderMount, withFolderVersions } from '../../../model/project/mounts.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
 import {
@@ -20,6 +21,7 @@ import { getServedRoutes } from '../../../model/route/hosts.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { isJob, isOneOffJob } from '../../../model/service/mode.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
+import { listSlotHostnames } from '../../../model/task/hostname.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
@@ -80,13 +82,23 @@ export function chooseSetServices(view: StoreView, stack: string, volumes: reado
     .map((choice) => {
       const service = buildService(context, choice);
       const depends_on = service.spec.depends_on.filter((dependency) => !omitted.includes(dependency.service));
-      return { ...service, spec: withFolderVersions({ ...service.spec, depends_on }, folders) };
+      const spec = withFolderVersions({ ...service.spec, depends_on }, folders);
+      return { ...service, spec, restored_hostnames: collectInheritedHostnames(view, choice.service) };
     });
   const differsFromCurrent = choices.some(({ kind }) => kind === 'earlier' || kind === 'omitted');
   return {
     services,
     revision: (differsFromCurrent && isUnfinished && released) || last,
     warnings: choices.flatMap(describeChoice),
+  };
+}
+
+function collectInheritedHostnames(view: StoreView, service: Service): Service['restored_hostnames'] {
+  if (getClusterLevel(view) < HOSTNAMES_LEVEL) return {};
+  const inherited = listSlotHostnames([...view.tasks.byService(service.id)]).filter(({ isInherited }) => isInherited);
+  return {
+    ...service.restored_hostnames,
+    ...Object.fromEntries(inherited.map(({ slotKey, hostname }) => [slotKey, hostname])),
   };
 }
 

@@ -42,6 +42,7 @@ export function buildRevisionContent(
     port_givers: [],
     run_skipped: false,
     stopped: false,
+    restored_hostnames: {},
   };
   const removals = removed.map(({ id, spec }, index): RevisionStep => {
     const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);

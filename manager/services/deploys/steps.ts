@@ -164,6 +164,7 @@ function planServiceWrites(
       ...restoreOptions,
       former: findFormerName(view, spec, { specs: revision.services, remove_services }),
       isStopped: step.stopped,
+      restoredHostnames: step.restored_hostnames,
     });
   }
   if (revision.cause === 'rolled_back') {

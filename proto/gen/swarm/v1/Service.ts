@@ -42,6 +42,7 @@ export interface ServiceInput {
   'pulled_images'?: (_swarm_v1_PulledImageInput)[];
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
+  'restored_hostnames'?: ({[key: string]: string});
 }
 
 export interface Service {
@@ -71,4 +72,5 @@ export interface Service {
   'pulled_images': (_swarm_v1_PulledImage)[];
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
+  'restored_hostnames': ({[key: string]: string});
 }

@@ -110,6 +110,7 @@ export interface _swarm_v1_StackRevision_StepInput {
   'forces'?: (boolean);
   'run_skipped'?: (boolean);
   'stopped'?: (boolean);
+  'restored_hostnames'?: ({[key: string]: string});
 }
 
 export interface _swarm_v1_StackRevision_Step {
@@ -123,6 +124,7 @@ export interface _swarm_v1_StackRevision_Step {
   'forces': (boolean);
   'run_skipped': (boolean);
   'stopped': (boolean);
+  'restored_hostnames': ({[key: string]: string});
 }
 
 export interface StackRevisionInput {
