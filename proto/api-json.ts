@@ -94,6 +94,8 @@ const OMITTED_AT_ZERO = new Set([
   'alert_delay',
   'defaults',
   'max_pause',
+  'max_freeze',
+  'method',
   'not_ready',
   'extension',
   'from_label',
@@ -105,8 +107,8 @@ const OMITTED_AT_ZERO = new Set([
   'retry',
   'oom_kills',
 ]);
-/** What counts as zero. The two strings are the default values of enumerations. */
-const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
+/** What counts as zero. The strings are the default values of enumerations. */
+const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit', 'unset'];
 
 /**
  * Names of internal protobuf fields, from any message, which only our own code reads. Users see the status messages

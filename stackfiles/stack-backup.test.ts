@@ -17,7 +17,9 @@ const DEFAULTS = {
   target: 'vault',
   schedule: '@daily',
   keep: null,
+  method: 'unset',
   max_pause: 0,
+  max_freeze: 0,
   timeout: 0,
   test_schedule: '',
   excluded: [],
@@ -29,13 +31,15 @@ test('the key reaches every service and job, and `stack config` prints the same 
   assert.deepEqual([serviceSpec(loaded, 'db').volumes, loaded.warnings], [[], []]);
 
   const all = 'to: vault, schedule: "@never", keep: {last: 2}, max_pause: 5s, timeout: 1m, test_schedule: "@weekly"';
-  const text = `x-backup: {${all}}\n${stack('x-backup: false')}`;
+  const text = `x-backup: {${all}, method: freeze, max_freeze: 3s}\n${stack('x-backup: false')}`;
   const keep = makeBackupRetention({ last: 2 });
   const expected = {
     target: 'vault',
     schedule: '',
     keep,
+    method: 'freeze',
     max_pause: 5e9,
+    max_freeze: 3e9,
     timeout: 60e9,
     test_schedule: '@weekly',
     excluded: ['st_data'],
@@ -94,7 +98,7 @@ test('what looks like backups and makes none gets a message', () => {
     ['x-backup: {schedule: "@daily"}', /"to" must name a target/],
     ['x-backup: {target: vault}', /"to" must name a target/],
     ['x-backup: {to: "s3://bucket"}', /"to" must name a target/],
-    ['x-backup: {to: vault, method: stop}', /only a volume has a "method"/],
+    ['x-backup: {to: vault, method: stop}', /only a volume has this "method"/],
     ['x-backup: {to: vault, retention: 7}', /no key "retention"/],
     ['x-backup: &b {to: vault}', /remove the anchor/],
     ['x-backups: {to: vault}', /write "x-backup"/],

@@ -66,6 +66,7 @@ function formatBackupPolicy(backup: BackupPolicy, isInStackBackup: boolean): str
     Before: formatCommand(backup.before),
     After: formatCommand(backup.after),
     'Max Pause': max_pause > 0 ? formatDuration(max_pause) : '',
+    'Max Freeze': backup.max_freeze > 0 ? formatDuration(backup.max_freeze) : '',
     'Max Log Size': backup.max_log_size > 0 ? formatSize(backup.max_log_size) : '',
     Timeout: timeout > 0 ? formatDuration(timeout) : '',
     'Test Times': backup.test_schedule,

@@ -10,6 +10,11 @@ export const backupRunLimits = {
    * a second, incremental pass over some gigabytes.
    */
   backup_pause_default_ms: 2 * 60_000,
+  /** Default of `max_freeze`. Enough to copy a gigabyte, and shorter than the usual timeouts of clients. */
+  freeze_default_ms: 2_000,
+  /** The range of `max_freeze`. A shorter freeze cannot copy anything, and a longer one is an outage. */
+  freeze_min_ms: 100,
+  freeze_max_ms: 10_000,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
   /**

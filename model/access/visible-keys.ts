@@ -29,9 +29,9 @@ const VISIBLE_KEYS = [
   '(secrets|configs|stored).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',
-  'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
+  'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_freeze|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   'volumes.*.x-backup.(same_dump|load_offline)',
-  'x-backup.(to|schedule|test_schedule|max_pause|timeout|excluded)', 'x-backup.keep.*',
+  'x-backup.(to|schedule|test_schedule|method|max_pause|max_freeze|timeout|excluded)', 'x-backup.keep.*',
   // Deployment settings
   'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-quorum|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',

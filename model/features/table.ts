@@ -224,6 +224,14 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
   { name: 'the host names of restored services', level: 22, indicators: ['Service.restored_hostnames'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
+  {
+    name: 'the backup method freeze',
+    level: 22,
+    indicators: [
+      ...['BackupPolicy.method=freeze', 'BackupPolicy.max_freeze'],
+      ...['StackBackupPolicy.method', 'StackBackupPolicy.max_freeze'],
+    ],
+  },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */

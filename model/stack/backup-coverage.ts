@@ -12,17 +12,14 @@ import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { isCacheVolume } from '../volume/anonymous.js';
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
-import { ADD_STACK_BACKUP_ADVICE, isCoveredByStackBackup } from './backup.js';
+import { ADD_STACK_BACKUP_ADVICE, getInheritedMethod, isCoveredByStackBackup } from './backup.js';
 
 /** A volume or folder that a stack writes to. */
 export interface StackDataLocation {
   stack: string;
   /** The name of a volume, or the path of a folder. */
   name: string;
-  /**
-   * The backup method. Data that is backed up with its whole stack has the method `stop`, which briefly stops the
-   * tasks. Undefined if the data is not backed up.
-   */
+  /** Undefined if the data is not backed up. */
   method?: string | undefined;
   /** Why `x-backup` cannot cover the data. */
   obstacle?: 'host folder' | 'bind volume' | 'volume driver' | 'named by node or task';
@@ -42,7 +39,9 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
   );
   const methods = new Map([
     ...dataMounts.flatMap(({ spec, mount: { source } }) =>
-      isCoveredByStackBackup(spec, source) ? [[source, 'stop'] as const] : [],
+      spec.stack_backup && isCoveredByStackBackup(spec, source)
+        ? [[source, getInheritedMethod(spec.stack_backup)] as const]
+        : [],
     ),
     ...specs
       .flatMap((spec) => spec.volumes)

@@ -12,6 +12,7 @@ import type {
   StackBackupPolicy,
   VolumePolicy,
 } from '../../proto/types.js';
+import type { BackupMethodName } from '../volume/methods/method.js';
 
 /**
  * The default retention of backup sets. It is shorter than that of a volume's own backups, since a database's WAL must
@@ -37,14 +38,15 @@ export const findStackBackupPolicy = (services: Iterable<Service>): StackBackupP
 export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
   policy !== null && !policy.excluded.includes(source);
 
-/**
- * Returns the backup policy for a covered volume without a policy of its own. Its backup method is `stop`: the tasks
- * are stopped briefly, for at most `max_pause`, while the files are read. It has no schedule, since the stack's
- * schedule applies.
- */
+/** Returns the method of the covered volumes that have no policy of their own. */
+export const getInheritedMethod = ({ method }: Pick<StackBackupPolicy, 'method'>): BackupMethodName =>
+  method === 'unset' ? 'stop' : method;
+
+/** Returns the policy of a covered volume that has none of its own. It has no schedule, since the stack's applies. */
 export function buildInheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
-  const { target, max_pause, timeout } = policy;
-  return makeBackupPolicy({ method: 'stop', target, keep: getBackupSetRetention(policy), max_pause, timeout, service });
+  const { target, max_pause, max_freeze, timeout } = policy;
+  const [method, keep] = [getInheritedMethod(policy), getBackupSetRetention(policy)];
+  return makeBackupPolicy({ method, target, keep, max_pause, max_freeze, timeout, service });
 }
 
 /** Returns the service's policy for the volume with this mount source, including backups inherited from the stack. */

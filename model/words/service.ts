@@ -144,13 +144,16 @@ const dependencyFormat = message<ServiceDependency>({
 const backupFormat = message<BackupPolicy>({
   target: at('to'),
   max_pause: at('max_pause', duration),
+  max_freeze: at('max_freeze', duration),
   max_log_size: at('max_log_size', size),
   timeout: at('timeout', duration),
 });
 const stackBackupFormat = message<StackBackupPolicy>({
   target: at('to'),
   schedule: at('schedule', (times) => always(times || '@never')),
+  method: at('method', withDefault('unset', enumValue)),
   max_pause: at('max_pause', duration),
+  max_freeze: at('max_freeze', duration),
   timeout: at('timeout', duration),
 });
 const volumePolicyFormat = message<VolumePolicy>({

@@ -4,7 +4,7 @@
  *
  * A volume can have its own `x-backup` with a backup method, or `false` to be left out. PostgreSQL's data volumes get
  * the method `postgres` here, which makes base backups and archives the WAL. Other volumes get no method in this file.
- * The managers later back them up with the method `stop`, which pauses their tasks.
+ * The managers later back them up with the stack's method.
  */
 import { getBackupSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
@@ -25,12 +25,15 @@ export function convertStackBackup(
 ): StackBackupPolicyInput | null {
   if (!project.backup) return null;
   const { to = '', schedule = '@daily', test_schedule = '', keep = null, max_pause = 0, timeout = 0 } = project.backup;
+  const { method = 'unset', max_freeze = 0 } = project.backup;
   const optedOut = listVolumeKeys(service).filter((key) => project.volumes[key]?.['x-backup'] === false);
   return {
     target: to,
     schedule: normalizeSchedule(schedule),
     keep,
+    method,
     max_pause,
+    max_freeze,
     timeout,
     test_schedule: normalizeSchedule(test_schedule),
     excluded: [...new Set(optedOut.map((key) => getClusterVolumeName(key, project, stack)))].sort(),

@@ -81,7 +81,7 @@ export function explainUntrackedVolume({ name = '', driver = 'local', driver_opt
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
   const { defaults } = getBackupMethod(backup);
   const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;
-  const { max_pause = 0, max_log_size = 0, timeout = 0, test_schedule = '', test_query = '' } = backup;
+  const { max_pause = 0, max_freeze = 0, max_log_size = 0, timeout = 0, test_schedule = '', test_query = '' } = backup;
   return {
     target: to,
     schedule,
@@ -96,6 +96,7 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
     before: toArgv(backup.before),
     after: toArgv(backup.after),
     max_pause,
+    max_freeze,
     max_log_size,
     timeout,
     test_schedule,

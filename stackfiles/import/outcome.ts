@@ -5,6 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
+import { getInheritedMethod } from '../../model/stack/backup.js';
 import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
 import { describeDecisions } from '../../model/variables/deciding-values.js';
 import { fillPlaceholders, listPayloadVariables } from '../../model/variables/placeholders.js';
@@ -137,13 +138,12 @@ function tryTemplate<Value>(original: Value, expand: () => Value): Value {
 /**
  * Returns the settings that differ. `x-backup` is a volume's backup configuration, and its `method` says how the data
  * is saved. A changed method changes most other keys of `x-backup`. Only the method is reported, since the rest would
- * hide it. If the whole stack is backed up (`stack_backup`), a volume without a method gets `stop`, which stops its
- * tasks during the backup.
+ * hide it. If the whole stack is backed up (`stack_backup`), a volume without a method gets the stack's.
  */
 function compareSettings(old: ServiceSpec, next: ServiceSpec): SettingDifference[] {
   const differences = diffServiceSpecs(old, next);
   const methods = differences.filter(({ key }) => key.endsWith('.x-backup.method'));
-  const defaultMethod = next.stack_backup ? 'stop' : null;
+  const defaultMethod = next.stack_backup && getInheritedMethod(next.stack_backup);
   return [
     ...methods.map((item) => ({ ...item, new: item.new ?? defaultMethod })),
     ...differences.filter(({ key }) => !methods.some((item) => key.startsWith(item.key.replace(/method$/, '')))),

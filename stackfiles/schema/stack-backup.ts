@@ -1,8 +1,7 @@
 /**
  * The schema of the top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target (the
  * storage), and a backup set is one backup of the whole stack. The target's recovery key encrypts the secrets in a set.
- * Project folders are local folders that a deploy uploads into volumes. Only a volume's policy has a `method`, which
- * says how its data is read.
+ * Project folders are local folders that a deploy uploads into volumes.
  *
  * Some stack files use `x-backup` for something else, such as a YAML template for their volumes' policies. Such a value
  * is treated like any unknown `x-` key, with a warning if the user may expect backups from it.
@@ -11,7 +10,7 @@ import { findNearestWords } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';
 import { duration, schedule } from './deploy.js';
 import { anything, either, type FieldForm } from './form.js';
-import { findChild, field, isYes, reportMissing, record, text, withZero, type ReadFunction } from './read.js';
+import { findChild, field, isYes, oneOf, reportMissing, record, text, withZero, type ReadFunction } from './read.js';
 import { retention, NEEDS_TARGET } from './volume-policy.js';
 
 const policyKeys = record({
@@ -21,7 +20,9 @@ const policyKeys = record({
     withZero(retention),
     'Which sets stay. A set stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4}`.',
   ),
-  max_pause: field(duration, 'The longest time for which the tasks that write to volumes are stopped. Default: 2m.'),
+  method: field(oneOf('freeze'), 'For volumes without their own method. Default: `stop`.'),
+  max_pause: field(duration, 'The longest stop of the writers. Default: 2m.'),
+  max_freeze: field(duration, 'The longest freeze, up to 10s. Default: 2s.'),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
   test_schedule: field(schedule, 'When the last set is restored as a copy, to test it. Default: only on request.'),
 });
@@ -30,7 +31,7 @@ export type StackBackupConfig = NonNullable<ReturnType<typeof policyKeys>>;
 export const stackBackupField: FieldForm = {
   form: either(policyKeys.form, anything),
   description:
-    'Backs up the whole stack: its volumes, project folders, services, secrets and built images. With a YAML anchor or with `method`, it is only a template for volumes.',
+    'Backs up the whole stack: its volumes, project folders, services, secrets and built images. With a YAML anchor, or with another method than `freeze`, it is only a template for volumes.',
 };
 
 export const stackBackup: ReadFunction<StackBackupConfig> = (node, context) => {
@@ -52,13 +53,19 @@ export function explainNotStackPolicy(node: StackNode): string | undefined {
   if (node.kind !== 'map') return undefined;
   const target = findChild(node, 'to');
   const unrelatedKey = [...node.entries.keys()].find(isUnrelatedKey);
-  if (node.entries.has('method'))
-    return 'only a volume has a "method". To back up the whole stack, write it without "method" and without an anchor';
+  if (hasVolumeMethod(node))
+    return 'only a volume has this "method". To back up the whole stack, write it with "method: freeze" or without "method", and without an anchor';
   if (!target) return unrelatedKey === undefined && !node.isAnchored ? NEEDS_TARGET : undefined;
   if (node.isAnchored) return 'its anchor makes it a template. To back up the whole stack, remove the anchor';
   if (unrelatedKey !== undefined) return `the backups of a stack have no key "${unrelatedKey}"`;
   const isAddress = target.kind === 'scalar' && /^[^$]*[/:@]/.test(String(target.value));
   return isAddress ? NEEDS_TARGET : undefined;
+}
+
+/** Templates for volumes name the other methods, and must not begin to back up their stacks. */
+function hasVolumeMethod(node: StackNode): boolean {
+  const method = findChild(node, 'method');
+  return method !== undefined && !(method.kind === 'scalar' && method.value === 'freeze');
 }
 
 /**

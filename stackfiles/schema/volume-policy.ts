@@ -97,11 +97,8 @@ const backupKeys = record({
     withZero(retention),
     'Which backups stay. A backup stays if any of these keys keeps it. Default: as the top-level `x-backup`. Without that, `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
   ),
-  method: field(
-    method,
-    'Whether the tasks stop for a short second pass, the output of `dump` is stored, the files are read while they change, or PostgreSQL is stored with its WAL. It must be given.',
-  ),
-  service: field(text, 'The service in whose task the commands run. Needed if several services mount the volume.'),
+  method: field(method, 'How the data is read. It must be given.'),
+  service: field(text, 'Whose task runs the commands. Needed if several services mount the volume.'),
   dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
   load: field(
     shellCommand,
@@ -113,18 +110,19 @@ const backupKeys = record({
   ),
   same_dump: field(
     flag,
-    'For the method `dump`: the dump of one member has all data of a clustered store, so a backup set restores every member from the same dump.',
+    "For the method `dump`: a backup set restores all members of a clustered store from one member's dump.",
   ),
   ready: field(shellCommand, 'Ends with 0 when that container can take `load`. Default: the health check.'),
   before: field(shellCommand, 'Runs before each backup. If it fails, so does the backup.'),
   after: field(shellCommand, 'Runs after each backup, also after one that has failed.'),
-  max_pause: field(duration, 'For the method `stop`: the longest time for which the tasks are stopped. Default: 2m.'),
+  max_pause: field(duration, 'For the method `stop`: the longest stop. Default: 2m.'),
+  max_freeze: field(duration, 'For the method `freeze`: the longest freeze, up to 10s. Default: 2s.'),
   max_log_size: field(
     bytes,
     'For the method `postgres`: how much WAL may wait for the target, on the node of the database and on that of the WAL receiver. Default: 4G, or a quarter of the free disk.',
   ),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
-  test_schedule: field(schedule, 'When a restore of the last backup is tested. Default: only on request.'),
+  test_schedule: field(schedule, 'When a restore is tested. Default: only on request.'),
   test_query: field(
     text,
     'For the method `postgres`: SQL that each test runs in the restored database. It fails on an error, or if it returns no row, false, 0 or null.',

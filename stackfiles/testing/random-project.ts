@@ -83,6 +83,7 @@ const SIBLINGS: readonly (readonly [RegExp, Record<string, Tree>])[] = [
   [/x-autoscale\.\w+$/, { min: '1', max: '2', cpu: '50%' }],
   [/^volumes.*x-backup\.(\w*dump|load\w*|ready)$/, { method: 'dump', dump: 'save', load: 'load', ready: 'check' }],
   [/^volumes.*x-backup\.(max_log_size|test_query)$/, { method: 'postgres' }],
+  [/x-backup\.max_freeze$/, { method: 'freeze' }],
   [/^volumes.*x-backup\.\w+$/, { method: 'stop' }],
   [/secrets\.\[\]\.\w+$/, { source: 'key' }],
   [/configs\.\[\]\.\w+$/, { source: 'ini' }],

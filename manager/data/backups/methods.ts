@@ -31,6 +31,7 @@ const DUMP_DRIVER: BackupMethodDriver = {
 
 const DRIVERS: Record<BackupMethodName, BackupMethodDriver> = {
   stop: FILES_DRIVER,
+  freeze: FILES_DRIVER,
   live: FILES_DRIVER,
   dump: DUMP_DRIVER,
   postgres: POSTGRES_DRIVER,

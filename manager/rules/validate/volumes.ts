@@ -11,6 +11,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import { buildInheritedPolicy, isCoveredByStackBackup, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import { findMaxFreezeProblem } from '../../../model/volume/methods/freeze.js';
 import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
 import {
   listMethodCommands,
@@ -43,7 +44,9 @@ function findStackBackupProblem({ name, labels }: ServiceSpec, policy: StackBack
   if (!labels[STACK_LABEL]) return 'the service belongs to no stack';
   checkNotNegative('max_pause', max_pause);
   checkNotNegative('timeout', timeout);
-  return findSettingsProblem({ ...buildInheritedPolicy(policy, name), schedule, test_schedule });
+  if (!['unset', 'freeze'].includes(policy.method)) return 'the method of a whole stack can only be "freeze"';
+  const inherited = { ...buildInheritedPolicy(policy, name), schedule, test_schedule };
+  return findSettingsProblem(inherited) ?? findMethodKeysProblem(inherited) ?? findMaxFreezeProblem(inherited);
 }
 
 export function checkBackupTargets(view: StoreView, { volumes, stack_backup: stackBackup }: ServiceSpec): void {
@@ -89,7 +92,12 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
   checkNotNegative('max_pause', backup.max_pause);
   checkNotNegative('timeout', backup.timeout);
   checkNotNegative('max_log_size', backup.max_log_size);
-  return findSettingsProblem(backup) ?? findMethodKeysProblem(backup) ?? findCommandsProblem(spec, backup);
+  return (
+    findSettingsProblem(backup) ??
+    findMethodKeysProblem(backup) ??
+    findMaxFreezeProblem(backup) ??
+    findCommandsProblem(spec, backup)
+  );
 }
 
 function findSettingsProblem({

@@ -7,7 +7,14 @@ import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 export type BackupMethodName = Exclude<BackupPolicy['method'], 'unset'>;
 
 /** The keys of `x-backup` that only one method has. */
-export type MethodSpecificKey = 'dump' | 'load' | 'same_dump' | 'load_offline' | 'max_log_size' | 'test_query';
+export type MethodSpecificKey =
+  | 'dump'
+  | 'load'
+  | 'same_dump'
+  | 'load_offline'
+  | 'max_log_size'
+  | 'test_query'
+  | 'max_freeze';
 
 export interface BackupMethod {
   /** A phrase that follows the method's name, in the sentence that explains all methods. */

@@ -1,17 +1,14 @@
-/**
- * The table of all backup methods: the ways to read a volume's data for a backup. `stop` stops the volume's tasks
- * meanwhile, `dump` stores the output of a command, `live` reads the files while the tasks run, and `postgres` makes
- * base backups and archives the WAL. Users choose one in a volume's `x-backup` section of a stack file. "Keys" are the
- * YAML keys of that section, and a `BackupPolicy` is their stored form.
- */
+/** The table of all backup methods. Keys are those of a volume's `x-backup` in a stack file. */
 import type { BackupPolicy } from '../../../proto/types.js';
 import { dumpMethod } from './dump.js';
 import { liveMethod, stopMethod } from './files.js';
+import { freezeMethod } from './freeze.js';
 import type { BackupMethod, BackupMethodName, MethodSpecificKey } from './method.js';
 import { postgresMethod } from './postgres.js';
 
 const METHODS: Record<BackupMethodName, BackupMethod> = {
   stop: stopMethod,
+  freeze: freezeMethod,
   dump: dumpMethod,
   live: liveMethod,
   postgres: postgresMethod,

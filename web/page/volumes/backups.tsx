@@ -20,6 +20,7 @@ import { RestoreTestStatus } from './operations.js';
 const METHOD_DESCRIPTIONS = {
   unset: '',
   stop: 'Files are copied, then the tasks stop briefly for a second pass.',
+  freeze: 'The tasks are frozen for a moment, while a private copy is updated.',
   dump: 'The output of a command is stored.',
   live: 'The files are read while they change.',
   postgres: 'A PostgreSQL base backup, with WAL archiving.',

@@ -11,6 +11,7 @@ export const _swarm_v1_BackupPolicy_Method = {
   dump: 'dump',
   live: 'live',
   postgres: 'postgres',
+  freeze: 'freeze',
 } as const;
 
 export type _swarm_v1_BackupPolicy_MethodInput =
@@ -24,6 +25,8 @@ export type _swarm_v1_BackupPolicy_MethodInput =
   | 3
   | 'postgres'
   | 4
+  | 'freeze'
+  | 5
 
 export type _swarm_v1_BackupPolicy_Method = typeof _swarm_v1_BackupPolicy_Method[keyof typeof _swarm_v1_BackupPolicy_Method]
 
@@ -45,6 +48,7 @@ export interface BackupPolicyInput {
   'test_query'?: (string);
   'same_dump'?: (boolean);
   'load_offline'?: (boolean);
+  'max_freeze'?: (number | string | Long);
 }
 
 export interface BackupPolicy {
@@ -65,4 +69,5 @@ export interface BackupPolicy {
   'test_query': (string);
   'same_dump': (boolean);
   'load_offline': (boolean);
+  'max_freeze': (number);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/volume.proto
 
 import type { BackupRetentionInput as _swarm_v1_BackupRetentionInput, BackupRetention as _swarm_v1_BackupRetention } from '../../swarm/v1/BackupRetention.js';
+import type { _swarm_v1_BackupPolicy_MethodInput, _swarm_v1_BackupPolicy_Method } from '../../swarm/v1/BackupPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StackBackupPolicyInput {
@@ -11,6 +12,8 @@ export interface StackBackupPolicyInput {
   'timeout'?: (number | string | Long);
   'test_schedule'?: (string);
   'excluded'?: (string)[];
+  'method'?: (_swarm_v1_BackupPolicy_MethodInput);
+  'max_freeze'?: (number | string | Long);
 }
 
 export interface StackBackupPolicy {
@@ -21,4 +24,6 @@ export interface StackBackupPolicy {
   'timeout': (number);
   'test_schedule': (string);
   'excluded': (string)[];
+  'method': (_swarm_v1_BackupPolicy_Method);
+  'max_freeze': (number);
 }
