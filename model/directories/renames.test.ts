@@ -5,7 +5,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { MULTI_WRITER_LABEL } from '../labels.js';
-import { checkRenamesPruned, findRenames } from './renames.js';
+import { checkRenamesPruned, findRenames, matchSuccessor } from './renames.js';
 
 const DATA = '/var/lib/postgresql/data';
 
@@ -52,4 +52,12 @@ test('renames: the former service must go, unless it has no replicas or a label 
   });
   checkRenamesPruned([define('a', {}, { mode: { replicated: { replicas: 0 } } })], [define('b')]);
   checkRenamesPruned([define('a')], [define('b', {}, { labels: { [MULTI_WRITER_LABEL]: '/pg' } })]);
+});
+
+test('renames: a service with a new volume at a new path continues the one whose image and port it has', () => {
+  const published = { endpoint_spec: { ports: [{ published_port: 8000, target_port: 80 }] } };
+  const [former, moved] = [at('notes', '/data'), at('notes2', '/var/lib/notes')];
+  assert.equal(matchSuccessor(define('a', former, published), define('b', moved, published)), 'fact');
+  assert.equal(matchSuccessor(define('a', former), define('b', moved)), undefined);
+  assert.equal(matchSuccessor(define('a', former), define('b', at('db2', DATA))), 'guess');
 });

@@ -59,18 +59,20 @@ export function checkRenamesPruned(kept: readonly ServiceSpec[], deployed: reado
 }
 
 /**
- * Returns how certain it is that `to` continues `from` under another name, also if its data mount has got another source.
- * The same image and target alone are a guess, since two caches or workers may look alike.
+ * Returns how certain it is that `to` continues `from` under another name, also if its data mount has got another source
+ * or target. The same image and target alone are a guess, since two caches or workers may look alike.
  */
 export function matchSuccessor(from: ServiceSpec, to: ServiceSpec): 'fact' | 'guess' | undefined {
   const [former, added] = [toDataUser(from), toDataUser(to)];
   if (matchRename(former, added)) return 'fact';
-  const mount = added.dataMounts.find(({ target }) => former.dataMounts.some((old) => old.target === target));
-  if (!mount || !haveSameImage(former.workload.container, added.workload.container)) return undefined;
-  const isDatabase =
-    isDatabasePath(mount.target) || (mount.dataPath !== undefined && !added.workload.server?.kind.mayBeCache);
-  const takesVisitors = listAddresses(to).some((address) => listAddresses(from).includes(address));
-  return isDatabase || takesVisitors ? 'fact' : 'guess';
+  if (former.dataMounts.length === 0 || added.dataMounts.length === 0) return undefined;
+  if (!haveSameImage(former.workload.container, added.workload.container)) return undefined;
+  if (listAddresses(to).some((address) => listAddresses(from).includes(address))) return 'fact';
+  const isDatabase = ({ target, dataPath }: WorkloadMount): boolean =>
+    isDatabasePath(target) || (dataPath !== undefined && !added.workload.server?.kind.mayBeCache);
+  const sameTarget = added.dataMounts.find(({ target }) => former.dataMounts.some((old) => old.target === target));
+  if (sameTarget) return isDatabase(sameTarget) ? 'fact' : 'guess';
+  return added.dataMounts.some(isDatabase) ? 'guess' : undefined;
 }
 
 const listAddresses = (spec: ServiceSpec): string[] => [
