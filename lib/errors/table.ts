@@ -9,6 +9,7 @@ import { cliErrors } from './cli.js';
 import { controlErrors } from './control.js';
 import { dnsErrors } from './dns.js';
 import { engineErrors } from './engine.js';
+import { freezeErrors } from './freeze.js';
 import { generalErrors } from './general.js';
 import { hostErrors } from './hosts.js';
 import { logSearchErrors } from './log-keeping.js';
@@ -56,6 +57,7 @@ export const errorTable = mergeTables(
   backupRunErrors,
   apiErrors,
   resticErrors,
+  freezeErrors,
   moveErrors,
   volumeErrors,
   projectFileErrors,

@@ -14,6 +14,7 @@ import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
 import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
+import type { FreezeCalls } from './freeze.js';
 import type { HostFolderCalls } from './host-folders.js';
 import type { StagingCalls } from './staging.js';
 import type { StandbyCalls } from './standby.js';
@@ -33,6 +34,7 @@ export type NodeCallSchema = DiskCalls &
   StandbyCalls &
   TransferCalls &
   BackupCalls &
+  FreezeCalls &
   ArchiveCalls &
   HostPathCalls &
   HostFolderCalls &

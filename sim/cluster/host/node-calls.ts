@@ -32,6 +32,10 @@ function refuseDeletion(): never {
   throw swarmError('USAGE', { why: 'a simulated target keeps its backups' });
 }
 
+function refuseFreeze(): never {
+  throw swarmError('FREEZE_UNSUPPORTED', { name: 'of a simulated node', why: 'it has no freezer' });
+}
+
 export class NodeCalls {
   readonly servers: Servers;
   readonly vault: Vault;
@@ -63,6 +67,9 @@ export class NodeCalls {
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
       ...routeCalls,
+      'freeze-refresh': refuseFreeze,
+      'freeze-copy': refuseFreeze,
+      'freeze-clean': () => ({}),
     };
   }
 
