@@ -131,7 +131,7 @@ const io: Io = {
       import('../host/check-networks.js'),
       import('../host/view.js'),
     ]);
-    const view = createHostView(runHelper, engine);
+    const view = createHostView(runHelper, engine, io.clock);
     return (await Promise.all([checkHost(view, stateDir), checkNetworks(view)])).flat();
   },
   swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],

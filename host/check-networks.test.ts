@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { SystemClock } from '../lib/clock.js';
 import { checkNetworks } from './check-networks.js';
 import { findPackaging } from './distributions.js';
 import { runHelper } from './run-program.js';
@@ -24,7 +25,7 @@ async function check(t: TestContext, programs: Record<string, string>, { hasBrid
   t.after(() => rmSync(folder, { recursive: true }));
   for (const [name, script] of Object.entries(programs)) writeFileSync(join(folder, name), script, { mode: 0o755 });
   const findings = await checkNetworks({
-    ...createHostView(runHelper, ''),
+    ...createHostView(runHelper, '', new SystemClock()),
     packaging: findPackaging(ROCKY, new Set(['dnf'])),
     read: () => (hasBridgeFilter ? '1' : undefined),
     run: (program, args, input = '') =>

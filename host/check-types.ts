@@ -1,4 +1,5 @@
 /** The types of the host checks (`swarm check`): what they can read, and what they report. */
+import type { Clock } from '../lib/clock.js';
 import type { DistributionPackaging } from './distributions.js';
 
 export interface HostCheckFinding {
@@ -27,6 +28,7 @@ export interface NodejsInfo {
 /** What the checks can see of the host. */
 export interface HostView {
   node: NodejsInfo;
+  clock: Pick<Clock, 'now'>;
   /** Undefined for a distribution that we do not know. */
   packaging: DistributionPackaging | undefined;
   /** Runs a system program to completion. `code` is undefined if no program has that name. */

@@ -10,11 +10,10 @@ import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js'
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { buildSetKeyCommand } from '../lib/wireguard.js';
-import type { HostCheckFinding, HostView, NodejsInfo } from './check-types.js';
+import { checkNodejs } from './check-nodejs.js';
+import type { HostCheckFinding, HostView } from './check-types.js';
 import { adviseTool, type Tool } from './distributions.js';
 import { isPermissionError } from './network/trial.js';
-import { RECOMMENDED_NODEJS, isSupportedNodejs, OLDEST_NODEJS } from './nodejs-version.js';
-import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
 
 export type { HostView };
@@ -55,32 +54,8 @@ export async function checkHost(view: HostView, stateDir: string): Promise<HostC
     checkWireguard(view),
     checkClock(view),
   ]);
-  const runtimeFindings = [checkNodejs(view.node), ...(await checkSelinux(view))];
+  const runtimeFindings = [checkNodejs(view.node, view.clock.now()), ...(await checkSelinux(view))];
   return [...runtimeFindings, ...engine, ...otherFindings, checkMtu(view), checkDisk(view, 'state', stateDir)];
-}
-
-/**
- * Releases of Node.js without security fixes. Even-numbered releases get fixes for years, odd-numbered ones for months.
- * From Node.js 27 on, there is no such difference.
- */
-const END_OF_LIFE_RELEASES = [20, 21, 23, 25];
-
-export function checkNodejs({ version, path, hasSharedOpenssl }: NodejsInfo): HostCheckFinding {
-  const subject = 'node.js';
-  const found = `Node.js ${version}`;
-  /** `isOurRuntime` is true if this Node.js came with swarm-ts, and is not the host's own. */
-  const fix = isOurRuntime(path)
-    ? `name an archive of Node.js ${RECOMMENDED_NODEJS} in $SWARM_NODEJS when you upgrade swarm-ts`
-    : `install Node.js ${RECOMMENDED_NODEJS} for the whole system, then install swarm-ts again`;
-  if (!isSupportedNodejs(version))
-    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS.join('.')} is needed`, fix };
-  const major = parseInt(version);
-  if (!END_OF_LIFE_RELEASES.includes(major)) return { subject, level: 'good', found };
-  // A Linux distribution maintains its own build of Node.js (in /usr/bin, with the system's OpenSSL) after the Node.js
-  // project has stopped, as Debian 13 does with 20.
-  if (hasSharedOpenssl && path.startsWith('/usr/bin/'))
-    return { subject, level: 'good', found: `${found} of this distribution, which is in charge of its security fixes` };
-  return { subject, level: 'poor', found: `${found}, which no longer gets security fixes`, fix };
 }
 
 /** For checks that need root, and that some containers do not permit at all. */

@@ -1,5 +1,6 @@
 /** Implements the interface through which the host checks (`swarm check`) read this host. */
 import { existsSync, readFileSync } from 'node:fs';
+import type { Clock } from '../lib/clock.js';
 import { readFreeBytes, isReadOnly } from '../lib/disk.js';
 import { EngineClient } from '../engine/client.js';
 import type { runHelper } from './run-program.js';
@@ -11,8 +12,9 @@ const ENGINE_TIMEOUT_MS = 5_000;
 const PATH = 'PATH=/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 const NOT_FOUND = 127; // exit code of env(1)
 
-export function createHostView(runProgram: typeof runHelper, engineAddress: string): HostView {
+export function createHostView(runProgram: typeof runHelper, engineAddress: string, clock: Clock): HostView {
   return {
+    clock,
     node: {
       version: process.versions.node,
       path: process.execPath,

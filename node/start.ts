@@ -140,7 +140,7 @@ async function run(flags: Flags): Promise<void> {
     meter: new KernelMeter(clock),
     /** Checks the host, and returns the requirements that it does not meet. */
     findShortcomings: async () => {
-      const hostView = createHostView(runHelper, engine);
+      const hostView = createHostView(runHelper, engine, clock);
       const fetchFromEngine = async (path: string): Promise<unknown> => {
         await engineUnit?.guard();
         return hostView.fetchFromEngine(path);

@@ -15,7 +15,8 @@ import { TestRoot } from '../../proto/testing/rpc.js';
 import { runHelper } from '../../host/run-program.js';
 import { renderFindings } from '../render/findings.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
-import { checkHost, checkNodejs, isProblem, type HostView } from '../../host/check.js';
+import { checkHost, isProblem, type HostView } from '../../host/check.js';
+import { checkNodejs } from '../../host/check-nodejs.js';
 import { findPackaging } from '../../host/distributions.js';
 import { RECOMMENDED_NODEJS, canStartOnNodejs, isSupportedNodejs, OLDEST_NODEJS } from '../../host/nodejs-version.js';
 import { checkPeers, createNetworkProber, type NetworkProber } from './peers.js';
@@ -23,6 +24,7 @@ import { createHostView } from '../../host/view.js';
 
 const HANGS_MS = 300_000;
 const NODE = { version: '24.1.0', path: '/usr/bin/node', hasSharedOpenssl: false };
+const NOW = Date.parse('2027-01-01');
 const info = { ServerVersion: '28.5.2', DockerRootDir: '/images', Swarm: { LocalNodeState: 'inactive' } };
 
 /** A host that has everything a node needs, except for the changes in `more`. */
@@ -37,6 +39,7 @@ function host(more: Partial<HostView> & { info?: object; api?: string } = {}): H
   };
   return {
     node: NODE,
+    clock: { now: () => NOW },
     packaging: findPackaging('ID=debian', new Set(['apt'])),
     run: (program, args, input = '') => {
       if (program === 'unshare') return Promise.resolve({ code: 0, output: input }); // wg shows the key that it got
@@ -61,9 +64,9 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   const tried = ['18.20.0', '20.18.1', '20.19.0', '21.7.3', '22.1.0', '22.2.0', '23.0.0', '100.0.0'];
   assert.deepEqual(tried.filter(isSupportedNodejs), ['20.19.0', '22.2.0', '23.0.0', '100.0.0']);
   assert.deepEqual(['20.14.0', '20.15.0', '21.7.3'].filter(canStartOnNodejs), ['20.15.0']);
-  assert.equal(checkNodejs({ ...NODE, version: '20.18.1' }).found, 'Node.js 20.18.1, but 20.19 is needed');
+  assert.equal(checkNodejs({ ...NODE, version: '20.18.1' }, NOW).found, 'Node.js 20.18.1, but 20.19 is needed');
   const versions = ['20.19.0', '22.2.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
-    checkNodejs({ ...NODE, version }),
+    checkNodejs({ ...NODE, version }, NOW),
   );
   const levels = versions.map(({ level }) => level);
   assert.deepEqual(levels, ['poor', 'good', 'good', 'poor', 'good']);
@@ -76,11 +79,27 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   assert.equal(engines.node, `>=${OLDEST_NODEJS.join('.')}`);
 });
 
+test('check: a release line of Node.js passes until its last day, and the advice names no line that has ended', async () => {
+  const checkOn = async (time: string, version: string): Promise<string> => {
+    const [finding] = await checkHost(
+      host({ node: { ...NODE, version }, clock: { now: () => Date.parse(time) } }),
+      '/',
+    );
+    return [finding?.level, finding?.found, finding?.fix].filter(Boolean).join('; ');
+  };
+  assert.equal(await checkOn('2027-01-01', '22.2.0'), 'good; Node.js 22.2.0');
+  assert.match(await checkOn('2027-04-30T23:59Z', '22.2.0'), /^good; .* gets security fixes until 2027-04-30$/);
+  assert.match(await checkOn('2027-05-01', '22.2.0'), /^poor; .* no longer .*; install Node\.js 24 or 26 for/);
+  assert.match(await checkOn('2028-05-01', '24.1.0'), /^poor; .*; install Node\.js 26 for/);
+  assert.match(await checkOn('2029-05-01', '26.1.0'), /^poor; .*; install the latest LTS release/);
+  assert.equal(await checkOn('2040-01-01', '28.0.0'), 'good; Node.js 28.0.0');
+});
+
 test("check: a distribution's own Node.js passes, unless it is too old", () => {
   const debian = { version: '20.19.2', path: '/usr/bin/node', hasSharedOpenssl: true };
   const others = [{ version: '20.18.1' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
-  assert.equal(checkNodejs(debian).level, 'good');
-  for (const other of others) assert.equal(checkNodejs({ ...debian, ...other }).level, 'poor');
+  assert.equal(checkNodejs(debian, NOW).level, 'good');
+  for (const other of others) assert.equal(checkNodejs({ ...debian, ...other }, NOW).level, 'poor');
 });
 
 /** An enforcing host. `type`: that of its Node.js. `started`: the program of its unit, if it has one. */
@@ -435,7 +454,7 @@ test('check: the engine is queried over its socket, and a missing program has no
   const server = createServer((request, response) => response.end(JSON.stringify({ asked: request.url })));
   t.after(() => server.close());
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  const view = createHostView(() => Promise.resolve({ code: 127, output: '' }), `unix://${socket}`);
+  const view = createHostView(() => Promise.resolve({ code: 127, output: '' }), `unix://${socket}`, new SystemClock());
   assert.deepEqual(await view.fetchFromEngine('/info'), { asked: '/info' });
   assert.equal((await view.run('nft', [])).code, undefined);
   assert.ok(view.freeBytes('/no/such/folder') > 0);
