@@ -47,7 +47,6 @@ test('ufw: a port is open if a rule for it accepts somebody, or all is accepted 
   ])
     assert.equal(listBlocked(withUfw(...rules)), blocked, rules.join('\n'));
   assert.equal(listBlocked({ iptables: read('ufw').replace('INPUT DROP', 'INPUT ACCEPT') }), '');
-  assert.equal(listBlocked({ iptables: '-P INPUT DROP\n' }), '', 'we know no command for other firewalls');
 });
 
 for (const version of ['2.3', '2.5'])
@@ -97,4 +96,21 @@ test('the advice opens only what is blocked, and says if a rule is in the way', 
     adviseOnBlockedPorts({ firewall: 'ufw', zone: undefined, ports: [80], isDenied: true }),
     /^remove the rule that refuses TCP 80 .*"ufw status numbered".*"ufw allow 80\/tcp"/,
   );
+});
+
+test('plain iptables: rules that admit only SSH block both ports, until the advised rule is inserted', () => {
+  const rules = [
+    '-A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT',
+    '-A INPUT -p icmp -j ACCEPT',
+    '-A INPUT -i lo -j ACCEPT',
+    '-A INPUT -p tcp -m state --state NEW -m tcp --dport 22 -j ACCEPT',
+    '-A INPUT -j REJECT --reject-with icmp-host-prohibited',
+  ];
+  const withRules = (...lines: string[]) => ({ iptables: `${HOST.iptables}${lines.join('\n')}\n` });
+  const [blocked] = findBlockedPorts({ ...HOST, ...withRules(...rules) });
+  assert.deepEqual([blocked?.firewall, blocked?.ports], ['iptables', [80, 443]]);
+  assert.match(adviseOnBlockedPorts(blocked!), /^run "iptables -I INPUT .*, and add that rule to those .* at boot$/);
+  assert.equal(listBlocked(withRules(formatOpenCommand(blocked!).replace('iptables -I', '-A'), ...rules)), '');
+  assert.equal(listBlocked({ iptables: '-P INPUT DROP\n' }), '80,443');
+  assert.equal(listBlocked(withRules('-A INPUT -s 192.0.2.7/32 -j DROP', '-A FORWARD -j DROP')), '');
 });

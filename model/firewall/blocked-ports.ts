@@ -1,6 +1,6 @@
 /**
- * Detects whether ufw or firewalld blocks the reverse proxy's ports for visitors (clients from the internet), and which
- * command opens the ports. It simulates a packet's way through the firewall's rules, which gives a "trace".
+ * Detects whether ufw, firewalld or plain iptables rules block the reverse proxy's ports for visitors, and which
+ * command opens the ports. It traces a simulated packet through the firewall's rules.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -16,7 +16,7 @@ import {
   type FirewallRuleset,
 } from './ruleset.js';
 
-export type FirewallName = 'ufw' | 'firewalld';
+export type FirewallName = 'ufw' | 'firewalld' | 'iptables';
 
 /** The commands whose output is analyzed. Together they are much cheaper than one run of firewall-cmd or ufw. */
 export const LISTING_COMMANDS = {
@@ -31,7 +31,7 @@ export type HostListings = Record<keyof typeof LISTING_COMMANDS, string>;
 
 export interface BlockedPorts {
   firewall: FirewallName;
-  /** The firewalld zone that applies to visitors. Undefined for the default zone, and for ufw. */
+  /** The firewalld zone that applies to visitors. Undefined for the default zone, and for other firewalls. */
   zone: string | undefined;
   ports: number[];
   /** An explicit rule refuses the ports before an added rule could accept them, so they were closed on purpose. */
@@ -46,6 +46,7 @@ const UFW_USER_CHAIN = 'ufw-user-input';
 /** Visitors never arrive on the loopback, the engine's bridges, or the devices of overlay networks. */
 const INTERNAL_DEVICE = /^(lo|docker(0|_gwbridge|[*+])|br-([0-9a-f]{12}|[*+])|sw-([0-9a-f]{4,}|[*+])|wg-swarm)$/;
 const EXCEPTIONS_SHOWN = 3;
+export const SAVE_RULE_ADVICE = 'add that rule to those that the host loads at boot';
 
 function findActiveFirewalls({
   nft,
@@ -55,10 +56,17 @@ function findActiveFirewalls({
   const usesIptables = iptablesRules.chains.has('INPUT_direct') && /^-N IN_\S+_allow$/m.test(iptables);
   const firewalldRules = parseNftTable(nft) ?? (usesIptables ? iptablesRules : undefined);
   const active: [FirewallName, FirewallRuleset][] = firewalldRules ? [['firewalld', firewalldRules]] : [];
-  return iptables.includes(` -j ${UFW_USER_CHAIN}\n`) ? [...active, ['ufw', iptablesRules]] : active;
+  if (iptables.includes(` -j ${UFW_USER_CHAIN}\n`)) return [...active, ['ufw', iptablesRules]];
+  return !usesIptables && filtersInput(iptablesRules) ? [...active, ['iptables', iptablesRules]] : active;
 }
 
-/** Whether the listings contain the rules of ufw or firewalld. */
+const filtersInput = ({ chains, input, acceptsByDefault }: FirewallRuleset): boolean =>
+  !acceptsByDefault || Boolean(chains.get(input)?.length);
+
+/** Plain iptables rules are loaded at boot from a file that only their administrator knows, so no change would last. */
+export const canOpenPermanently = ({ firewall }: Pick<BlockedPorts, 'firewall'>): boolean => firewall !== 'iptables';
+
+/** Whether the listings contain rules that could block a port. */
 export const hasKnownFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>): boolean =>
   findActiveFirewalls(listings).length > 0;
 
@@ -125,20 +133,23 @@ const findZone = ({ entered }: PacketTrace): string | undefined =>
  */
 function explainRefusal(name: FirewallName, trace: PacketTrace): Pick<BlockedPorts, 'zone' | 'isDenied'> {
   const { passed } = trace;
+  // The advised rule is inserted first, so no other rule can override it.
+  if (name === 'iptables') return { zone: undefined, isDenied: false };
   if (name === 'ufw') return { zone: undefined, isDenied: !passed.includes(UFW_USER_CHAIN) };
   const zone = findZone(trace);
   return { zone, isDenied: zone !== undefined && !passed.some((chain) => isAllowChain(chain, zone)) };
 }
 
 /**
- * Returns a shell command that opens the ports now and permanently. It avoids a reload, which would drop the engine's
- * rules.
+ * Returns a shell command that opens the ports now, and permanently if that is possible. It avoids a reload, which would
+ * drop the engine's rules.
  */
 export function formatOpenCommand({
   firewall,
   zone,
   ports,
 }: Pick<BlockedPorts, 'firewall' | 'zone' | 'ports'>): string {
+  if (firewall === 'iptables') return `iptables -I INPUT -p tcp -m multiport --dports ${ports.join()} -j ACCEPT`;
   if (firewall === 'ufw') return `ufw allow ${ports.join()}/tcp`;
   const services = Object.entries(LISTEN_PORTS).flatMap(([scheme, port]) => (ports.includes(port) ? scheme : []));
   const flags = [...formatZoneFlag(zone), ...services.map((service) => `--add-service=${service}`)].join(' ');
@@ -156,6 +167,7 @@ export function describeBlockedPorts({ firewall, ports, exceptions }: BlockedPor
 /** Returns how to open the ports, as the end of a sentence. */
 export function adviseOnBlockedPorts(blocked: Omit<BlockedPorts, 'exceptions' | 'isPartlyOpen'>): string {
   const quotedCommand = `"${formatOpenCommand(blocked)}" as root on that host`;
+  if (!canOpenPermanently(blocked)) return `run ${quotedCommand}, and ${SAVE_RULE_ADVICE}`;
   if (!blocked.isDenied) return `run ${quotedCommand}`;
   const listCommand =
     blocked.firewall === 'ufw'

@@ -37,7 +37,7 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   node_unreachable: 'a node does not answer, but is not marked down yet',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
-  proxy_blocked: 'ufw or firewalld keeps visitors from the proxy of a node',
+  proxy_blocked: 'the firewall of a node keeps visitors from its proxy',
   disk_exhausted: 'a disk of a node is full',
   disk_full: `a node uses more than ${formatPercent(NEARLY_FULL_RATIO)} of a disk`,
   log_unlimited: 'the log of a task is large, and has no limit',

@@ -81,3 +81,19 @@ test('--yes does not widen what an administrator has opened in part, but an answ
   assert.deepEqual(ran, ['ufw allow 80,443/tcp']);
   assert.match(said, /ufw blocks TCP 80 and 443, except at tailscale0/);
 });
+
+test('plain iptables rules are reported, and never changed', async () => {
+  const scripts: string[] = [];
+  const runHelper: Io['runHelper'] = (_, [, script = '']) => {
+    scripts.push(script);
+    return Promise.resolve({ code: 0, output: '== iptables\n-P INPUT DROP\n' });
+  };
+  for (const yes of [true, false]) {
+    const { said } = await offer({ yes }, { runHelper, readLine: () => assert.fail('it asks') });
+    assert.match(
+      said,
+      /^Warning: iptables blocks TCP 80 and 443, .* at boot: iptables -I INPUT .* 80,443 -j ACCEPT\n$/,
+    );
+  }
+  assert.doesNotMatch(scripts.join(), /iptables -I/);
+});

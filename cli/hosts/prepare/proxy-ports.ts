@@ -7,10 +7,12 @@ import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import {
+  canOpenPermanently,
   describeBlockedPorts,
   findBlockedPorts,
   formatOpenCommand,
   LISTING_COMMANDS,
+  SAVE_RULE_ADVICE,
   type BlockedPorts,
 } from '../../../model/firewall/blocked-ports.js';
 import type { App, Io } from '../../app.js';
@@ -38,9 +40,11 @@ true`;
  */
 export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes: boolean): Promise<BlockedPorts[]> {
   const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlockedProxyPorts)).flat();
-  const isConfirmed = !yes && blockedHosts.length > 0 && (await askToOpen(app, blockedHosts));
+  const offered = blockedHosts.filter(({ blocked }) => canOpenPermanently(blocked));
+  const isConfirmed = !yes && offered.length > 0 && (await askToOpen(app, offered));
+  const allowed = offered.filter(({ blocked }) => isConfirmed || (yes && !blocked.isPartlyOpen));
   const openIfAllowed = async (blockedHost: BlockedHost): Promise<BlockedPorts[]> =>
-    isConfirmed || (yes && !blockedHost.blocked.isPartlyOpen) ? openPorts(app.io, blockedHost) : [blockedHost.blocked];
+    allowed.includes(blockedHost) ? openPorts(app.io, blockedHost) : [blockedHost.blocked];
   return (await mapConcurrently(blockedHosts, limits.hosts_at_once_max, openIfAllowed)).flat();
 }
 
@@ -58,9 +62,9 @@ export async function offerLocalProxyPorts(app: App, yes: boolean): Promise<void
     const advice = blocked.isPartlyOpen
       ? '. If that keeps visitors from routes, run'
       : ', so visitors cannot reach routes here. To let them in, run';
-    io.err(
-      joinLines([`Warning: ${describeBlockedPorts(blocked)}${advice} on this host: ${formatOpenCommand(blocked)}`]),
-    );
+    const save = canOpenPermanently(blocked) ? '' : `, and ${SAVE_RULE_ADVICE}`;
+    const warning = `${describeBlockedPorts(blocked)}${advice} on this host${save}: ${formatOpenCommand(blocked)}`;
+    io.err(joinLines([`Warning: ${warning}`]));
   }
 }
 
