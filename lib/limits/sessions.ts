@@ -115,7 +115,7 @@ export const sessionLimits = {
    * cluster store.
    */
   node_contacts_max: 32,
-  /** The longest `--down-after` of a node. Its tasks count as running meanwhile, and updates wait for them to stop. */
+  /** The longest `--down-after`. A node's tasks count as running meanwhile, and updates wait for them to stop. */
   node_down_after_max_ms: 3_600_000,
   /**
    * Text in a task's status. Longer text is truncated, since engines put whole pages into their errors, and `service

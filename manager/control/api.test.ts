@@ -70,3 +70,15 @@ test('control: a new cluster waits for lost volumes, until a client that knows t
   await assert.rejects(choose('restore'), { code: 'INVALID_FIELD' });
   assert.equal(await choose('empty'), 'empty');
 });
+
+test("control: the swarm's --down-after outlasts clients that do not know it, and 0 ends it", async (t) => {
+  const host = must((await startCluster(t, ['a']))[0], 'a host');
+  await until('it leads', () => host.manager.raftStatus.leader);
+  const update = async (setting: { down_after?: number }) =>
+    (await updateCluster(host.control, ({ spec: { down_after: _, ...spec } }) => ({ spec: { ...spec, ...setting } })))
+      .spec.down_after;
+  assert.equal(await update({ down_after: 15e9 }), 15e9);
+  assert.equal(await update({}), 15e9);
+  await assert.rejects(update({ down_after: 7200e9 }), /down-after.*0 to 1h/);
+  assert.equal(await update({ down_after: 0 }), 0);
+});

@@ -6,6 +6,7 @@ import { parseDefaults } from '../../model/defaults.js';
 import { validateAlertDelay } from '../../model/health/times.js';
 import { validateLogRetention } from '../../model/logs/retention.js';
 import { getClusterEncryptionMode } from '../../model/network/encryption.js';
+import { validateDownAfter } from '../../model/node/down-after.js';
 import { CLUSTER_ON_LOSS_CHOICES } from '../../model/volume/policy.js';
 import type { NewRoot } from '../../proto/gen/swarm/v1/NewRoot.js';
 import type { RootRotation } from '../../proto/gen/swarm/v1/RootRotation.js';
@@ -85,6 +86,7 @@ export class SettingsApi {
       // lost, and `defaults` names the version of swarm-ts whose default behavior the cluster uses.
       const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
       const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
+      const down_after = requested.down_after ?? cluster.spec.down_after;
       const log_retention = requested.log_retention ?? cluster.spec.log_retention;
       const network_encryption = (requested.network_encryption === 'unset' ? cluster.spec : requested)
         .network_encryption;
@@ -92,6 +94,7 @@ export class SettingsApi {
         ...requested,
         on_loss,
         alert_delay,
+        ...(down_after !== undefined && { down_after }),
         log_retention,
         network_encryption,
         defaults: requested.defaults || cluster.spec.defaults,
@@ -169,6 +172,7 @@ export function validateClusterSpec(spec: ClusterSpec): void {
       expected: 'at least 100ms',
     });
   }
+  validateDownAfter(spec.down_after);
   if (spec.alert_delay !== 0) validateAlertDelay(spec.alert_delay);
   if ((spec.task_history_retention_limit ?? 0) < 0) {
     throw swarmError('INVALID_FIELD', {

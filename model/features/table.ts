@@ -223,6 +223,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
   { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
   { name: 'the host names of restored services', level: 22, indicators: ['Service.restored_hostnames'] },
+  { name: 'the setting --down-after', level: 22, indicators: ['ClusterSpec.down_after'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
   {
     name: 'the backup method freeze',

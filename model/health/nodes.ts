@@ -4,11 +4,12 @@
  * is marked down has `host_reachable` if its host still answers on the network.
  */
 import { X509Certificate } from 'node:crypto';
-import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Task } from '../../proto/types.js';
 import { indexAddressOwners, runsFormerContainers } from '../node/address-owner.js';
+import { resolveDownAfter } from '../node/down-after.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import { isMajoritySilent, isSuspect } from '../node/suspicion.js';
 import { getNodeReason } from '../reasons.js';
@@ -128,12 +129,10 @@ export function findUnreachableNode(node: Node, context: HealthContext): HealthF
     return undefined;
   const name = getNodeName(node);
   const title = `node ${name} is unreachable`;
-  /**
-   * The node's own setting for how long it may miss heartbeats before it is marked down. 0 means that the default
-   * applies.
-   */
-  const downAfter = nanosToMillis(node.spec.down_after ?? 0);
-  const moveAdvice = downAfter > 0 ? `use "swarm node update --down-after 0 ${name}"` : 'drain it';
+  const downAfter = resolveDownAfter(node, context.view.cluster());
+  /** With 0, the swarm's setting would apply. */
+  const shortest = context.view.cluster()?.spec.down_after ? '1s' : '0';
+  const moveAdvice = downAfter > 0 ? `use "swarm node update --down-after ${shortest} ${name}"` : 'drain it';
   return {
     title,
     text: `${title}. It keeps its tasks ${downAfter > 0 ? `for up to ${formatSpan(downAfter)}` : 'until it is marked down'}`,

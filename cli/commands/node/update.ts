@@ -36,7 +36,7 @@ const flags: readonly FlagDefinition<NodeSpec>[] = [
   }),
   textFlag(
     '--down-after <duration>',
-    'How long the node may be unreachable before its tasks move (at most 1h; 0 = as other nodes)',
+    'How long the node may be unreachable before its tasks move (at most 1h; 0 = as the swarm)',
     (spec, value, flag) => {
       spec.down_after = parseDuration(flag, value);
     },

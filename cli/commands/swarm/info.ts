@@ -11,7 +11,7 @@ import { getAddressPools } from '../../../model/network/pools.js';
 import type { App } from '../../app.js';
 import { toFormatOutput, joinLines } from '../../render/escape.js';
 import { formatSpan } from '../../../lib/format.js';
-import { formatSize } from '../../../lib/units.js';
+import { formatDuration, formatSize } from '../../../lib/units.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
 import { resolveLogRetention } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
@@ -47,6 +47,8 @@ interface ClusterSettings {
    * means that nobody has chosen, and acts like the latter.
    */
   on_loss: OnLoss;
+  /** How long nodes may be unreachable, as text for display. Omitted if it is not set. */
+  down_after?: string;
   /** How long the nodes store the logs of tasks, as text for display. */
   keep_logs: string;
   encryption: EncryptionMode;
@@ -72,6 +74,7 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
       encryption: toEncryptionMode(cluster.spec.network_encryption),
       defaults: getDefaultsVersion(cluster),
       on_loss: cluster.spec.on_loss ?? 'inherit',
+      ...(cluster.spec.down_after ? { down_after: formatDuration(cluster.spec.down_after) } : {}),
       keep_logs: formatLogRetention(cluster.spec.log_retention, feature_level),
     };
   } catch (error) {
@@ -134,6 +137,7 @@ function formatSettingLines(settings: ClusterSettings | undefined): string[] {
   return [
     ` Feature Level: ${settings.feature_level}`,
     ` On Loss: ${settings.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : settings.on_loss}`,
+    ...(settings.down_after ? [` Down After: ${settings.down_after}`] : []),
     ` Keep Logs: ${settings.keep_logs}`,
     ` Encryption: ${settings.encryption}`,
     ` Defaults: ${settings.defaults}`,

@@ -10,6 +10,7 @@ import { parseTimeSpan } from '../../../lib/moment.js';
 import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../../../model/access/web-ui-flags.js';
 import { parseDefaults } from '../../../model/defaults.js';
 import { validateLogRetention } from '../../../model/logs/retention.js';
+import { validateDownAfter } from '../../../model/node/down-after.js';
 import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../../../model/service/opt-ins.js';
 import { CLUSTER_ON_LOSS_CHOICES } from '../../../model/volume/policy.js';
 import { makeRaftConfig } from '../../../proto/blank.js';
@@ -208,6 +209,14 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
     'Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 1s)',
     (spec, value, flag) => {
       spec.heartbeat_period = parseDuration(flag, value);
+    },
+  ),
+  textFlag(
+    '--down-after <duration>',
+    'How long a node without a time of its own may be unreachable before its tasks move (at most 1h; 0 = 2.5 heartbeats)',
+    (spec, value, flag) => {
+      spec.down_after = parseDuration(flag, value);
+      validateDownAfter(spec.down_after);
     },
   ),
   boolFlag('--autolock', autolockHelp, (spec, value) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { makeCluster } from '../../../proto/objects.js';
 import { cluster } from '../../testing/dispatcher.js';
 
 /** A node with a minute of `down_after`, which falls silent now. */
@@ -47,4 +48,23 @@ test('down-after: a node that says that its engine has stopped is not waited for
   });
   agent.session.onClose();
   assert.equal(await after(4), 'down farewell');
+});
+
+test("down-after: the swarm's time applies to a node that has none of its own", async () => {
+  for (const [own, seconds] of [
+    [0, 15],
+    [5e9, 5],
+    [60e9, 60],
+  ] as const) {
+    const { after, set, store } = await distant();
+    const object = makeCluster({ id: 'swarm', spec: { down_after: 15e9 } });
+    // If n2 ran out of time too, the rate limit would delay both evictions.
+    await store.update(({ nodes }) => [
+      { action: 'create', kind: 'cluster', object },
+      { action: 'remove', kind: 'node', object: must(nodes.get('n2'), 'n2') },
+    ]);
+    await set(own);
+    assert.equal(await after(seconds - 1), 'ready unreachable');
+    assert.equal(await after(3), 'down no_heartbeat');
+  }
 });

@@ -2,11 +2,12 @@
  * The leader's failure detector. It tracks each silent node (one whose heartbeats have stopped) until the next
  * heartbeat, and probes the node's host over TCP. A silent node first becomes suspect: it keeps its tasks, but gets no
  * new ones. It has failed when its host does not answer, or when its daemon stays silent although the managers are not
- * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for the time in its
- * `down_after` setting, and the rate limit allows it (eviction-limiter.ts).
+ * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for the time in its or
+ * the swarm's `down_after`, and the rate limit allows it (eviction-limiter.ts).
  */
-import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { indexAddressOwners, runsFormerContainers } from '../../../model/node/address-owner.js';
+import { resolveDownAfter } from '../../../model/node/down-after.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { computeSlowdown } from '../sessions/timing.js';
@@ -209,7 +210,7 @@ export class FailureDetector {
     for (const [node, silent] of failed) {
       const isUp = isHostUp(silent.evidence.state);
       const isWithinDownAfter =
-        node.status.state === 'ready' && silent.duration < nanosToMillis(node.spec.down_after ?? 0);
+        node.status.state === 'ready' && silent.duration < resolveDownAfter(node, this.#options.view.cluster());
       if (silent.cause !== 'stopped' && (isWithinDownAfter || !this.#passesRateLimit(node, silent, counts))) {
         this.#suspect(node.id, silent, isWithinDownAfter ? 'unreachable' : undefined);
         continue;

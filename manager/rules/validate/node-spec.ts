@@ -1,7 +1,7 @@
 /** Validates the settings that an administrator gives a node. */
-import { nanosToMillis, parseTime } from '../../../lib/clock.js';
+import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { formatDuration } from '../../../lib/units.js';
+import { validateDownAfter } from '../../../model/node/down-after.js';
 import type { NodeSpec } from '../../../proto/types.js';
 import { ADDRESS_LABEL, parseAddresses } from '../../../model/dns/addresses.js';
 import { allowsReads, READER_LABEL, READER_VALUE } from '../../../model/node/readers.js';
@@ -22,13 +22,8 @@ export function validateNodeSpec(spec: NodeSpec): void {
     throw fieldError('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');
   if (spec.name.length > limits.name_length_max)
     throw specError(`name must be ${limits.name_length_max} characters or fewer`);
-  const { drain_deadline: deadline, down_after: downAfter = 0 } = spec;
-  if (downAfter < 0 || nanosToMillis(downAfter) > limits.node_down_after_max_ms)
-    throw fieldError(
-      'down-after',
-      formatDuration(downAfter),
-      `0 to ${formatDuration(limits.node_down_after_max_ms * 1e6)}`,
-    );
+  validateDownAfter(spec.down_after);
+  const { drain_deadline: deadline } = spec;
   if (deadline === '') return;
   if (spec.availability !== 'drain')
     throw fieldError('drain deadline', deadline, 'none without the availability drain');

@@ -31,6 +31,7 @@ const settingsDiffRules = message<ClusterSpec & Pick<Cluster, 'feature_level'>>(
   task_history_retention_limit: at('task_history_limit', always),
   heartbeat_period: at('dispatcher_heartbeat', duration),
   alert_delay: at('alert_delay', duration),
+  down_after: at('down_after', duration),
   log_retention: message({
     max_age: at('keep_logs', duration),
     max_bytes: at('keep_logs_size', size),

@@ -28,7 +28,9 @@ export interface ClusterSpecInput {
   'log_retention'?: (_swarm_v1_LogRetentionInput | null);
   'network_encryption'?: (_swarm_v1_Encryption_ModeInput);
   'defaults'?: (string);
+  'down_after'?: (number | string | Long);
   '_task_history_retention_limit'?: "task_history_retention_limit";
+  '_down_after'?: "down_after";
 }
 
 export interface ClusterSpec {
@@ -49,4 +51,5 @@ export interface ClusterSpec {
   'log_retention': (_swarm_v1_LogRetention | null);
   'network_encryption': (_swarm_v1_Encryption_Mode);
   'defaults': (string);
+  'down_after'?: (number);
 }
