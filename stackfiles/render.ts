@@ -86,6 +86,7 @@ const renderVolumes = (volumes: Project['volumes']): unknown =>
 const DURATION_PATHS = new Set(
   [
     'stop_grace_period',
+    ...['after', 'max_age'].map((key) => `volume.x-on-loss.${key}`),
     ...['max_pause', 'max_freeze', 'timeout'].flatMap((key) => [`x-backup.${key}`, `volume.x-backup.${key}`]),
     ...['timeout', 'interval', 'start_period', 'start_interval'].map((key) => `healthcheck.${key}`),
     ...['timeout', 'interval', 'start_period'].map((key) => `x-ready.${key}`),

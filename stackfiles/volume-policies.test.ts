@@ -71,6 +71,12 @@ test('a wrong or missing value is refused with its place and the cause', () => {
   const cases: [string, RegExp][] = [
     ['x-on-loss: Wait', /"Wait" is not one of wait, restore, empty/],
     ['x-on-loss: restore', /"restore" needs backups/],
+    ['x-on-loss: {action: restore}', /"restore" needs backups/],
+    [`x-backup: {${stop}}, x-on-loss: {after: 5m}`, /add "action: restore"/],
+    [`x-backup: {${stop}}, x-on-loss: {action: wait, after: 5m}`, /"wait" is not one of restore/],
+    [`x-backup: {${stop}}, x-on-loss: {action: restore, after: 179s}`, /"after" must be at least 3m/],
+    [`x-backup: {${stop}}, x-on-loss: {action: restore, after: 0}`, /"after" must be at least 3m/],
+    [`x-backup: {${stop}}, x-on-loss: {action: restore, max_age: 0s}`, /For no limit, remove the key/],
     ['x-backup: true', /at the top level/],
     ['x-backup: {method: stop}', /"to" must name a target/],
     ['x-backup: {to: v}', /"method" must be given: "stop" .* "dump" .* "live"/],
@@ -158,4 +164,17 @@ test('x-standby is checked with its line, and is reported where it has no effect
   assert.match(refused(stack('x-stand-by: true')), /misspelled: write "x-standby"/);
   assert.match(JSON.stringify(load(stack('', '', key)).warnings), /x-standby has no effect here/);
   assert.deepEqual(load(`x-standby: &standby {image: b}\n${stack('', ' replica: *standby')}`).warnings, []);
+});
+
+test('x-on-loss: the long form sets the wait and the maximum age, and an override file replaces either form', () => {
+  const short = stack('x-backup: {to: v, method: stop}, x-on-loss: restore');
+  const long = short.replace('restore', '{action: restore, after: 3m, max_age: 1h}');
+  const read = (...texts: string[]) =>
+    policies(texts).map((one) => [one.on_loss, one.restore_after, one.restore_max_age]);
+  for (const texts of [[long], [renderConfig(load(long).project)], [short, long]])
+    assert.deepEqual(read(...texts), [['restore', 180e9, 3600e9]]);
+  assert.deepEqual(read(long, 'volumes: {data: {x-on-loss: {action: restore, after: 5m}}}'), [
+    ['restore', 300e9, 3600e9],
+  ]);
+  assert.deepEqual(read(long, 'volumes: {data: {x-on-loss: wait}}'), [['wait', 0, 0]]);
 });

@@ -3,6 +3,7 @@
  * lost) and `--shared-volume` (all tasks use one copy).
  */
 import { swarmError } from '../../lib/errors.js';
+import { DEFAULT_AUTO_RESTORE } from '../../model/volume/auto-restore.js';
 import {
   hasExplicitPolicy,
   filterMountedPolicies,
@@ -29,7 +30,8 @@ export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void 
       ? listOnLossVolumes(spec.task_template)
       : mounted.filter((name) => name === value.slice(0, separator));
   if (sources.length === 0 && value !== '') throw createNotMountedError(flag, value, separator < 0 ? [] : mounted);
-  for (const source of value === '' ? mounted : sources) setPolicy(spec, source, { on_loss });
+  const change = { on_loss, ...(on_loss !== 'restore' && DEFAULT_AUTO_RESTORE) } as const;
+  for (const source of value === '' ? mounted : sources) setPolicy(spec, source, change);
 }
 
 /** `value` is VOLUME, VOLUME=true or VOLUME=false. The mount flags must already be applied. */

@@ -4,6 +4,7 @@
  */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
+import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../lib/data-at-risk-text.js';
 import { formatCount, formatSpan } from '../../lib/format.js';
 import { describeSilenceScope } from '../../model/health/muting.js';
 import { formatErrorRate, formatLatency } from '../../lib/response-stats.js';
@@ -78,6 +79,10 @@ export function renderStatus(health: Health, shouldTruncate: boolean): string {
     ...renderSection(
       'Silenced:',
       silences.map((silence) => formatSilence(silence, now)),
+    ),
+    ...renderSection(
+      `${DATA_AT_RISK_TITLE}:`,
+      describeDataAtRisk(health.data_at_risk, now, shouldTruncate ? undefined : Infinity),
     ),
     ...(notes.length > 0 ? ['', ...notes.map((note) => `${capitalize(note)}.`)] : []),
   ]);

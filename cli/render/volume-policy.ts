@@ -35,12 +35,14 @@ function formatStackBackup(policy: StackBackupPolicy): string[] {
 }
 
 export const formatVolumeSettings = (
-  { shared_by_tasks, standby, on_loss, backup }: VolumePolicy,
+  { shared_by_tasks, standby, on_loss, restore_after, restore_max_age, backup }: VolumePolicy,
   isInStackBackup: boolean,
 ): string[] => [
   ...(shared_by_tasks ? [' Shared:	by all tasks, on one node'] : []),
   ...(standby ? [' Standby:	synchronous, on another node'] : []),
   ...(on_loss === 'inherit' ? [] : [` On Loss:	${on_loss}`]),
+  ...(restore_after > 0 ? [` Restore After:	${formatDuration(restore_after)}`] : []),
+  ...(restore_max_age > 0 ? [` Restore Max Age:	${formatDuration(restore_max_age)}`] : []),
   ...(backup ? formatBackupPolicy(backup, isInStackBackup) : []),
 ];
 

@@ -47,11 +47,10 @@ export const backupRunLimits = {
    * the whole restore within this time.
    */
   restore_pause_ms: 15 * 60_000,
-  /**
-   * A volume with `x-on-loss: restore` in its stack file is restored automatically if its node is lost. A leader must
-   * have seen the node down for this long before it restores the volume elsewhere. A host restarts in less time.
-   */
+  /** Default of `after` in `x-on-loss`. Even a physical server restarts in less time. */
   restore_after_loss_ms: 10 * 60_000,
+  /** The least `after`. With less, the reboot of a virtual machine would cost the writes since its last backup. */
+  restore_after_loss_min_ms: 3 * 60_000,
   /** The delays before the retries of a failed automatic restore. The last delay repeats. */
   restore_retry_ms: [60_000, 5 * 60_000, 15 * 60_000],
   /** The delays before the retries of a scheduled restore test. There are few, since each reads the whole backup. */

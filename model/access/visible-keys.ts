@@ -28,7 +28,7 @@ const VISIBLE_KEYS = [
   'ports', 'network_mode', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
   '(secrets|configs|stored).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
-  'volumes.*.volume.(nocopy|subpath|driver)',
+  'volumes.*.volume.(nocopy|subpath|driver)', 'volumes.*.x-on-loss.(after|max_age)',
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_freeze|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   'volumes.*.x-backup.(same_dump|load_offline)',
   'x-backup.(to|schedule|test_schedule|method|max_pause|max_freeze|timeout|excluded)', 'x-backup.keep.*',

@@ -223,6 +223,11 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the directories that a service has given up', level: 22, indicators: ['Service.data_switch'] },
   { name: 'the successors of replaced copies', level: 22, indicators: ['VolumeCopy.successor'] },
   { name: 'the host names of restored services', level: 22, indicators: ['Service.restored_hostnames'] },
+  {
+    name: 'after and max_age of x-on-loss',
+    level: 22,
+    indicators: ['VolumePolicy.restore_after', 'VolumePolicy.restore_max_age', 'BackupStatus.is_too_old'],
+  },
   { name: 'the setting --down-after', level: 22, indicators: ['ClusterSpec.down_after'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
   {

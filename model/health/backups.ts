@@ -42,6 +42,8 @@ export const createBackupRule =
     if (!problem) return undefined;
     const title = TITLES[kind](subject);
     const since = changedAt === '' ? now : parseTime(changedAt);
-    const { text: detail, advice = 'Use "swarm volume backups" to see why' } = problem;
+    const { text: detail, publicCause, advice = 'Use "swarm volume backups" to see why' } = problem;
+    if (publicCause !== undefined)
+      return { title, text: `${title}: ${publicCause}`, since, advice, isUnrelatedToChange: true };
     return { title, text: title, detail, since, advice, isUnrelatedToChange: true };
   };

@@ -61,8 +61,9 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
   const newOwners = nodes.map(indexAddressOwners(view.nodes.values())).filter((node) => node !== undefined);
   if (newOwners.length > 0 && newOwners.length === nodes.length)
     return adviseOnReplacedNodes(listed, newOwners, steps, names);
+  const takeover = adviseOnForeignAnswers(listed, view);
   if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
-    return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
+    return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped${takeover}`;
   const removal = listed.some(({ manager_status }) => manager_status)
     ? `use "swarm node rm --force ${names}", and then add or promote a manager`
     : `use "swarm node rm ${names}"`;
@@ -71,7 +72,28 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: readonly string[
       ? 'Check their hosts, their swarmd and their network. If they are'
       : 'Check its host, its swarmd and its network. If it is';
   const records = listed.map((node) => adviseOnStaleDnsRecords(node, view)).join('');
-  return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
+  return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}${takeover}`;
+}
+
+/**
+ * Returns further sentences if automatic restores wait because an address answers. A host with a dead daemon refuses a
+ * probe exactly as a stranger's machine at its address does, so only the user can tell them apart.
+ */
+function adviseOnForeignAnswers(nodes: readonly Node[], view: HealthContext['view']): string {
+  const restorable = [...view.volumes.values()].filter(
+    ({ in_use, has_data, policy }) => in_use && has_data && policy.on_loss === 'restore',
+  );
+  const blocking = nodes.filter(
+    ({ id, status }) => status.host_reachable && restorable.some(({ node_id }) => node_id === id),
+  );
+  if (blocking.length === 0) return '';
+  const addresses = blocking.map(({ status }) => status.addr).join(' or ');
+  const force = blocking.some(({ manager_status }) => manager_status) ? '--force ' : '';
+  const names = blocking.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
+  return (
+    `. No backup is restored automatically while ${addresses} answers. ` +
+    `If the host is gone, and another machine has its address, use "swarm node rm ${force}${names}"`
+  );
 }
 
 /** `names` are the arguments of `node rm`. The old tasks may still run, so they must stop before others replace them. */

@@ -16,6 +16,7 @@ import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { isJob } from '../service/mode.js';
 import { listStackData, describeMissingBackups } from '../stack/backup-coverage.js';
 import { buildAnonymousVolumeNotes } from './anonymous-volumes.js';
+import { listDataAtRisk } from './data-at-risk.js';
 import { buildDegradationNotes } from './host-faults.js';
 import { buildLostImageNotes } from './images.js';
 import { traceProblems } from './causes.js';
@@ -60,6 +61,7 @@ export function* buildHealthReport(
     under_way: describeWorkInProgress(scan, context),
     traffic: traffic.filter((entry) => entry !== undefined),
     trials: services.flatMap((service) => summarizeCanaryTrial(service, context) ?? []),
+    data_at_risk: listDataAtRisk(context),
     silences,
     is_own_copy: quorumLossReason !== undefined,
     notes:

@@ -13,6 +13,8 @@ const STACK_FILE_KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
   standby: 'x-standby',
   backup: 'x-backup',
   on_loss: 'x-on-loss',
+  restore_after: 'x-on-loss.after',
+  restore_max_age: 'x-on-loss.max_age',
   shared_by_tasks: 'x-shared',
 };
 

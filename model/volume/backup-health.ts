@@ -31,6 +31,8 @@ export interface BackupProblem {
   text: string;
   /** The commands that resolve the problem, as sentences, unless `text` makes that obvious. */
   advice?: string;
+  /** The cause, if it quotes no program's output, so that an alert may include it. */
+  publicCause?: string;
 }
 
 /**
@@ -57,11 +59,14 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
       ...restoreTestProblem,
       advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again`,
     });
-  if (status.restore_failure === '') return problems;
-  return [
-    { kind: 'not restored', text: `its node is lost, and it was not restored: ${status.restore_failure}` },
-    ...problems,
-  ];
+  return status.restore_failure === '' ? problems : [toRestoreProblem(status, ref), ...problems];
+}
+
+function toRestoreProblem({ restore_failure: cause, is_too_old }: BackupStatus, ref: string): BackupProblem {
+  const problem = { kind: 'not restored', text: `its node is lost, and it was not restored: ${cause}` } as const;
+  if (!is_too_old) return problem;
+  const advice = `Bring the node back. To give up the later writes, raise "max_age" and deploy, or use "swarm volume restore ${shellQuote(ref)}"`;
+  return { ...problem, publicCause: cause, advice };
 }
 
 function listArchiveProblems({ failure, stored_until: until, gap_since: gapSince }: ArchiveStatus): BackupProblem[] {

@@ -159,6 +159,8 @@ const stackBackupFormat = message<StackBackupPolicy>({
 const volumePolicyFormat = message<VolumePolicy>({
   source: hidden,
   on_loss: at('x-on-loss', withDefault('inherit', enumValue)),
+  restore_after: at('x-on-loss.after', duration),
+  restore_max_age: at('x-on-loss.max_age', duration),
   backup: at('x-backup', backupFormat),
   shared_by_tasks: at('x-shared'),
   standby: at('x-standby'),

@@ -21,7 +21,7 @@ import {
 } from '../convert/volume-policies.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
-import { NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
+import { expandOnLoss, NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
 
 /** Reports at a YAML path, which also becomes the prefix of the message. */
 interface ProblemReporter {
@@ -38,7 +38,8 @@ const isMounted = ({ services }: Project, key: string): boolean =>
 
 export function checkVolumePolicies(project: Project, reporter: ProblemReporter): void {
   for (const [key, volume] of Object.entries(project.volumes)) {
-    const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared } = volume;
+    const { 'x-backup': backup, 'x-shared': isShared } = volume;
+    const { action: onLoss } = expandOnLoss(volume['x-on-loss']);
     if (volume['x-standby']) checkStandby(project, key, reporter);
     if (!onLoss && !backup && !isShared) continue;
     const [lossPath, backupPath] = [`volumes.${key}.x-on-loss`, `volumes.${key}.x-backup`];

@@ -12,7 +12,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { VolumeConfig } from '../schema/stack.js';
-import type { BackupConfig } from '../schema/volume-policy.js';
+import { expandOnLoss, type BackupConfig } from '../schema/volume-policy.js';
 import { getClusterVolumeName } from './mounts.js';
 import { findRunOnceServices } from './runs-once.js';
 
@@ -20,7 +20,8 @@ import { findRunOnceServices } from './runs-once.js';
 export function convertVolumePolicies(key: string, project: Project, stack: string): VolumePolicyInput[] {
   const policies = new Map<string, VolumePolicyInput>();
   for (const volumeKey of listVolumeKeys(project.services[key] ?? {}).sort()) {
-    const { 'x-on-loss': on_loss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
+    const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
+    const { action: on_loss, after = 0, max_age = 0 } = expandOnLoss(onLoss);
     const standby =
       project.volumes[volumeKey]?.['x-standby'] === true && listLongRunningUsers(volumeKey, project).includes(key);
     if (!on_loss && !backup && !isShared && !standby) continue;
@@ -33,6 +34,8 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
     policies.set(source, {
       source,
       on_loss: on_loss ?? 'inherit',
+      restore_after: after,
+      restore_max_age: max_age,
       backup: backup ? convertBackup(backup, commandService === key ? '' : `${stack}_${commandService}`) : null,
       shared_by_tasks: isShared,
       standby,

@@ -85,6 +85,7 @@ function guessIntendedKey(key: string, value: StackNode): string | undefined {
  */
 function listKeysAccepting(value: StackNode): string[] {
   if (findChild(value, 'to') ?? findChild(value, 'method')) return ['x-backup'];
+  if (findChild(value, 'action') && (findChild(value, 'after') ?? findChild(value, 'max_age'))) return ['x-on-loss'];
   if (value.kind !== 'scalar') return [];
   if (isYes(String(value.value))) return BOOLEAN_KEYS;
   return ON_LOSS.some((word) => word === value.value) ? ['x-on-loss'] : [];

@@ -7,6 +7,9 @@
  * returns undefined, and its `form` describes the accepted syntax. Zero, false and empty values count as unset, unless
  * the parser is wrapped in `withZero`.
  */
+import { nanosToMillis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { RESTORE_WAIT_TOO_SHORT } from '../../model/volume/auto-restore.js';
 import type { BackupMethodName } from '../../model/volume/methods/method.js';
 import {
   listMethodCommands,
@@ -42,7 +45,42 @@ import type { ValueReader } from './read.js';
  * empty volume (`empty`).
  */
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
-export const onLoss = oneOf(...ON_LOSS);
+const onLossAction = oneOf(...ON_LOSS);
+
+const restoreWait: ValueReader<number> = defineReader(duration.form, (node, context) => {
+  const wait = duration(node, context);
+  const isTooShort = wait !== undefined && nanosToMillis(wait) < limits.restore_after_loss_min_ms;
+  return isTooShort ? reportInvalid(node, context, RESTORE_WAIT_TOO_SHORT) : wait;
+});
+
+const maxRestoreAge: ValueReader<number> = defineReader(duration.form, (node, context) => {
+  const age = duration(node, context);
+  return age === 0 ? reportInvalid(node, context, 'no backup is that new. For no limit, remove the key') : age;
+});
+
+const autoRestoreKeys = record({
+  action: field(oneOf('restore'), 'It must be given.'),
+  after: field(restoreWait, 'How long the host must be silent, at least 3m. Default: 10m.'),
+  max_age: field(maxRestoreAge, 'A backup that was older at the loss waits for you. Default: no limit.'),
+});
+type AutoRestoreConfig = NonNullable<ReturnType<typeof autoRestoreKeys>>;
+type OnLossAction = (typeof ON_LOSS)[number];
+
+export const onLoss: ValueReader<OnLossAction | AutoRestoreConfig> = defineReader(
+  either(onLossAction.form, autoRestoreKeys.form),
+  (node, context) => {
+    if (node.kind !== 'map') return onLossAction(node, context);
+    const parsed = autoRestoreKeys(node, context);
+    if (findChild(node, 'action')) return parsed;
+    return reportMissing(node, context, ['action'], 'add "action: restore"');
+  },
+);
+
+/** Returns the long form of `x-on-loss`. */
+export const expandOnLoss = (
+  config: OnLossAction | AutoRestoreConfig = {},
+): Omit<AutoRestoreConfig, 'action'> & { action?: OnLossAction } =>
+  typeof config === 'string' ? { action: config } : config;
 
 export const NEEDS_TARGET = '"to" must name a target, from "swarm volume target create"';
 

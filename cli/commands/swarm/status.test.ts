@@ -113,3 +113,24 @@ test('alert silence: an empty name does not silence the whole cluster', async (t
   assert.equal(code, 1);
   assert.match(err, /a service, stack or node/);
 });
+
+test('status: fifty volumes take a few lines, and --no-trunc and JSON have them all', async (t) => {
+  const data_at_risk = Array.from({ length: 50 }, (_, index) => ({
+    volume: `v${index}`,
+    ...(index >= 20 && { protection: 'backup' as const, saved_until: formatRfc3339(NOW - (52 - index) * 60_000) }),
+  }));
+  const fake = await answering(t, { data_at_risk });
+  const { code, out } = await fake.swarm(['status']);
+  assert.equal(code, 0);
+  assert.deepEqual(out.split('\n').slice(2, 5), [
+    'The loss of its host would cost a volume:',
+    '  everything (no backup): v0, v1, v2, v3, v4 and 15 more',
+    '  32 minutes of writes (last backup): v20',
+  ]);
+  assert.equal(out.trimEnd().split('\n').length, 10);
+  assert.equal((await fake.swarm(['status', '--no-trunc'])).out.match(/\bv\d+/g)?.length, 50);
+  assert.match(
+    (await fake.swarm(['status', '--format', 'json'])).out,
+    /"DataAtRisk":\[{"Volume":"v0".*"Protection":"none"/,
+  );
+});

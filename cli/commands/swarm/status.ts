@@ -21,11 +21,12 @@ import type { AddCommand } from '../shared.js';
 export const addCommand: AddCommand = (command, app) => {
   command
     .option('-f, --format <string>', "Format output: 'json' or a Go template such as '{{.IsWell}}'")
-    .option('--no-trunc', 'Show all problems, however many there are')
+    .option('--no-trunc', 'Show all problems and volumes, however many there are')
     .addHelpText(
       'after',
       `
 It shows what is wrong, since when, and what to do. Deploys, drains and holds are not problems.
+For each volume, it shows what the loss of its host would cost now.
 The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only about itself.`,
     )
     .action(
@@ -57,6 +58,7 @@ export async function fetchHealth(app: App): Promise<Health> {
     under_way: [],
     traffic: [],
     trials: [],
+    data_at_risk: [],
     silences: [],
     is_own_copy: false,
     notes: [note],

@@ -3,38 +3,42 @@
  * file asks for that (`x-on-loss: restore`). A database may have a standby (a replica on another node). If that standby
  * lags, but has newer data than the backup, this loop requests a forced failover to it instead.
  *
- * - Owns: `restore_failure` of a volume.
+ * - Owns: `restore_failure` and `is_too_old` of a volume.
  * - Watches: volumes; nodes that go down, come back or are removed.
- * - Writes: that field; the request for an automatic restore, and its cancellation if the node returns.
+ * - Writes: those fields; the request for an automatic restore, and its cancellation if the node returns.
  * - Never: counts the time of a planned reboot, or time during which this manager was not the leader. After a power
  *   cut, nodes would otherwise seem to have been down for hours.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
-import { limits } from '../../../lib/limits.js';
 import { mayStillWrite } from '../../../model/task/writing.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { Volume } from '../../../proto/types.js';
+import type { Node, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import {
   chooseLossAction,
   mustFollowRestoredCompanion,
+  computeLossWait,
   computeNextAttemptTime,
   explainRestoreCancellation,
   withLossOperation,
+  withoutRestoreFailure,
 } from './loss.js';
 import { isNodeGone } from './nodes.js';
-import { withBackupStatus } from './repository.js';
 
 /**
  * Nodes, tasks, backup targets and other volumes can all block a restore, so the loop polls instead of watching them.
  */
 const RECHECK_INTERVAL: Millis = 30_000;
+
+const hasSameLiveness = ({ status: a }: Node, { status: b }: Node): boolean =>
+  a.state === b.state && a.host_reachable === b.host_reachable;
 
 /** A reconcile loop whose queue keys are volume ids. */
 export class LossRestorer extends KeyedLoop {
@@ -60,7 +64,7 @@ export class LossRestorer extends KeyedLoop {
   protected readonly watches: StoreEventHandlers = {
     volume: ({ action, object }) => action !== 'remove' && this.#enqueueVolume(object),
     node: (event) => {
-      if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
+      if (event.action === 'update' && hasSameLiveness(event.old, event.object)) return;
       const { view } = this.options.store;
       if (!isNodeGone(view, event.object.id)) this.#downSince.delete(event.object.id);
       for (const volume of view.volumes.values())
@@ -81,18 +85,15 @@ export class LossRestorer extends KeyedLoop {
     const { view } = store;
     const action = chooseLossAction(view, stored);
     const volume = this.#cancelIfUnneeded(stored);
-    if (action === undefined || action === 'failover') return withBackupStatus(volume, { restore_failure: '' });
+    if (action === undefined || action === 'failover') return withoutRestoreFailure(volume);
     const now = clock.now();
-    /**
-     * There is no waiting if a "companion", another volume of the same tasks, has already been restored on another
-     * node.
-     */
-    const remainingGrace = mustFollowRestoredCompanion(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
+    const silence = this.#measureSilence(volume.node_id);
+    const remainingGrace = computeRemainingGrace(view, volume, silence);
     if (!volumeAllows(view, volume, action)) return volume;
     const wait = Math.max(remainingGrace, computeNextAttemptTime(volume, action, now) - now);
     this.enqueueAfter(volume.id, wait > 0 ? wait : RECHECK_INTERVAL);
     if (wait > 0 || volume.survey !== 'done') return volume;
-    return withLossOperation({ view, now, newId: () => generateId(random) }, volume);
+    return withLossOperation({ view, now, newId: () => generateId(random) }, volume, now - (silence ?? 0));
   }
 
   /**
@@ -109,19 +110,26 @@ export class LossRestorer extends KeyedLoop {
   }
 
   /**
-   * Returns how much longer to wait for the node before restoring its volumes. The wait does not begin while the node
-   * has a planned reboot, or while its tasks may still write.
+   * Returns for how long the node has been lost. Returns undefined while it is up, has a planned reboot, or has tasks
+   * that may still write.
    */
-  #computeRemainingGrace(nodeId: string): Millis {
+  #measureSilence(nodeId: string): Millis | undefined {
     const { store, clock } = this.options;
     const node = store.view.nodes.get(nodeId);
-    if (node?.reboot || [...store.view.tasks.byNode(nodeId)].some((task) => mayStillWrite(task, node))) {
+    const hasWriter = [...store.view.tasks.byNode(nodeId)].some((task) => mayStillWrite(task, node));
+    if (!isNodeGone(store.view, nodeId) || node?.reboot || hasWriter) {
       this.#downSince.delete(nodeId);
-      return RECHECK_INTERVAL;
+      return undefined;
     }
     const now = clock.monotonic();
     const since = this.#downSince.get(nodeId) ?? now;
     this.#downSince.set(nodeId, since);
-    return since + limits.restore_after_loss_ms - now;
+    return now - since;
   }
+}
+
+/** Returns how much longer to wait for the volume's node. */
+function computeRemainingGrace(view: StoreView, volume: Volume, silence: Millis | undefined): Millis {
+  if (mustFollowRestoredCompanion(view, volume)) return 0;
+  return silence === undefined ? RECHECK_INTERVAL : computeLossWait(view, volume) - silence;
 }

@@ -8,8 +8,11 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { formatSpan } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
+import { formatMillis } from '../../../lib/units.js';
 import { FORCED_FAILOVER_LEVEL } from '../../../model/features/table.js';
+import { getMaxRestoreAge, getRestoreWait } from '../../../model/volume/auto-restore.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { listFallbacks } from '../../../model/volume/fallbacks.js';
@@ -22,6 +25,7 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import { listTasksNeedingVolume, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
+import { withBackupStatus } from './repository.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
@@ -106,13 +110,53 @@ export function computeNextAttemptTime(
   return last ? computeWaitEnd(parseTime(last.ended_at), backoff, now) : now;
 }
 
+const listLostCompanions = (view: StoreView, volume: Volume): Volume[] =>
+  listCompanionVolumes(view, volume).filter((other) => other.has_data && isNodeGone(view, other.node_id));
+
+/** Returns the volume, and the companions that would be restored with it. */
+const listVolumesToRestore = (view: StoreView, volume: Volume): Volume[] => [
+  volume,
+  ...listLostCompanions(view, volume).filter(({ policy }) => policy.on_loss === 'restore'),
+];
+
+/** Returns how long the host must have been silent. A task needs all its volumes, so the longest wait applies. */
+export const computeLossWait = (view: StoreView, volume: Volume): Millis =>
+  Math.max(...listVolumesToRestore(view, volume).map(({ policy }) => getRestoreWait(policy)));
+
 /**
- * Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. If the data
- * was itself restored from a backup, and has no later one, that backup (`backup_status.restored`) is used again.
+ * Returns why the newest data that could replace the volume's is too old. The age counts up to `lostAt`, since the wait
+ * and the retries after it cost no further writes.
  */
-export function withLossOperation({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
-  // If no task waits for the volume (has a "claim" on it), keep waiting for the node to return.
+function explainExcessiveAge(view: StoreView, volume: Volume, lostAt: Millis): string | undefined {
+  const fallback = listFallbacks(volume, view).find(({ kind }) => kind === 'standby' || kind === 'backup');
+  const maxAge = getMaxRestoreAge(volume.policy);
+  if (!fallback || lostAt - fallback.asOf <= maxAge) return undefined;
+  const age =
+    fallback.asOf === -Infinity ? 'is of unknown age' : `was ${formatSpan(lostAt - fallback.asOf)} old at the loss`;
+  const source = fallback.kind === 'backup' ? 'last backup' : "standby's data";
+  return `the ${source} of ${volume.name} ${age}, and "max_age" of its x-on-loss is ${formatMillis(maxAge)}`;
+}
+
+/**
+ * Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. `lostAt` is
+ * the latest time at which its host may have written. If the data was itself restored from a backup, and has no later
+ * one, that backup (`backup_status.restored`) is used again.
+ */
+export function withLossOperation(context: ReconcileContext, volume: Volume, lostAt: Millis): Volume {
+  const { view } = context;
+  // If no task waits for the volume, keep waiting for the node to return.
   if (listTasksNeedingVolume(view, volume).length === 0) return volume;
+  // Once a companion has been restored, a refusal would only keep the task from starting anywhere.
+  const limited = mustFollowRestoredCompanion(view, volume) ? [] : listVolumesToRestore(view, volume);
+  const [excessiveAge] = limited.flatMap((each) => explainExcessiveAge(view, each, lostAt) ?? []);
+  if (excessiveAge !== undefined) return withBackupStatus(volume, { restore_failure: excessiveAge, is_too_old: true });
+  return withRecovery(context, volume.backup_status.is_too_old ? withoutRestoreFailure(volume) : volume);
+}
+
+export const withoutRestoreFailure = (volume: Volume): Volume =>
+  withBackupStatus(volume, { restore_failure: '', is_too_old: false });
+
+function withRecovery({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
   try {
     if (chooseLossAction(view, volume) === 'forced failover')
       return withForcedFailover({ view, now }, volume, { id: newId(), automatic: true });
@@ -128,7 +172,7 @@ export function withLossOperation({ view, now, newId }: ReconcileContext, volume
     });
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return { ...volume, backup_status: { ...volume.backup_status, restore_failure: error.message } };
+    return withBackupStatus(volume, { restore_failure: error.message });
   }
 }
 
@@ -137,11 +181,10 @@ export function withLossOperation({ view, now, newId }: ReconcileContext, volume
  * start the task, and would keep it from starting when the node returns.
  */
 function checkRestorable(view: StoreView, volume: Volume): void {
-  const lost = listCompanionVolumes(view, volume).filter((other) => other.has_data && isNodeGone(view, other.node_id));
   const reasons = [
     explainRejoinedCopy(view, volume),
     explainMissingBackup(view, volume, 'it'),
-    ...lost.map((other) => {
+    ...listLostCompanions(view, volume).map((other) => {
       const subject = `its tasks also need ${other.name}, which`;
       const onLoss = resolveOnLossPolicy(other, view.cluster());
       if (onLoss === 'restore') return explainMissingBackup(view, other, subject);

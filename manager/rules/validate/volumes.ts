@@ -11,6 +11,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import { buildInheritedPolicy, isCoveredByStackBackup, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import { findAutoRestoreProblem } from '../../../model/volume/auto-restore.js';
 import { findMaxFreezeProblem } from '../../../model/volume/methods/freeze.js';
 import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
 import {
@@ -31,7 +32,9 @@ export function checkVolumePolicies(spec: ServiceSpec): void {
   const seen = new Set<string>();
   for (const policy of spec.volumes) {
     checkKnownEnum('on-loss', policy.on_loss);
-    const problem = seen.has(policy.source) ? 'it has two policies' : findPolicyProblem(spec, policy);
+    const problem = seen.has(policy.source)
+      ? 'it has two policies'
+      : (findAutoRestoreProblem(policy) ?? findPolicyProblem(spec, policy));
     if (problem !== undefined) throw specError(`volume ${policy.source}: ${problem}`);
     seen.add(policy.source);
   }

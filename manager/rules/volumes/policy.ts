@@ -6,6 +6,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { buildInheritedPolicy, isCoveredByStackBackup } from '../../../model/stack/backup.js';
+import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
 import { isSharedBy } from '../../../model/volume/binding.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
@@ -36,9 +37,8 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
           listLocalVolumes(spec.task_template).includes(source) &&
           resolveNodeIndependentVolumeName(source, sample) === name,
       )
-      .map(({ source, on_loss, backup, standby }) => ({
-        standby,
-        on_loss,
+      .map(({ source, backup, ...settings }) => ({
+        ...settings,
         isShared: isSharedBy(spec, source),
         backup: backup && { ...backup, service: backup.service || spec.name },
       })),
@@ -46,8 +46,10 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
   const [inherited = null] = listCoveringSpecs(ordered, name).flatMap((spec) =>
     spec.stack_backup ? buildInheritedPolicy(spec.stack_backup, spec.name) : [],
   );
+  const onLoss = ON_LOSS_BY_SAFETY.find((choice) => requested.some(({ on_loss }) => on_loss === choice)) ?? 'inherit';
   return makeVolumePolicy({
-    on_loss: ON_LOSS_BY_SAFETY.find((choice) => requested.some(({ on_loss }) => on_loss === choice)) ?? 'inherit',
+    on_loss: onLoss,
+    ...mergeAutoRestoreSettings(requested.filter(({ on_loss }) => on_loss === onLoss)),
     backup: requested.find(({ backup }) => backup)?.backup ?? inherited,
     shared_by_tasks: requested.some(({ isShared }) => isShared),
     standby: requested.some(({ standby }) => standby),

@@ -3,11 +3,12 @@
  * copies on several nodes, and tasks may only use the authoritative one, the "true copy". A "hold" stops a volume's
  * tasks during a move, backup or restore. Pure.
  */
+import { formatSpan } from '../../../lib/format.js';
 import { capitalize } from '../../../lib/human.js';
-import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { isRelocating } from '../../../model/volume/activity.js';
+import { getRestoreWait } from '../../../model/volume/auto-restore.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { listVolumeDoubts, listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { describeCurrentOperation } from '../../../model/volume/operation-text.js';
@@ -107,7 +108,7 @@ function describeAutoRestore(view: StoreView, volume: Volume, node: Node | undef
   if (findProtectedMembership(view, volume)) return 'One member of a clustered store is not restored automatically. ';
   if (failure !== '') return `It was not restored automatically (${failure}). `;
   const awaited = node?.status.host_reachable ? 'an answer from its host' : 'the node';
-  return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without ${awaited}. `;
+  return `Its last backup is restored after ${formatSpan(getRestoreWait(policy))} without ${awaited}. `;
 }
 
 /** Describes why a node does not accept a task, as the end of a sentence such as "node a, which is down". */

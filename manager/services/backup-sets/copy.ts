@@ -10,6 +10,7 @@ import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { withReadyDefaults, listCandidatePorts } from '../../../model/service/ready-check.js';
 import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
 import { isVariableSecret } from '../../../model/variables/names.js';
+import { DEFAULT_AUTO_RESTORE } from '../../../model/volume/auto-restore.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolumeOptions } from '../../../proto/blank.js';
@@ -135,6 +136,7 @@ class ManifestCopier {
       source: this.#rename(source),
       shared_by_tasks,
       on_loss: 'wait',
+      ...DEFAULT_AUTO_RESTORE,
       backup: null,
       standby: false,
     });

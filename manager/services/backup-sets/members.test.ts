@@ -68,7 +68,11 @@ async function loseMember({ cluster }: SetWorld, name: string): Promise<void> {
   await cluster.settle(MINUTE);
 }
 const answerLoss = ({ cluster }: SetWorld) =>
-  withLossOperation({ view: cluster.view, now: cluster.clock.now(), newId: () => 'op' }, cluster.volume('kv-1'));
+  withLossOperation(
+    { view: cluster.view, now: cluster.clock.now(), newId: () => 'op' },
+    cluster.volume('kv-1'),
+    cluster.clock.now(),
+  );
 
 for (const [shape, make] of Object.entries({ replicas: makeReplicas, 'separate services': makeSeparateServices }))
   test(`${shape}: with same_dump, a set stops no member, and restores all from one dump`, async () => {

@@ -20,6 +20,7 @@ const BY_KEY: readonly [RegExp, readonly unknown[]][] = [
   [/\.capabilities$/, ['gpu']],
   [/\.x-autoscale\.max$/, [2, 3]],
   [/\.x-quorum$/, ['a', 'b']],
+  [/\.x-on-loss\.(after|max_age)$/, ['5m', '1h']],
   [/\.x-backup\.to$/, [VAULT]],
   [/\.x-backup\.max_log_size$/, ['1G', '2G']],
   [/\.x-backup\.service$/, ['db']],

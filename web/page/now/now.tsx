@@ -6,9 +6,11 @@
  */
 import './now.css';
 import { Rocket } from 'lucide-preact';
+import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { compareNaturally } from '../../../lib/human.js';
+import { capitalize, compareNaturally } from '../../../lib/human.js';
 import type { ClusterSummaryUpdate, ServiceSummary } from '../../protocol/picture.js';
+import { now } from '../link/time.js';
 import { urls } from '../router.js';
 import { health, services, listServiceTasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
@@ -30,6 +32,7 @@ type Health = NonNullable<ClusterSummaryUpdate['health']>;
 
 const SHOWN_SERVICES_MAX = 12;
 const IN_PROGRESS_MAX = 6;
+const RISK_LINES_MAX = 6;
 
 export function NowView() {
   const clusterHealth = health.value;
@@ -51,6 +54,7 @@ export function NowView() {
         <ServicesCard />
         <RecentEventsCard title="Last changes" kind="edits" maxEvents={8} />
       </div>
+      {clusterHealth && clusterHealth.data_at_risk.length > 0 && <DataAtRiskCard risks={clusterHealth.data_at_risk} />}
       {clusterHealth?.notes.map((note) => (
         <p key={note} class="soft small">
           <Sentence text={note} />
@@ -108,6 +112,25 @@ const InProgressCard = ({ sentences }: { sentences: readonly string[] }) => (
     </ul>
   </Card>
 );
+
+function DataAtRiskCard({ risks }: { risks: Health['data_at_risk'] }) {
+  const lines = describeDataAtRisk(risks, now.value);
+  const volumesLink = (
+    <a class="link" href="/volumes">
+      All volumes
+    </a>
+  );
+  return (
+    <Card title={DATA_AT_RISK_TITLE} aside={volumesLink}>
+      <ul class="under-way">
+        {lines.slice(0, RISK_LINES_MAX).map((line) => (
+          <li key={line}>{capitalize(line)}</li>
+        ))}
+        {lines.length > RISK_LINES_MAX && <li class="soft">The other volumes would lose less.</li>}
+      </ul>
+    </Card>
+  );
+}
 
 /**
  * In a large cluster, shows only the services that most need attention. They are sorted by name, so that no row moves

@@ -23,6 +23,7 @@ export interface BackupStatusInput {
   'test_turn'?: (string);
   'untested_since'?: (string);
   'test_failure'?: (string);
+  'is_too_old'?: (boolean);
 }
 
 export interface BackupStatus {
@@ -43,4 +44,5 @@ export interface BackupStatus {
   'test_turn': (string);
   'untested_since': (string);
   'test_failure': (string);
+  'is_too_old': (boolean);
 }

@@ -4,6 +4,7 @@ import type { TroubleInput as _swarm_v1_TroubleInput, Trouble as _swarm_v1_Troub
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { TrafficInput as _swarm_v1_TrafficInput, Traffic as _swarm_v1_Traffic } from '../../swarm/v1/Traffic.js';
 import type { TrialInput as _swarm_v1_TrialInput, Trial as _swarm_v1_Trial } from '../../swarm/v1/Trial.js';
+import type { DataAtRiskInput as _swarm_v1_DataAtRiskInput, DataAtRisk as _swarm_v1_DataAtRisk } from '../../swarm/v1/DataAtRisk.js';
 
 export interface _swarm_v1_Health_CountsInput {
   'nodes'?: (number);
@@ -38,6 +39,7 @@ export interface HealthInput {
   'leader_id'?: (string);
   'traffic'?: (_swarm_v1_TrafficInput)[];
   'trials'?: (_swarm_v1_TrialInput)[];
+  'data_at_risk'?: (_swarm_v1_DataAtRiskInput)[];
 }
 
 export interface Health {
@@ -51,4 +53,5 @@ export interface Health {
   'leader_id': (string);
   'traffic': (_swarm_v1_Traffic)[];
   'trials': (_swarm_v1_Trial)[];
+  'data_at_risk': (_swarm_v1_DataAtRisk)[];
 }

@@ -1,6 +1,7 @@
 // Original file: proto/volume.proto
 
 import type { BackupPolicyInput as _swarm_v1_BackupPolicyInput, BackupPolicy as _swarm_v1_BackupPolicy } from '../../swarm/v1/BackupPolicy.js';
+import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
 
@@ -29,6 +30,8 @@ export interface VolumePolicyInput {
   'backup'?: (_swarm_v1_BackupPolicyInput | null);
   'shared_by_tasks'?: (boolean);
   'standby'?: (boolean);
+  'restore_after'?: (number | string | Long);
+  'restore_max_age'?: (number | string | Long);
 }
 
 export interface VolumePolicy {
@@ -37,4 +40,6 @@ export interface VolumePolicy {
   'backup': (_swarm_v1_BackupPolicy | null);
   'shared_by_tasks': (boolean);
   'standby': (boolean);
+  'restore_after': (number);
+  'restore_max_age': (number);
 }

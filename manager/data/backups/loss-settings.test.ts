@@ -1,0 +1,130 @@
+/** The settings of `x-on-loss: restore`, and what `swarm status` and alerts say about a loss. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { formatRfc3339, HOUR, MINUTE, millisToNanos, type Millis } from '../../../lib/clock.js';
+import { describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { buildHealthReport } from '../../../model/health/report.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
+import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
+import { makeServiceSpec, makeVolume } from '../../../proto/objects.js';
+import { checkVolumePolicies } from '../../rules/validate/volumes.js';
+import { BackupWorld } from './testing/backup-world.js';
+
+const restoring = (after: Millis, maxAge: Millis = 0): VolumePolicyInput => ({
+  on_loss: 'restore',
+  restore_after: millisToNanos(after),
+  restore_max_age: millisToNanos(maxAge),
+  backup: { target: 'vault', method: 'live' },
+});
+
+/** Returns a world whose volumes are on h1, with backups of this age. */
+async function backedUp(policies: Record<string, VolumePolicyInput>, age: Millis = 0): Promise<BackupWorld> {
+  const world = await BackupWorld.open();
+  await world.deploy(policies);
+  for (const [name, { backup }] of Object.entries(policies)) if (backup) await world.backUp(name);
+  await world.pass(age);
+  return world;
+}
+
+function fetchHealth({ cluster: { view, clock } }: BackupWorld) {
+  const times = computeAlertTimes(view.cluster());
+  return runToCompletion(buildHealthReport({ view, now: clock.now(), times, samples: NO_SAMPLES }));
+}
+
+async function setHostReachable({ cluster }: BackupWorld, host_reachable: boolean): Promise<void> {
+  const node = cluster.view.nodes.get('h1')!;
+  const status = { ...node.status, state: 'down', addr: '192.0.2.1', host_reachable } as const;
+  await cluster.write({ action: 'update', kind: 'node', object: { ...node, status } });
+}
+
+test('loss: the restore begins after the longest wait of the volumes that a task needs', async () => {
+  for (const [wait, policies] of [
+    [3 * MINUTE, { data: restoring(3 * MINUTE) }],
+    [20 * MINUTE, { data: restoring(3 * MINUTE), files: restoring(20 * MINUTE) }],
+  ] as const) {
+    const world = await backedUp(policies);
+    await world.cluster.setNode('h1', 'down');
+    await world.pass(wait - 1000);
+    assert.deepEqual([world.cluster.volume().node_id, world.cluster.volume().operation], ['h1', null]);
+    await world.pass(10_000);
+    assert.equal(world.runsOn, 'h2');
+  }
+});
+
+test('loss: the wait does not count towards the age of the backup', async () => {
+  const world = await backedUp({ data: restoring(HOUR, 15 * MINUTE) }, 14 * MINUTE);
+  await world.cluster.setNode('h1', 'down');
+  await world.pass(HOUR + MINUTE);
+  assert.equal(world.runsOn, 'h2');
+});
+
+test('loss: a backup that is too old restores none of the volumes, and the user learns why and what to do', async () => {
+  const world = await backedUp({ data: restoring(3 * MINUTE), files: restoring(3 * MINUTE, HOUR) }, 5 * HOUR);
+  await world.cluster.setNode('h1', 'down');
+  await world.pass(HOUR);
+  assert.deepEqual(world.cluster.records(), ['data on h1 for db', 'files on h1 for db']);
+  const [trouble] = fetchHealth(world).troubles;
+  assert.match(
+    trouble?.problems.map(({ text }) => text).join('\n') ?? '',
+    /files was not restored .*: the last backup of files was 5 hours old at the loss, and "max_age" .* is 1h/,
+  );
+  assert.match(trouble?.advice ?? '', /"swarm volume restore files"/);
+
+  const service = world.cluster.view.services.get('db')!;
+  const volumes = service.spec.volumes.map((policy) => ({ ...policy, restore_max_age: millisToNanos(6 * HOUR) }));
+  await world.cluster.write({
+    action: 'update',
+    kind: 'service',
+    object: { ...service, spec: { ...service.spec, volumes } },
+  });
+  await world.pass(MINUTE);
+  assert.equal(world.runsOn, 'h2');
+  assert.equal(world.cluster.volume().backup_status.is_too_old, false);
+});
+
+test('loss: while the address answers, nothing is restored, status names the way on, and the backup ages', async () => {
+  const world = await backedUp({ data: restoring(3 * MINUTE, HOUR) });
+  await setHostReachable(world, true);
+  await world.cluster.addTask('db', 'h1', { slot: 9, desired_state: 'shutdown' });
+  await world.pass(3 * HOUR);
+  assert.deepEqual(world.cluster.records(), ['data on h1 for db']);
+  assert.match(fetchHealth(world).troubles[0]?.advice ?? '', /while 192\.0\.2\.1 answers\. .*"swarm node rm h1"$/);
+  await setHostReachable(world, false);
+  await world.pass(3 * MINUTE + 1000);
+  assert.match(world.cluster.volume().backup_status.restore_failure, /was 3 hours old/);
+});
+
+test('loss: the managers refuse a wait below three minutes, and settings without "restore"', () => {
+  const task_template = { container_spec: { mounts: [{ type: 'volume' as const, source: 'data', target: '/data' }] } };
+  const check = (policy: VolumePolicyInput) => () =>
+    checkVolumePolicies(makeServiceSpec({ name: 'db', task_template, volumes: [{ source: 'data', ...policy }] }));
+  check(restoring(3 * MINUTE, HOUR))();
+  assert.throws(check(restoring(3 * MINUTE - 1)), /at least 3m/);
+  assert.throws(check({ ...restoring(HOUR), on_loss: 'wait' }), /need on-loss "restore"/);
+});
+
+test('status: says what the loss of its host would cost each volume, the worst first', async () => {
+  const policy = restoring(0);
+  const world = await backedUp({ early: policy, late: policy, bare: {}, wal: policy, paired: {} }, 5 * HOUR);
+  const { cluster } = world;
+  await world.backUp('late');
+  await world.pass(4 * MINUTE);
+  const [wal, paired] = [cluster.volume('wal'), cluster.volume('paired')];
+  const time = formatRfc3339(cluster.clock.now());
+  const archive = { has_base: true, restorable_from: time, stored_until: time };
+  const standby = { generation: paired.generation, node_id: 'h2', phase: 'in_sync' } as const;
+  const edited = [
+    makeVolume({ ...wal, backup_status: { ...wal.backup_status, archive } }),
+    makeVolume({ ...paired, standby }),
+  ];
+  await world.cluster.store.update(() => edited.map((object) => ({ action: 'update', kind: 'volume', object })));
+  assert.deepEqual(describeDataAtRisk(fetchHealth(world).data_at_risk, cluster.clock.now()), [
+    'everything (no backup): bare',
+    '5 hours of writes (last backup): early',
+    '4 minutes of writes (last backup): late',
+    'under a minute of writes (WAL archive): wal',
+    'nothing (synchronous standby): paired',
+  ]);
+});

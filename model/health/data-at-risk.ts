@@ -1,0 +1,38 @@
+/** Says for each volume how much the loss of its host would cost now, by the fallback that a recovery would use. */
+import { formatRfc3339 } from '../../lib/clock.js';
+import { compareNaturally } from '../../lib/human.js';
+import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
+import type { Volume } from '../../proto/types.js';
+import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
+import { createNodeNameLookup } from '../volume/refs.js';
+import { getRestorableSpan } from '../volume/restorable.js';
+import type { HealthContext } from './problem.js';
+
+/** Returns the worst first. A volume that is lost already is a problem, and is left out. */
+export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRisk[] {
+  const nodeNames = createNodeNameLookup(view);
+  return [...view.volumes.values()]
+    .filter((volume) => volume.in_use && volume.has_data && !volume.has_driver && !isTrueCopyLost(volume, view))
+    .map((volume) => {
+      const fallback = listFallbacks(volume, view).find(({ kind }) => kind === 'standby' || kind === 'backup');
+      return { volume, protection: classifyProtection(volume, fallback), asOf: fallback?.asOf ?? -Infinity };
+    })
+    .sort(
+      (a, b) =>
+        Number(b.protection === 'none') - Number(a.protection === 'none') ||
+        Number(a.asOf > b.asOf) - Number(a.asOf < b.asOf) ||
+        compareNaturally(a.volume.id, b.volume.id),
+    )
+    .map(({ volume, protection, asOf }) => ({
+      volume: volume.id,
+      node: nodeNames.get(volume.node_id) ?? '',
+      protection,
+      saved_until: Number.isFinite(asOf) ? formatRfc3339(asOf) : '',
+    }));
+}
+
+function classifyProtection({ backup_status }: Volume, fallback: VolumeFallback | undefined): DataAtRisk['protection'] {
+  if (!fallback) return 'none';
+  if (fallback.kind === 'standby') return fallback.asOf === Infinity ? 'synchronous' : 'standby';
+  return getRestorableSpan(backup_status) ? 'wal' : 'backup';
+}

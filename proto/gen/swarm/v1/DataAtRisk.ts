@@ -1,0 +1,40 @@
+// Original file: proto/health.proto
+
+
+// Original file: proto/health.proto
+
+export const _swarm_v1_DataAtRisk_Protection = {
+  none: 'none',
+  backup: 'backup',
+  wal: 'wal',
+  standby: 'standby',
+  synchronous: 'synchronous',
+} as const;
+
+export type _swarm_v1_DataAtRisk_ProtectionInput =
+  | 'none'
+  | 0
+  | 'backup'
+  | 1
+  | 'wal'
+  | 2
+  | 'standby'
+  | 3
+  | 'synchronous'
+  | 4
+
+export type _swarm_v1_DataAtRisk_Protection = typeof _swarm_v1_DataAtRisk_Protection[keyof typeof _swarm_v1_DataAtRisk_Protection]
+
+export interface DataAtRiskInput {
+  'volume'?: (string);
+  'node'?: (string);
+  'protection'?: (_swarm_v1_DataAtRisk_ProtectionInput);
+  'saved_until'?: (string);
+}
+
+export interface DataAtRisk {
+  'volume': (string);
+  'node': (string);
+  'protection': (_swarm_v1_DataAtRisk_Protection);
+  'saved_until': (string);
+}
