@@ -16,6 +16,7 @@ import { formatVolumeRef, type NodeNameLookup } from '../../model/volume/refs.js
 import { MANAGERS_VOLUME_ID } from '../../model/volume/repository.js';
 import { computeArchiveLag, getRestorableSpan } from '../../model/volume/restorable.js';
 import { roundUpToSecond, formatSpans, truncateToSecond, type RestorableSpan } from '../../model/volume/spans.js';
+import { computeDailyUpload } from '../../model/volume/uploads.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { BackupSnapshot } from '../../proto/gen/swarm/v1/BackupSnapshot.js';
 import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
@@ -86,6 +87,11 @@ const formatAge = (time: string, now: Millis): string =>
 const formatSpanStart = (span: RestorableSpan | undefined): string => (span ? roundUpToSecond(span.from) : '');
 const formatLag = (lag: Millis | undefined): string => (lag === undefined ? '' : formatWait(lag));
 
+function formatDailyUpload(status: BackupStatus): string {
+  const bytes = computeDailyUpload(status);
+  return bytes === undefined ? '' : formatDockerBytes(bytes);
+}
+
 export function renderBackupStates(states: readonly BackupStateRow[], format: string, now: Millis): string {
   const timeColumn = (
     key: string,
@@ -97,8 +103,8 @@ export function renderBackupStates(states: readonly BackupStateRow[], format: st
     value: ({ status }) => status[field],
     cell: ({ status }) => formatAge(status[field], now),
   });
-  // Scripts read this table, so the columns about archived logs (WAL) come last, and appear only if some volume has a
-  // WAL archive. An `extra` column is not shown in the default table.
+  // Scripts read this table, so the columns about WAL and uploads come last, and appear only if they have a value.
+  const hasUploads = states.some(({ status }) => computeDailyUpload(status) !== undefined);
   const hasWalArchive = states.some(({ status }) => status.archive);
   const columns: ListColumn<BackupStateRow>[] = [
     { key: 'Volume', header: 'VOLUME', value: ({ name }) => name },
@@ -135,6 +141,7 @@ export function renderBackupStates(states: readonly BackupStateRow[], format: st
       value: ({ status }) => formatLag(computeArchiveLag(status, now)),
       extra: !hasWalArchive,
     },
+    { key: 'Upload', header: 'UPLOAD/DAY', value: ({ status }) => formatDailyUpload(status), extra: !hasUploads },
     {
       key: 'Error',
       header: 'ERROR',

@@ -10,6 +10,7 @@ import type { NodeNameLookup } from '../../model/volume/refs.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
 import { describeStandbyLag, describeStandbyState } from '../../model/volume/standby-text.js';
 import { isStandbyInSync, shouldHaveStandby } from '../../model/volume/standby.js';
+import { computeDailyUpload } from '../../model/volume/uploads.js';
 import type { Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
 import { joinLines } from './escape.js';
@@ -32,6 +33,7 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
   const formatCopy = ({ node_id, state, since, name }: VolumeCopy): string =>
     ` ${formatNode(node_id)}:	${state} since ${since}${name && `, set aside as ${name}`}`;
   const formatSection = (title: string, lines: string[]): string[] => (lines.length > 0 ? [`${title}:`, ...lines] : []);
+  const dailyUpload = computeDailyUpload(backup);
   return joinLines([
     '',
     `ID:		${id}`,
@@ -46,6 +48,7 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
       ...(backup.last_good_at
         ? [` Last Good:	${formatTimeAgo(backup.last_good_at, now)}, ${formatDockerBytes(backup.last_bytes)}`]
         : []),
+      ...(dailyUpload === undefined ? [] : [` Upload:	${formatDockerBytes(dailyUpload)} a day`]),
       ...(backup.suspect
         ? [` Suspect:	${formatTimeAgo(backup.suspect.began_at, now)}, only ${formatDockerBytes(backup.suspect.bytes)}`]
         : []),

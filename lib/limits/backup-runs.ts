@@ -24,8 +24,21 @@ export const backupRunLimits = {
   backup_retry_ms: [60_000, 5 * 60_000, 30 * 60_000],
   /** A repository is pruned and checked this often, after a good backup. */
   backup_check_ms: 7 * 24 * 3600_000,
+  /**
+   * It is pruned sooner once this multiple of a backup's size has been uploaded, and at least the bytes below. A busy
+   * database is uploaded nearly whole, so a week of frequent backups would leave 2,000 times its size.
+   */
+  backup_prune_factor: 50,
+  backup_prune_bytes_min: 2 ** 30,
   /** A scheduled backup that has not begun this long after its time is overdue. */
   backup_overdue_ms: 3600_000,
+  /**
+   * Backups with at most this interval are frequent. They are overdue after this time too, and a failure raises no alert
+   * before that, since the next backup soon makes up for it.
+   */
+  backup_frequent_ms: 15 * 60_000,
+  /** The upload per day is estimated only from backups that span this time. */
+  backup_upload_span_min_ms: 15 * 60_000,
   /**
    * A backup below this fraction of the last good backup's size is "suspect" of having lost data, and does not count as
    * good. Cleaning up or compacting a database often halves it, but seldom leaves less than a quarter.

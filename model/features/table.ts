@@ -228,6 +228,11 @@ export const FEATURES: readonly Feature[] = [
     level: 22,
     indicators: ['VolumePolicy.restore_after', 'VolumePolicy.restore_max_age', 'BackupStatus.is_too_old'],
   },
+  {
+    name: 'the measured uploads of backups',
+    level: 22,
+    indicators: ['BackupStatus.upload_since', 'BackupStatus.upload_bytes', 'BackupStatus.unpruned_bytes'],
+  },
   { name: 'the setting --down-after', level: 22, indicators: ['ClusterSpec.down_after'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
   {
@@ -379,6 +384,8 @@ export const REPLACEMENTS_LEVEL = 20;
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a task says that the other users of its tmpfs volumes may be moved to its node. */
 export const TMPFS_GROUPS_LEVEL = 22;
+/** From this level on, the record of a volume counts what its backups upload. */
+export const UPLOADS_LEVEL = 22;
 /** From this level on, a node gives a container its task's `default_hostname`. */
 export const HOSTNAMES_LEVEL = 22;
 /** From this level on, a replaced task may be draining. An older manager would stop it at the usual time. */

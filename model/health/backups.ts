@@ -39,7 +39,7 @@ export const createBackupRule =
   (kind: BackupProblem['kind']) =>
   ({ of: subject, problems, changedAt }: BackupHealthInput, { now }: HealthContext): HealthFinding | undefined => {
     const problem = problems.find((candidate) => candidate.kind === kind);
-    if (!problem) return undefined;
+    if (!problem || problem.isTransient) return undefined;
     const title = TITLES[kind](subject);
     const since = changedAt === '' ? now : parseTime(changedAt);
     const { text: detail, publicCause, advice = 'Use "swarm volume backups" to see why' } = problem;

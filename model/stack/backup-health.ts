@@ -7,6 +7,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, StackBackup, Task } from '../../proto/types.js';
+import { getBackupActivity } from '../volume/activity.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
 import { truncateToSecond } from '../volume/spans.js';
 import { formatSuspectStackBackupAdvice } from './operation-text.js';
@@ -14,7 +15,7 @@ import { findStackBackupPolicy } from './backup.js';
 
 /**
  * `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. Backups are
- * also not overdue while a backup or restore (`operation`) is running. `id` is the stack's name.
+ * also not overdue during a restore. `id` is the stack's name.
  */
 export function listStackBackupProblems(
   { id, status, operation, history }: StackBackup,
@@ -24,13 +25,13 @@ export function listStackBackupProblems(
   const policy = findStackBackupPolicy(services);
   if (!policy) return [];
   const stack = shellQuote(id);
-  const isScheduleActive = !operation && !services.every(({ stopped }) => stopped);
-  const problems: BackupProblem[] = listBackupStatusProblems(status, isScheduleActive ? policy.schedule : '', now).map(
-    (problem) => ({
-      ...problem,
-      advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
-    }),
-  );
+  const activity = getBackupActivity({ operation });
+  const isScheduleActive = activity.kind !== 'blocked' && !services.every(({ stopped }) => stopped);
+  const timing = { schedule: isScheduleActive ? policy.schedule : '', activity };
+  const problems: BackupProblem[] = listBackupStatusProblems(status, timing, now).map((problem) => ({
+    ...problem,
+    advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
+  }));
   if (status.suspect) {
     const reason = history.findLast(({ suspect }) => suspect)?.warnings[0] ?? 'its data has shrunk';
     problems.push({

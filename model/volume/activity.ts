@@ -7,6 +7,7 @@
  * discarded. A backup set is the backup of a whole stack. A standby is a PostgreSQL replica on another node, and a
  * switchover is its planned promotion.
  */
+import { parseTime, type Millis } from '../../lib/clock.js';
 import type { StackBackup, Volume, VolumeOperation } from '../../proto/types.js';
 
 /**
@@ -101,3 +102,18 @@ export const getFutureNodeId = (volume: Volume): string =>
 /** Whether the node has the true copy, or an operation is putting data there. */
 export const involvesNode = ({ node_id, operation }: Volume, nodeId: string): boolean =>
   node_id === nodeId || operation?.node_id === nodeId;
+
+/** `blocked`: another operation, such as a restore test, keeps a backup from starting. */
+export type BackupActivity = { kind: 'idle' | 'blocked' } | { kind: 'running'; since: Millis };
+
+/** For the record of a volume or of a stack. */
+export function getBackupActivity({
+  operation,
+}: {
+  operation: { kind: string; requested_at: string } | null;
+}): BackupActivity {
+  if (!operation) return { kind: 'idle' };
+  return operation.kind === 'backup'
+    ? { kind: 'running', since: parseTime(operation.requested_at) }
+    : { kind: 'blocked' };
+}

@@ -9,7 +9,7 @@ import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { computeNextScheduledTime } from '../service/schedule.js';
-import { isBeingBackedUp } from './activity.js';
+import { getBackupActivity, type BackupActivity } from './activity.js';
 import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
 import { truncateToSecond } from './spans.js';
 import { formatSuspectBackupAdvice, describeSuspectBackup } from './suspect.js';
@@ -33,6 +33,8 @@ export interface BackupProblem {
   advice?: string;
   /** The cause, if it quotes no program's output, so that an alert may include it. */
   publicCause?: string;
+  /** The next backups may still solve it in time, so it is no reason for an alert yet. */
+  isTransient?: true;
 }
 
 /**
@@ -43,10 +45,8 @@ export interface BackupProblem {
 export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, backup_status: status } = volume;
   if (!in_use) return [];
-  const isScheduleActive = has_data && !isBeingBackedUp(volume);
-  const problems = policy.backup
-    ? listBackupStatusProblems(status, isScheduleActive ? policy.backup.schedule : '', now)
-    : [];
+  const timing = { schedule: has_data ? (policy.backup?.schedule ?? '') : '', activity: getBackupActivity(volume) };
+  const problems = policy.backup ? listBackupStatusProblems(status, timing, now) : [];
   // A suspect backup that is part of the backup of a whole stack is reported for the stack.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
     const text = `the last backup is suspect: ${describeSuspectBackup(status)}`;
@@ -105,20 +105,52 @@ function listChainProblems(archive: ArchiveStatus, ref: string): BackupProblem[]
   return problems;
 }
 
-export const listManagersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
-  spec.managers_schedule === '' ? [] : listBackupStatusProblems(managers_status, spec.managers_schedule, now);
+export function listManagersBackupProblems({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] {
+  const { managers_schedule: schedule } = spec;
+  return schedule === ''
+    ? []
+    : listBackupStatusProblems(managers_status, { schedule, activity: { kind: 'idle' } }, now);
+}
 
-/**
- * Returns the problems that any kind of backup can have. With an empty `schedule`, no backup is overdue. `last_turn` is
- * the last scheduled time that the leader has handled.
- */
-export function listBackupStatusProblems(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
-  const problems: BackupProblem[] = [];
+interface BackupTiming {
+  /** If it is "", no backup is overdue. */
+  schedule: string;
+  activity: BackupActivity;
+}
+
+/** Returns the problems that any kind of backup can have. */
+export function listBackupStatusProblems(status: BackupStatus, timing: BackupTiming, now: Millis): BackupProblem[] {
+  const { damage } = status;
+  const damageProblems: BackupProblem[] =
+    damage === '' ? [] : [{ kind: 'damaged', text: `the repository is damaged: ${damage}` }];
+  return [...listFreshnessProblems(status, timing, now), ...damageProblems];
+}
+
+function listFreshnessProblems(
+  status: BackupStatus,
+  { schedule, activity }: BackupTiming,
+  now: Millis,
+): BackupProblem[] {
   const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);
   const due = schedule === '' || since === '' ? Infinity : computeNextScheduledTime(schedule, parseTime(since));
-  if (status.failure !== '') problems.push({ kind: 'failed', text: `the last backup has failed: ${status.failure}` });
-  else if (now > due + limits.backup_overdue_ms)
-    problems.push({ kind: 'overdue', text: `the backup that was due at ${formatRfc3339(due)} has not been made` });
-  if (status.damage !== '') problems.push({ kind: 'damaged', text: `the repository is damaged: ${status.damage}` });
-  return problems;
+  if (status.failure === '' && now <= due) return [];
+  // The first backup takes long, and its failure usually means a wrong setting, so it is never treated as frequent.
+  const isFrequent =
+    status.last_good_at !== '' &&
+    due !== Infinity &&
+    computeNextScheduledTime(schedule, due) - due <= limits.backup_frequent_ms;
+  if (status.failure !== '') {
+    const isTransient = isFrequent && now <= due + limits.backup_frequent_ms;
+    return [
+      { kind: 'failed', text: `the last backup has failed: ${status.failure}`, ...(isTransient && { isTransient }) },
+    ];
+  }
+  if (now <= computeOverdueTime(due, activity, isFrequent)) return [];
+  return [{ kind: 'overdue', text: `the backup that was due at ${formatRfc3339(due)} has not been made` }];
+}
+
+function computeOverdueTime(due: Millis, activity: BackupActivity, isFrequent: boolean): Millis {
+  if (activity.kind === 'running')
+    return isFrequent ? Math.max(due, activity.since) + limits.backup_frequent_ms : Infinity;
+  return due + (isFrequent && activity.kind === 'idle' ? limits.backup_frequent_ms : limits.backup_overdue_ms);
 }

@@ -15,6 +15,8 @@ export interface ProtectedStack {
   name: string;
   policy: { target: string; schedule: string; nextAt: string; keep: string; testSchedule: string; excluded: string[] };
   lastGood: { id: string; time: string; bytes: number } | null;
+  /** The bytes that the backups of its volumes upload in a day. Null until that has been measured. */
+  dailyUpload: number | null;
   /**
    * The time of the last backup if it is "suspect", or else "". A suspect backup's data has shrunk so much that it does
    * not count as good.

@@ -72,6 +72,8 @@ export interface VolumeDetail extends VolumeSummary {
    */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
   lastBackupBytes: number;
+  /** In bytes. Null until it has been measured. */
+  dailyUpload: number | null;
   /** Set if the last backup is too small to count as good. */
   suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;

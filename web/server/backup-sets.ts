@@ -12,7 +12,8 @@ import { listStackBackupProblems } from '../../model/stack/backup-health.js';
 import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
 import { getBackupSetRetention, findStackBackupPolicy } from '../../model/stack/backup.js';
 import { formatRetention } from '../../model/volume/policy.js';
-import type { Service, StackBackup, StackOperation } from '../../proto/types.js';
+import { computeStackDailyUpload } from '../../model/volume/uploads.js';
+import type { Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
 import type { BackupSetCalls, ProtectedStack, BackupSetOperation, BackupSetsStatus } from '../protocol/backup-sets.js';
 import { createUserCall, type WebUiCallContext } from './context.js';
 import { defineLiveQuery, nameSchema, defineQuery, type CallHandlerMap } from './call-handler.js';
@@ -48,7 +49,11 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
 
 async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallContext): Promise<BackupSetsStatus> {
   const { cluster, clock, mirror } = context;
-  const { stacks: records } = await cluster.listStackBackups({}, createUserCall(context));
+  const call = createUserCall(context);
+  const [{ stacks: records }, { volumes }] = await Promise.all([
+    cluster.listStackBackups({}, call),
+    cluster.listVolumes({}, call),
+  ]);
   const matchesFilter = (...names: string[]): boolean => stackFilter === '' || names.includes(stackFilter);
   const filterAndSort = (operations: BackupSetOperation[]): BackupSetOperation[] =>
     operations
@@ -58,7 +63,8 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
     stacks: records
       .filter(({ id }) => matchesFilter(id))
       .flatMap(
-        (record) => toProtectedStack(record, listMirroredStackServices(record.id, mirror.state), clock.now()) ?? [],
+        (record) =>
+          toProtectedStack(record, listMirroredStackServices(record.id, mirror.state), volumes, clock.now()) ?? [],
       )
       .sort((a, b) => compareNaturally(a.name, b.name)),
     underWay: filterAndSort(
@@ -71,7 +77,12 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
 }
 
 /** Returns the stack's backup policy and status, or undefined if it has no policy. */
-function toProtectedStack(record: StackBackup, services: readonly Service[], now: Millis): ProtectedStack | undefined {
+function toProtectedStack(
+  record: StackBackup,
+  services: readonly Service[],
+  volumes: readonly Volume[],
+  now: Millis,
+): ProtectedStack | undefined {
   const policy = findStackBackupPolicy(services);
   if (!policy) return undefined;
   const { id, status } = record;
@@ -90,6 +101,7 @@ function toProtectedStack(record: StackBackup, services: readonly Service[], now
       status.last_good_at === ''
         ? null
         : { id: status.last_snapshot, time: status.last_good_at, bytes: status.last_bytes },
+    dailyUpload: computeStackDailyUpload(id, volumes) ?? null,
     suspectAt: status.suspect?.began_at ?? '',
     testedAt: status.tested_at,
     hasFailedTest: status.test_failure !== '',

@@ -25,6 +25,7 @@ import { formatRetention } from '../../model/volume/policy.js';
 import { formatVolumeRef } from '../../model/volume/refs.js';
 import { describeStandbyLag, describeStandbyState } from '../../model/volume/standby-text.js';
 import { shouldHaveStandby } from '../../model/volume/standby.js';
+import { computeDailyUpload } from '../../model/volume/uploads.js';
 import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
 import type {
   DataOperationSummary,
@@ -195,6 +196,7 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
       nextAt: formatOptionalTime(nextBackupAt),
     },
     lastBackupBytes: status.last_bytes,
+    dailyUpload: computeDailyUpload(status) ?? null,
     suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },
     checkedAt: status.checked_at,
     testedAt: status.tested_at,

@@ -6,6 +6,7 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';
+import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -13,6 +14,7 @@ import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { describeStackOperationOutcome, describeStackOperationProgress } from '../../../model/stack/operation-text.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
+import { computeStackDailyUpload } from '../../../model/volume/uploads.js';
 import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
 import type { DeleteStackBackupsResponse } from '../../../proto/gen/swarm/v1/DeleteStackBackupsResponse.js';
 import type { App } from '../../app.js';
@@ -23,6 +25,7 @@ import { formatBackupProblem } from '../../render/volume-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import type { AddCommand } from '../shared.js';
 import { confirm } from '../shared.js';
+import { listVolumes } from '../volume/records.js';
 
 interface Options {
   target?: string;
@@ -98,8 +101,13 @@ function checkOptions(stack: string, options: Options): void {
  * stacks if `stack` is "". The managers keep one backup record for each stack, whose `id` is the stack's name.
  * `operation.set` is the backup set that the running operation works on.
  */
-async function describeBackupStatus({ cluster, io }: App, stack: string): Promise<string[]> {
-  const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);
+async function describeBackupStatus(app: App, stack: string): Promise<string[]> {
+  const { cluster, io } = app;
+  const [{ stacks }, { services }, volumes] = await Promise.all([
+    cluster.listStackBackups({}),
+    cluster.listServices({}),
+    listVolumes(app),
+  ]);
   return stacks
     .filter(({ id, operation }) => ['', id, operation?.set.stack].includes(stack))
     .flatMap((record) => {
@@ -108,12 +116,16 @@ async function describeBackupStatus({ cluster, io }: App, stack: string): Promis
         .map(({ service }) => service)
         .filter(({ spec }) => spec.labels[STACK_LABEL] === id);
       const lastOperation = operation ? undefined : history.at(-1);
+      const dailyUpload = computeStackDailyUpload(id, volumes);
       return [
         ...(operation ? [`${id}: a ${operation.kind} is under way: ${describeStackOperationProgress(operation)}`] : []),
         ...(lastOperation?.kind === 'restore' ? [describeStackOperationOutcome(id, lastOperation)] : []),
         ...(status.tested_at === ''
           ? []
           : [`${id}: a restore last passed its test at ${truncateToSecond(status.tested_at)}`]),
+        ...(dailyUpload === undefined
+          ? []
+          : [`${id}: the backups of its volumes upload ${formatDockerBytes(dailyUpload)} a day`]),
         ...listStackBackupProblems(record, stackServices, io.clock.now()).map(
           (problem) => `Warning: ${id}: ${formatBackupProblem(problem)}`,
         ),

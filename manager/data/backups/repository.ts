@@ -43,7 +43,14 @@ export const isNewRepository = (status: BackupStatus, repository: ResticReposito
 /** Returns the status after a backup has stored something in the repository. */
 export const withRepository = (status: BackupStatus, repository: ResticRepository): BackupStatus =>
   isNewRepository(status, repository)
-    ? { ...status, repository: getRepositoryAddress(repository), last_snapshot: '', checked_at: '', damage: '' }
+    ? {
+        ...status,
+        repository: getRepositoryAddress(repository),
+        last_snapshot: '',
+        checked_at: '',
+        damage: '',
+        upload_since: '',
+      }
     : status;
 
 type BackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
@@ -91,8 +98,10 @@ export const createBackupTimeLimit = (work: string, ms: Millis, signal: AbortSig
 });
 
 /** Whether the repository's integrity check is due. An empty `checked_at` means that it was never checked. */
-export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boolean =>
-  last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms;
+export function isCheckDue({ checked_at: last, unpruned_bytes, last_bytes }: BackupStatus, now: Millis): boolean {
+  if (last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms) return true;
+  return unpruned_bytes >= Math.max(limits.backup_prune_bytes_min, limits.backup_prune_factor * last_bytes);
+}
 
 /** Prunes and checks the repository. If that fails, the next backup tries again, and the current backup stays good. */
 export async function checkRepository(
@@ -110,7 +119,7 @@ export async function checkRepository(
       callNode(nodeId, 'backup-check', { repository, whole }, { signal }),
     );
     const warnings = damage === '' ? [] : [`the repository is damaged: ${damage}`];
-    return { found: { checked_at: formatRfc3339(clock.now()), damage }, warnings };
+    return { found: { checked_at: formatRfc3339(clock.now()), damage, unpruned_bytes: 0 }, warnings };
   } catch (error) {
     caller.signal.throwIfAborted();
     return { found: {}, warnings: [`the repository was not checked: ${getErrorMessage(error)}`] };

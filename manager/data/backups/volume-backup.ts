@@ -7,15 +7,16 @@
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { ANONYMOUS_VOLUMES_LEVEL, MARKS_LEVEL } from '../../../model/features/table.js';
+import { ANONYMOUS_VOLUMES_LEVEL, MARKS_LEVEL, UPLOADS_LEVEL } from '../../../model/features/table.js';
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { describeStrayData, formatStrayDataAdvice, listStrayData } from '../../../model/volume/shadows.js';
 import { isEmptyBackup, isSuspectBackup, isSuspectInStackBackup } from '../../../model/volume/suspect.js';
+import { withUpload } from '../../../model/volume/uploads.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupStatus, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { withBaseBackup, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
 import { formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { SingleVolumeRun } from '../volumes/run.js';
@@ -43,6 +44,7 @@ export class VolumeBackup {
   readonly #callNode: CallNode;
   readonly #startedAt: Millis;
   #lastPassResult: NodeCallResult<'backup-store'> | undefined;
+  #addedBytes = 0;
   /** The good backups that the repository had before this one. */
   #earlierGoodBackups: StoredBackup[] = [];
 
@@ -121,7 +123,10 @@ export class VolumeBackup {
   withResult(volume: Volume, backup: ConfirmedBackup): Volume {
     const status = backup.suspect
       ? withSuspectBackup(volume.backup_status, backup, this.#startedAt)
-      : { ...withGoodBackup(volume.backup_status, backup, this.#startedAt), empty_accepted: isEmptyBackup(backup) };
+      : {
+          ...withGoodBackup(this.#withUpload(volume.backup_status), backup, this.#startedAt),
+          empty_accepted: isEmptyBackup(backup),
+        };
     const next = withBaseBackup(withBackupStatus(volume, status), backup.base);
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;
   }
@@ -136,6 +141,11 @@ export class VolumeBackup {
     const { found, warnings } = await checkRepository(caller, repository, volume.backup_status);
     this.warnings.push(...warnings);
     return found;
+  }
+
+  #withUpload(status: BackupStatus): BackupStatus {
+    if (getClusterLevel(this.run.view) < UPLOADS_LEVEL) return status;
+    return withUpload(status, this.#addedBytes, this.#startedAt);
   }
 
   async #storeSnapshot(
@@ -159,6 +169,7 @@ export class VolumeBackup {
       signal,
       onProgress: createProgressListener(run),
     });
+    this.#addedBytes += this.#lastPassResult.addedBytes;
     return this.#lastPassResult;
   }
 }

@@ -13,6 +13,7 @@ import {
   decideConflict,
   type DataRequest,
 } from '../../../model/volume/arbiter.js';
+import { appendToHistory } from '../../../model/volume/routine-backups.js';
 import { makeVolumeOperation } from '../../../proto/blank.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
@@ -99,9 +100,6 @@ export function withOperationEnded(
   const warnings = (result.warnings ?? [])
     .slice(0, limits.volume_warnings_max)
     .map((text) => truncateToBytes(text, limits.status_text_bytes_max));
-  const newHistory = [
-    ...history,
-    { ...operation, state: result.state, message, warnings, ended_at: formatRfc3339(now) },
-  ];
-  return { ...rest, operation: null, history: newHistory.slice(-limits.volume_history_max) };
+  const ended = { ...operation, state: result.state, message, warnings, ended_at: formatRfc3339(now) };
+  return { ...rest, operation: null, history: appendToHistory(history, ended) };
 }

@@ -10,6 +10,7 @@ import { generateBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { ensureStackAllows, buildPreemptedResult, type DataRequest } from '../../../model/volume/arbiter.js';
+import { appendToHistory } from '../../../model/volume/routine-backups.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
 import type { BackupStatus, StackBackup, StackOperation, Volume } from '../../../proto/types.js';
@@ -99,7 +100,7 @@ export function endStackOperation(
     message,
     ended_at: formatRfc3339(now),
   };
-  const history = [...record.history, endedOperation].slice(-limits.volume_history_max);
+  const history = appendToHistory(record.history, endedOperation);
   const failure =
     endedOperation.kind === 'backup' && endedOperation.state === 'failed' ? message : record.status.failure;
   return [

@@ -55,7 +55,7 @@ const BackupActions = ({ name: stack, suspectAt }: ProtectedStack) => (
 /**
  * `policy.target` names the storage for the backups. A restore test restores a backup as a temporary copy of the stack.
  */
-function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
+function BackupPolicyDetails({ policy, lastGood, dailyUpload, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
   const lastGoodBackupSet = lastGood && (
     <>
       <RelativeTime time={lastGood.time} />, {formatSize(lastGood.bytes)}, <code>{lastGood.id}</code>
@@ -69,6 +69,7 @@ function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedT
         ['Next', policy.nextAt && <RelativeTime time={policy.nextAt} />],
         ['Schedule', policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
         ['Target', policy.target],
+        ['Upload', dailyUpload !== null && `${formatSize(dailyUpload)} a day`],
         ['Retention', policy.keep],
         ['Excluded', policy.excluded.join(', ')],
         ['Restore tested', <RestoreTestStatus key="tested" testedAt={testedAt} hasFailedTest={hasFailedTest} />],

@@ -32,7 +32,7 @@ const METHOD_DESCRIPTIONS = {
  * restored.
  */
 export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
-  const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, tests, log } = volume;
+  const { id, policy, lastBackupAt, lastBackupBytes, dailyUpload, suspectBackup, checkedAt, tests, log } = volume;
   const [isListed, setListed] = useState(false);
   if (!policy && lastBackupAt === '') return <NoBackups />;
   const lastGoodBackup = (
@@ -63,6 +63,7 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
             ['Method', policy && METHOD_DESCRIPTIONS[policy.method]],
+            ['Upload', dailyUpload !== null && `${formatSize(dailyUpload)} a day`],
             ['Retention', policy?.keep],
             ['Checked', checkedAt && <RelativeTime time={checkedAt} />],
             ['Restore tested', <RestoreTestStatus key="tested" {...volume} />],

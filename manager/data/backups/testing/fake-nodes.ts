@@ -9,6 +9,8 @@ type Handlers = { [Name in NodeCallName]?: (request: NodeCallRequest<Name>, node
 
 /** For tests: nodes whose volumes each hold one text, and a target in memory. Each call takes a second. */
 export class FakeNodes {
+  /** What restic reports as added by each pass. */
+  addedBytes = 0;
   /** By "NODE:VOLUME". */
   readonly data = new Map<string, string>();
   /** By "CLUSTER/VOLUME". */
@@ -108,7 +110,7 @@ export class FakeNodes {
         data,
         counts: false,
       });
-      return { snapshot, bytes: data.length, addedBytes: 0, warnings: [] };
+      return { snapshot, bytes: data.length, addedBytes: this.addedBytes, warnings: [] };
     },
     'backup-confirm': ({ repository, snapshot, keep, suspect }, node) => {
       const snapshots = this.#open(repository);

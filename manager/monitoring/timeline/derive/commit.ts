@@ -99,7 +99,7 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
     case 'dns_zone':
       return deriveDnsZoneEntries(event);
     case 'stack_backup':
-      return deriveStackBackupEntries(event);
+      return deriveStackBackupEntries(event, context);
     case 'variable_set':
       return deriveVariableEntries(event, context.view);
     case 'service_revision':

@@ -4,10 +4,15 @@
  * are its details.
  */
 import type { EntryType } from '../../../../model/timeline/types.js';
+import { isRoutineBackup } from '../../../../model/volume/routine-backups.js';
 import type { StackOperation } from '../../../../proto/types.js';
-import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
+import type { DerivationContext, StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
+import { backupStopsTasks } from './volumes.js';
 
-export function deriveStackBackupEntries(event: StoreEventOfKind<'stack_backup'>): TimelineEntryDraft[] {
+export function deriveStackBackupEntries(
+  event: StoreEventOfKind<'stack_backup'>,
+  { view }: DerivationContext,
+): TimelineEntryDraft[] {
   if (event.action === 'remove') return [];
   const { id, operation, history } = event.object;
   const toEntry = (type: EntryType, { kind, automatic, author, message, set }: StackOperation): TimelineEntryDraft => {
@@ -19,9 +24,14 @@ export function deriveStackBackupEntries(event: StoreEventOfKind<'stack_backup'>
     return { type, subject, stack, facts, ...(type === 'stack_backup.started' && { author }) };
   };
   const old = event.action === 'update' ? event.old : undefined;
-  const ended = history.filter((past) => !old?.history.some((known) => known.id === past.id));
+  const getsEntry = (candidate: StackOperation): boolean =>
+    !isRoutineBackup(candidate, history) ||
+    [...view.volumes.values()].some((volume) => volume.stacks.includes(id) && backupStopsTasks(volume));
+  const ended = history.filter((past) => !old?.history.some((known) => known.id === past.id) && getsEntry(past));
   return [
     ...ended.flatMap((past) => (past.state === 'running' ? [] : toEntry(`stack_backup.${past.state}`, past))),
-    ...(operation && operation.id !== old?.operation?.id ? [toEntry('stack_backup.started', operation)] : []),
+    ...(operation && operation.id !== old?.operation?.id && getsEntry(operation)
+      ? [toEntry('stack_backup.started', operation)]
+      : []),
   ];
 }

@@ -5,7 +5,9 @@
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { isPromoting } from '../../../../model/volume/activity.js';
+import { getBackupMethod } from '../../../../model/volume/methods/table.js';
 import { getOperationName } from '../../../../model/volume/operation-text.js';
+import { isRoutineBackup } from '../../../../model/volume/routine-backups.js';
 import { isStandbyInSync, shouldHaveStandby } from '../../../../model/volume/standby.js';
 import { diffSettings } from '../../../../model/words/differences.js';
 import { hidden, message } from '../../../../model/words/formatters.js';
@@ -38,6 +40,10 @@ export function deriveVolumeEntries(
   }));
 }
 
+/** Such a backup is an outage, so even a routine one gets its entries. */
+export const backupStopsTasks = ({ policy }: Volume): boolean =>
+  Boolean(policy.backup && getBackupMethod(policy.backup).stopsTasks);
+
 function describeVolumeChange(old: Volume | undefined, current: Volume, view: StoreView): TimelineEntryDraft[] {
   const toFacts = (operation: VolumeOperation): NonNullable<TimelineEntryDraft['facts']> => ({
     operation: getOperationName(operation),
@@ -52,11 +58,12 @@ function describeVolumeChange(old: Volume | undefined, current: Volume, view: St
       facts: { from: getNodeNameOrId(view, old.node_id), to: getNodeNameOrId(view, current.node_id) },
     });
   const ended = current.history.find(({ id }) => id === old?.operation?.id);
-  // An operation that is part of a whole stack's backup or restore (its `stack` is not empty) gets no entry here, since
-  // the stack gets one.
-  if (ended?.stack === '' && ended.state !== 'running')
+  // A part of a stack's operation gets no entry, since the stack gets one.
+  const getsEntry = (operation: VolumeOperation): boolean =>
+    operation.stack === '' && (backupStopsTasks(current) || !isRoutineBackup(operation, current.history));
+  if (ended && ended.state !== 'running' && getsEntry(ended))
     entries.push({ type: `volume.${ended.state}`, facts: toFacts(ended) });
-  if (current.operation?.stack === '' && current.operation.id !== old?.operation?.id)
+  if (current.operation && current.operation.id !== old?.operation?.id && getsEntry(current.operation))
     entries.push({ type: 'volume.started', facts: toFacts(current.operation) });
   return old ? [...entries, ...describeStandbyChange(old, current, view)] : entries;
 }

@@ -24,6 +24,9 @@ export interface BackupStatusInput {
   'untested_since'?: (string);
   'test_failure'?: (string);
   'is_too_old'?: (boolean);
+  'upload_since'?: (string);
+  'upload_bytes'?: (number | string | Long);
+  'unpruned_bytes'?: (number | string | Long);
 }
 
 export interface BackupStatus {
@@ -45,4 +48,7 @@ export interface BackupStatus {
   'untested_since': (string);
   'test_failure': (string);
   'is_too_old': (boolean);
+  'upload_since': (string);
+  'upload_bytes': (number);
+  'unpruned_bytes': (number);
 }
