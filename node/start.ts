@@ -12,6 +12,7 @@ import { SystemdEngineUnit } from '../agent/engine/systemd-unit.js';
 import { checkHost } from '../host/check.js';
 import { createHostView } from '../host/view.js';
 import { runHelper } from '../host/run-program.js';
+import { BulkThrottle, setBulkThrottle } from '../lib/bulk-throttle.js';
 import { SystemClock, type Clock } from '../lib/clock.js';
 import { isDefaultDockerSocket } from '../engine/docker-socket.js';
 import {
@@ -35,6 +36,7 @@ import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../model/access/
 import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../model/service/opt-ins.js';
 import { checkApiName, parseListenAddr, parseServerNames, type HostPort } from '../proto/rpc/address.js';
 import { listInterfaceAddresses } from './address/interfaces.js';
+import { procCpuMeter } from './cpu-meter.js';
 import { Daemon } from './daemon.js';
 import { toShortcomings } from './host-faults.js';
 import { LOG_FILE_NAME, createRotatingLog } from './own-log.js';
@@ -114,6 +116,7 @@ async function run(flags: Flags): Promise<void> {
   avoidEngineSocket(engine, socketPath);
   process.umask(0o077); // files are private to root from here on, even in another user's folder
   const clock = new SystemClock();
+  setBulkThrottle(new BulkThrottle(clock, procCpuMeter));
   const engineUnit = findEngineUnit(engine, clock, log);
   /** The option `page` configures the web UI, and `meter` measures the resource usage of the host and its tasks. */
   const daemon = await Daemon.start({
