@@ -3,7 +3,7 @@ import { setPriority } from 'node:os';
 
 /**
  * The daemon's nice value. On a busy machine, a delayed manager causes an election, and a delayed agent loses its
- * node's tasks. A high priority costs other programs little, since the daemon needs little CPU time.
+ * node's tasks. A high priority costs other programs little, since bulk work is throttled (lib/bulk-throttle.ts).
  */
 export const DAEMON_PRIORITY = -10;
 const THREADS_FOLDER = '/proc/self/task';

@@ -3,6 +3,7 @@
  * holds the repository) fails or hangs.
  */
 import { readLines } from '../../engine/streams/lines.js';
+import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
@@ -208,7 +209,7 @@ class ResticCommand {
     const { watchdog } = this;
     return async function* (signal) {
       let resume = watchdog.pause();
-      for await (const data of input(signal)) {
+      for await (const data of throttleBulk(input(signal))) {
         resume();
         yield data;
         resume = watchdog.pause();

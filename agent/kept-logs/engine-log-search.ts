@@ -6,6 +6,7 @@
  */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
+import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { LogTimeRange } from '../../model/logs/filter.js';
@@ -62,7 +63,7 @@ export class EngineLogSearch {
     let lines: KeptLine[] = [];
     let bytes = 0;
     try {
-      for await (const batch of this.#engine.logs(containerId, query, signal)) {
+      for await (const batch of throttleBulk(this.#engine.logs(containerId, query, signal))) {
         const batchLines = normalizeTimestamps(batch, clock);
         if ((batchLines[0]?.timestamp ?? '') >= period.until) break;
         for (const line of batchLines) bytes += estimateLineBytes(line);

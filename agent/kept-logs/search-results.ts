@@ -5,6 +5,7 @@
  * for the reverse proxy's request log. A block that was evicted meanwhile is reported as a gap: a period whose lines
  * are lost.
  */
+import { pauseBulkWork } from '../../lib/bulk-throttle.js';
 import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { LogTimeRange } from '../../model/logs/filter.js';
@@ -95,6 +96,7 @@ export class SearchResults {
   }
 
   async #scan(piece: SearchCandidate): Promise<{ block: LogBlock; hits: number[] } | undefined> {
+    await pauseBulkWork();
     this.#search.signal.throwIfAborted();
     const block = await piece.load();
     if (block) return { block, hits: await findMatchingLines(block, piece, this.#search) };

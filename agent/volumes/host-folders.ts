@@ -9,6 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { syncToDisk, findVolumeFolder, HOST_ROOT, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { isTaskContainer } from '../../engine/own-containers.js';
+import { throttleBulk } from '../../lib/bulk-throttle.js';
 import type { Clock } from '../../lib/clock.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
@@ -23,7 +24,7 @@ import { diffVolumeManifests, buildVolumeManifest, type VolumeManifest } from '.
 import { applyPass } from './receiver.js';
 import { packPass } from './sender.js';
 import type { StagingVolumeManager } from './staging.js';
-import { walkTree, rethrowFileError, type TreeEntry } from './tree.js';
+import { walkTree, rethrowFileError, throttlePass, type TreeEntry } from './tree.js';
 
 /**
  * The path to copy, without symbolic links. `file` is the only entry of the folder `top` to copy, or "" for all
@@ -80,7 +81,7 @@ export class HostFolderCopier {
     const original = await resolveSource(path);
     const { bytes } = await diffVolumeManifests(
       undefined,
-      await buildVolumeManifest(walkSource(original, signal), Infinity),
+      await buildVolumeManifest(throttleBulk(walkSource(original, signal)), Infinity),
       false,
     );
     const { DockerRootDir: root = '/' } = (await this.#engine.client.find<{ DockerRootDir?: string }>('/info')) ?? {};
@@ -110,7 +111,7 @@ export class HostFolderCopier {
      */
     const settledBefore = isLastPass ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     if (!isLastPass) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
-    const manifest = await buildVolumeManifest(walkSource(original, signal), settledBefore);
+    const manifest = await buildVolumeManifest(throttlePass(walkSource(original, signal), isLastPass), settledBefore);
     const difference = await diffVolumeManifests(previousManifest, manifest, isLastPass);
     if (!previousManifest) checkSpaceForCopy([path], difference.bytes, readDiskSpace(targetFolder).free);
     // HOST_ROOT means that user ids are not translated: the original already has this host's ids, even if the engine

@@ -16,7 +16,15 @@ import type { NodeCallHandlers } from '../server/calls.js';
 import { ensureReplaceable } from './adoption.js';
 import type { VolumeEngine } from './engine.js';
 import type { StagingVolumeManager } from './staging.js';
-import { walkTree, rethrowFileError, toAbsolutePath, TreeDigest, ignoreVanished, type TreePath } from './tree.js';
+import {
+  walkTree,
+  rethrowFileError,
+  throttlePass,
+  toAbsolutePath,
+  TreeDigest,
+  ignoreVanished,
+  type TreePath,
+} from './tree.js';
 
 /** The longest path that Linux opens (limits.h). */
 const PATH_MAX = 4096;
@@ -52,7 +60,9 @@ export async function applyPass(
 ): Promise<string> {
   // The connection must stay open after a failure, since it carries the error response.
   const chunks = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
-  const archive = Readable.from(await applyRemovals(rootFolder, chunks), { objectMode: false });
+  const archive = Readable.from(throttlePass(await applyRemovals(rootFolder, chunks), isLastPass), {
+    objectMode: false,
+  });
   await unpackInto(rootFolder, archive, clock);
   const [digest] = await Promise.all([digestTree(rootFolder, isLastPass, signal), syncToDisk(clock, rootFolder)]);
   return digest;
@@ -99,7 +109,7 @@ async function removePath(rootFolder: string, path: TreePath): Promise<void> {
 /** Returns the digest of the tree. Unless this is the last pass, also removes the tree's symbolic links. */
 async function digestTree(rootFolder: string, isLastPass: boolean, signal: AbortSignal): Promise<string> {
   const digest = new TreeDigest();
-  for await (const entry of walkTree(rootFolder, signal)) {
+  for await (const entry of throttlePass(walkTree(rootFolder, signal), isLastPass)) {
     if (!isLastPass && entry.stats.isSymbolicLink()) await rm(toAbsolutePath(rootFolder, entry.path));
     else digest.add(entry);
   }

@@ -21,7 +21,7 @@ import { exportSeed } from '../project/seed-record.js';
 import type { NodeCallContext, NodeCallHandlers } from '../server/calls.js';
 import { createInUseError, withCleanup } from './engine.js';
 import { diffVolumeManifests, buildVolumeManifest, type ManifestDiff, type VolumeManifest } from './manifest.js';
-import { walkTree, rethrowFileError } from './tree.js';
+import { walkTree, rethrowFileError, throttlePass } from './tree.js';
 import type { VolumeGuard } from './volume-guard.js';
 
 interface OutgoingTransfer {
@@ -65,8 +65,9 @@ export class VolumeSender {
         const { manifest, difference, last: isLastPass } = outgoing.scanned;
         outgoing.scanned = undefined;
         outgoing.cancelExpiry();
+        const chunks = packPass(outgoing.folder, difference, { root, mayChange: !isLastPass });
         await withCleanup(
-          () => sendChunks(packPass(outgoing.folder, difference, { root, mayChange: !isLastPass }), download),
+          () => sendChunks(throttlePass(chunks, isLastPass), download),
           () => Promise.resolve(this.#scheduleExpiry(transfer, outgoing)),
         );
         if (isLastPass) await this.#assertUnused(transfer.volume);
@@ -97,7 +98,7 @@ export class VolumeSender {
     // Flush to disk before the scan, so that it notices later writes to memory-mapped files. Such a write changes the
     // file's times only if the page was flushed since the previous write.
     await (isLastPass ? this.#assertUnused(transfer.volume) : syncToDisk(this.#clock, path));
-    const manifest = await buildVolumeManifest(walkTree(path, signal), settledBefore);
+    const manifest = await buildVolumeManifest(throttlePass(walkTree(path, signal), isLastPass), settledBefore);
     const difference = await diffVolumeManifests(outgoing.sent, manifest, isLastPass);
     outgoing.scanned = { manifest, difference, last: isLastPass };
     const { bytes, files, others } = difference;

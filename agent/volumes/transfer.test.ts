@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { tarOf, type Packed } from '../../engine/testing/archives.js';
-import { SystemClock } from '../../lib/clock.js';
+import { BulkThrottle, setBulkThrottle } from '../../lib/bulk-throttle.js';
+import { SimClock, SystemClock } from '../../lib/clock.js';
 import { silentLog as log } from '../../lib/log.js';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { fillWithOddFiles, wholeOf, withoutSync } from '../testing/volume-files.js';
@@ -86,6 +87,20 @@ test('transfer: a pass carries only changes: new content, removals, new names an
   assert.equal((await pass()).files, 6);
   change('rm -r to-folder; mv a.b b');
   assert.equal(await finish(), 1);
+});
+
+test('transfer: passes are throttled, except the last one, for which the tasks are stopped', async (t) => {
+  const { change, pass, finish } = await opened(t, 'echo 1 >file');
+  const meter = { readOwnTime: () => 0, readHostTimes: () => ({ cores: 1, busy: 0, idle: 0 }) };
+  const throttle = new BulkThrottle(new SimClock(), meter);
+  const { mock } = t.mock.method(throttle, 'pauseIfDue');
+  setBulkThrottle(throttle);
+  t.after(() => setBulkThrottle(undefined));
+  await pass();
+  assert.notEqual(mock.callCount(), 0);
+  mock.resetCalls();
+  change('echo 2 >file');
+  assert.deepEqual([await finish(), mock.callCount()], [1, 0]);
 });
 
 test('transfer: a file that has changed just before a scan is sent again, since its times may hide a change', async (t) => {

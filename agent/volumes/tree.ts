@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
+import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { swarmError } from '../../lib/errors.js';
 
 /**
@@ -51,6 +52,10 @@ async function* walkFolder(rootFolder: string, folder: TreePath, signal: AbortSi
     }
   }
 }
+
+/** Throttles the entries or chunks of a pass, except in the last pass, for which the tasks are stopped. */
+export const throttlePass = <Item>(items: AsyncIterable<Item>, isLastPass: boolean): AsyncIterable<Item> =>
+  isLastPass ? items : throttleBulk(items);
 
 /** Ignores the errors for a path that has vanished, since tasks remove and replace files while they are read. */
 export function ignoreVanished(error: NodeJS.ErrnoException): undefined {

@@ -7,6 +7,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { isTaskContainer } from '../../engine/own-containers.js';
+import { throttleBulkStream } from '../../lib/bulk-throttle.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
@@ -100,7 +101,7 @@ export class VolumeArchiveService {
             .then((stream) => endArchiveAfter(stream, finished(stream).then(assertNotInUse)));
       response.writeHead(200, { 'Content-Type': 'application/x-tar' });
       // A client that disconnects is not a failure of this node.
-      await Promise.allSettled([pipeBuffered(archive, response, this.#clock)]);
+      await Promise.allSettled([pipeBuffered(throttleBulkStream(archive), response, this.#clock)]);
     });
   }
 
@@ -166,7 +167,7 @@ export class VolumeArchiveService {
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       // An archive contains the user ids that containers see. If the engine remaps users (`folder.root` is set), only
       // the engine knows their ids on this host, so it must unpack.
-      if (folder && !folder.root) await unpackInto(folder.path, content.plain, this.#clock);
+      if (folder && !folder.root) await unpackInto(folder.path, throttleBulkStream(content.plain), this.#clock);
       else await this.#engine.unpack(container, content);
       await syncToDisk(this.#clock, folder?.path);
       if (!isAwaited()) throw swarmError('CANCELLED', { why: 'nobody waits for the copy any more' });

@@ -5,6 +5,7 @@
  */
 import { posix } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { readTarEntries, ENTRY_TYPES, type TarEntry } from '../archives/tar-entries.js';
@@ -33,7 +34,7 @@ export async function readImageArchive<Part>(
   const links = new Map<string, string>();
   let manifest: string | undefined;
   let count = 0;
-  for await (const entry of readTarEntries(archive)) {
+  for await (const entry of readTarEntries(throttleBulk(archive))) {
     if (++count > limits.image_archive_files_max) throw createUnreadableError('it has too many files');
     const name = entry.name.replace(/^\.\//, '');
     if (name === MANIFEST && entry.type === ENTRY_TYPES.file) {

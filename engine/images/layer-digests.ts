@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { pauseBulkWork } from '../../lib/bulk-throttle.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { trackSpentBuffer } from '../../lib/spent-buffers.js';
 import { GZIP_MAGIC, peek } from '../archives/peek.js';
@@ -28,6 +29,7 @@ export async function computeLayerDigests(tar: AsyncIterable<Buffer>): Promise<L
     if (result.done) return result;
     hash.update(result.value);
     trackSpentBuffer(result.value);
+    await pauseBulkWork();
     return result;
   };
   const files = await computeFilesDigest({ [Symbol.asyncIterator]: () => ({ next }) }).catch((error: unknown) => {

@@ -6,6 +6,7 @@
 import type { Agent, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { must } from '../../lib/assert.js';
+import { throttleBulkStream } from '../../lib/bulk-throttle.js';
 import type { Clock } from '../../lib/clock.js';
 import { pipeBuffered } from '../../lib/buffered-pipe.js';
 import { formatHttpHead } from '../http/headers.js';
@@ -42,7 +43,7 @@ export async function forwardArchive(
   engine.write(formatHttpHead(`GET ${path} HTTP/1.1`, [...lines, ['Connection', 'close']]), 'latin1');
   await waitForFirstBytes(engine);
   const client = must(response.socket, 'the connection of a client that is there');
-  void pipeBuffered(engine, client, clock).then(
+  void pipeBuffered(throttleBulkStream(engine), client, clock).then(
     () => client.destroy(),
     () => undefined, // incomplete: the client notices that the last chunk is missing
   );

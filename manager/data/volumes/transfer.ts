@@ -6,6 +6,7 @@
  */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
+import { pauseBulkWork } from '../../../lib/bulk-throttle.js';
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
@@ -78,6 +79,7 @@ export class VolumeTransfer {
       trackSpentBuffer(chunk);
       onBytes(chunk.length);
       if (!upload.write(chunk)) await once(upload, 'drain', { signal });
+      if (!isFinalPass) await pauseBulkWork();
     };
     const request = { ...this.#names, root: this.#containerRootIds };
     try {

@@ -12,6 +12,7 @@ import { mkdir, open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipLayer, computeLayerDigests, type LayerDigests } from '../../../engine/images/layer-digests.js';
 import type { LayerBlob } from '../../../engine/images/layered-archive.js';
+import { throttleBulk } from '../../../lib/bulk-throttle.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { readDiskSpace, isDiskFull, type DiskSpace } from '../../../lib/disk.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
@@ -167,7 +168,7 @@ export class LayerStore {
     try {
       const file = createReadStream(join(this.#options.folder, layer.file), { highWaterMark: 256 * 1024 });
       let previousChunk: Buffer = Buffer.alloc(0);
-      for await (const chunk of file as AsyncIterable<Buffer>) {
+      for await (const chunk of throttleBulk<Buffer>(file)) {
         blobHash.update(chunk);
         yield previousChunk;
         trackSpentBuffer(previousChunk);
