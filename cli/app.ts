@@ -70,7 +70,7 @@ export interface Io {
   readSecret(prompt: string, options?: { isExact: boolean }): Promise<string>;
   /**
    * Shows `prompt` and returns the line that the user types. If stdin is not a terminal, returns its first line. On a
-   * terminal, returns "" as soon as `signal` is aborted.
+   * terminal, returns "" as soon as `signal` is aborted. Commands use confirm.ts instead.
    */
   readLine(prompt: string, signal?: AbortSignal): Promise<string>;
   /** Calls `listener` on Ctrl-C, instead of exiting the process, until the returned function is called. */
@@ -112,6 +112,8 @@ export class App {
   /** Collects the command's outcome, warnings and errors, for machine-readable output. */
   readonly result = new CommandResult();
   exitCode: ExitCode = exitCodes.done;
+  /** Whether the user has given `--yes`. */
+  assumesYes = false;
   #io: Io;
   #flags: TargetFlags = {};
   /** Set during shell completion, when nothing may prompt the user or print a warning. */
@@ -203,6 +205,7 @@ export class App {
     return async (...args) => {
       const command = args.at(-1) as Command;
       this.#flags = { host: findTargetFlag(command, 'host'), context: findTargetFlag(command, 'context') };
+      this.assumesYes = command.getOptionValue('yes') === true;
       this.exitCode = (await handler(command.args, command.opts() as Options, command)) ?? exitCodes.done;
     };
   }

@@ -9,6 +9,7 @@ import { StackFileError } from '../stackfiles/problems.js';
 import { App, type Io } from './app.js';
 import { DEFAULT_HOST } from './connect.js';
 import { addBooleanAliases, withBooleanValueError } from './flags/define.js';
+import { createYesOption } from './flags/scripting.js';
 import { getErrorExitCode, exitCodes, type ExitCode } from './exit-codes.js';
 import { nouns, swarmVerbs } from './registry.js';
 import { toRawOutput, withEscapedOutput } from './render/escape.js';
@@ -133,6 +134,7 @@ async function loadCommand(
     addCommands(command.enablePositionalOptions(), [...entry.verbs, ...(entry.nouns ?? [])], app, onCommand);
   if (!entry?.load) return;
   (await entry.load())(command, app);
+  if (!command.options.some(({ long }) => long === '--yes')) command.addOption(createYesOption().hideHelp());
   addBooleanAliases(command);
 }
 

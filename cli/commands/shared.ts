@@ -1,4 +1,4 @@
-/** Helpers that many commands share: the flags of lists and `inspect`, common lookups, and confirmation prompts. */
+/** Helpers that many commands share: the flags of lists and `inspect`, and common lookups. */
 import type { Command } from 'commander';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Network, Service, Task } from '../../proto/types.js';
@@ -119,12 +119,3 @@ export async function runForEach<Item>(
 }
 /** Errors that affect every item: the managers have no quorum, or the daemon does not respond. */
 const CLUSTER_WIDE_ERRORS = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
-
-/**
- * Asks a yes/no question as Docker does, before an irreversible action. Any answer but "y" means no. With `--format
- * json`, returns false without asking.
- */
-export async function confirm({ io, result }: App, question: string, signal?: AbortSignal): Promise<boolean> {
-  if (result.isJsonRequested) return false;
-  return (await io.readLine(`${question} [y/N] `, signal)).trim().toLowerCase() === 'y';
-}

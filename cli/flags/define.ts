@@ -77,11 +77,14 @@ export function addBooleanAliases(command: Command): void {
       command.on(`option:${alias.name()}`, () => {
         // `--no-trunc=false` has the same effect as no flag.
         if (option.negate) command.setOptionValueWithSource(name, !value, value ? 'cli' : 'default');
-        else command.setOptionValueWithSource(name, value, 'cli');
+        // Commander applies what a flag implies whatever its value is, unless that value is a default.
+        else command.setOptionValueWithSource(name, value, value || !impliesOthers(option) ? 'cli' : 'default');
       });
     }
   }
 }
+
+const impliesOthers = (option: Option): boolean => 'implied' in option && option.implied !== undefined;
 
 const isSwitch = ({ required, optional, hidden }: Option): boolean => !required && !optional && !hidden;
 

@@ -23,10 +23,11 @@ export function addResultFormat(command: Command, app: App): Command {
   });
 }
 
-/**
- * Returns a flag that is an alias of the flag `name`, such as `--yes` for `--force`, so that the usual spelling works
- * in every command.
- */
+/** For a command that asks questions. `confirm` reads the flag. All other commands accept it too, and ignore it. */
+export const createYesOption = (description = 'Do not ask for confirmation'): Option =>
+  new Option('-y, --yes', description);
+
+/** Returns a flag that is an alias of the flag `name`, such as `--force` for `--yes`. */
 export const createAliasOption = (flags: string, name: string): Option =>
   new Option(flags, `The same as --${name}`).implies({ [name]: true });
 

@@ -16,26 +16,16 @@ import { runRemoteSwarm } from './remote-swarm.js';
 
 /**
  * Starts swarmd on the remote host unless it runs already, and first installs swarm-ts if needed. `options.host` is the
- * address of the daemon's control socket, and `skipConfirmations` is the flag --yes. `offerProxyPorts` offers to open
+ * address of the daemon's control socket. `offerProxyPorts` offers to open
  * the reverse proxy's ports in the host's firewall. Paths in the options are paths on that host. Tokens and keys go
  * through the control socket afterwards, so they appear in no command line there. Throws NOT_STARTED_THERE, and the
  * errors of `prepareHosts` and `runRemoteSwarm`.
  */
-export async function ensureRemoteDaemon(
-  app: App,
-  ssh: SshHost,
-  options: DaemonStartOptions,
-  skipConfirmations: boolean,
-): Promise<void> {
+export async function ensureRemoteDaemon(app: App, ssh: SshHost, options: DaemonStartOptions): Promise<void> {
   const { io } = app;
   if (await isRemoteDaemonRunning(ssh, options.host)) return warnAboutIgnoredOptions(io, options);
-  if ((await ssh.run('command -v swarm')).code !== 0)
-    await setUpHost(app, ssh, options.engine !== undefined, skipConfirmations);
-  await offerProxyPorts(
-    app,
-    [{ name: ssh.address.text, shell: withRootAccess(ssh, ssh.address.text) }],
-    skipConfirmations,
-  );
+  if ((await ssh.run('command -v swarm')).code !== 0) await setUpHost(app, ssh, options.engine !== undefined);
+  await offerProxyPorts(app, [{ name: ssh.address.text, shell: withRootAccess(ssh, ssh.address.text) }]);
   const flags = [
     '--state-dir',
     options.stateDir,
@@ -51,11 +41,11 @@ export async function ensureRemoteDaemon(
  * interrupted setup is repeated the next time. `hasOwnEngine` means that the user has named a container engine with
  * --engine. `adopt` makes the unpacked version the host's `swarm` and `swarmd` commands.
  */
-async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean, skipConfirmations: boolean): Promise<void> {
+async function setUpHost(app: App, ssh: SshHost, hasOwnEngine: boolean): Promise<void> {
   const host = createSshHost(ssh, loadInstallerKit(app.io));
   const { archive } = await readOwnPackage(app.io);
   const install = async (): Promise<void> => void (await host.adopt(await host.unpack(archive)));
-  await prepareHosts(app, [{ ...(await planFirstNode(host, hasOwnEngine)), install }], skipConfirmations);
+  await prepareHosts(app, [{ ...(await planFirstNode(host, hasOwnEngine)), install }]);
 }
 
 async function isRemoteDaemonRunning(ssh: SshHost, socket: string): Promise<boolean> {

@@ -20,7 +20,7 @@ export const backupRunErrors = {
   OPERATION_CANCELLED: defineError('{why}', 'ABORTED'),
   BACKUP_STORED_SUSPECT: defineError('{why}', 'FAILED_PRECONDITION'),
   RESTORE_UNCONFIRMED: defineError(
-    'nothing was restored. To replace the data without a prompt, use --replace or --yes',
+    'nothing was restored. To replace the data without a prompt, use --yes',
     'FAILED_PRECONDITION',
   ),
   STACK_BUSY: defineError(

@@ -7,19 +7,20 @@ import { findDnsZone } from '../../../model/dns/names.js';
 import { normalizeHost } from '../../../model/route/syntax.js';
 import type { App } from '../../app.js';
 import { renderTakeoverPlan } from '../../render/dns.js';
-import { confirm, runForEach, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { runForEach, type AddCommand } from '../shared.js';
 import { waitForZones, type DnsZoneList } from './zones.js';
 
 interface Options {
   dryRun?: boolean;
-  yes?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<name...>', 'the host of a route, or a --name of its zone')
     .option('--dry-run', 'Only show the plan')
-    .option('-y, --yes', 'Do not ask before the change')
+    .addOption(createYesOption('Do not ask before the change'))
     .addHelpText(
       'after',
       `
@@ -33,7 +34,7 @@ stay. This also allows a name that only the role deploy asks for.`,
     );
 };
 
-async function takeOverName(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
+async function takeOverName(app: App, name: string, { dryRun }: Options): Promise<void> {
   const { io } = app;
   /**
    * An empty `plan` only requests a preview. Sending the preview's `plan` (a digest) back confirms exactly that change.
@@ -42,7 +43,7 @@ async function takeOverName(app: App, name: string, { dryRun, yes }: Options): P
   if (preview.remove.length + preview.add.length === 0) return io.err(`The swarm already manages ${name}.\n`);
   io.out(renderTakeoverPlan(preview));
   if (dryRun) return;
-  if (!yes && !(await confirm(app, `Take over ${name}?`)))
+  if (!(await confirm(app, `Take over ${name}?`)))
     throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --yes' });
   await app.cluster.takeDnsName({ name, plan: preview.plan });
 

@@ -16,12 +16,12 @@ import { findReadyNodes, forEachNode } from '../../containers/node-engines.js';
 import { collectValues } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { formatDockerBytes, shortenId } from '../../../lib/human.js';
-import { createAliasOption } from '../../flags/scripting.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { confirm } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 
 interface Options {
   all?: boolean;
-  force?: boolean;
   revisions?: boolean;
   filter?: string[];
   node?: string[];
@@ -36,8 +36,8 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--node <node>', 'Only on this node. May be given several times', collectValues);
   command.addOption(new Option('-a, --all', 'Remove all unused images, not just dangling ones'));
   command
-    .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
-    .addOption(createAliasOption('-y, --yes', 'force'));
+    .addOption(new Option('-f, --force', 'Do not prompt for confirmation').implies({ yes: true }))
+    .addOption(createYesOption());
   command.addOption(new Option('--revisions', 'Also remove images that a rollback to a kept revision would use'));
   command.addHelpText(
     'after',
@@ -51,14 +51,14 @@ default since Docker Engine 29, then keeps the earlier versions of services. Unu
 "swarm stack deploy --build" has made are removed with or without --all.
 
 Example: remove images without a container that were created more than a week ago
-  swarm image prune --all --force --filter until=168h`,
+  swarm image prune --all --yes --filter until=168h`,
   );
   command.action(
-    app.action<Options>(async (_, { all = false, force = false, revisions = false, filter = [], node: names }) => {
+    app.action<Options>(async (_, { all = false, revisions = false, filter = [], node: names }) => {
       const description = all
         ? 'images without at least one container associated to them'
         : 'dangling images and unused images of "stack deploy --build"';
-      if (!force && !(await confirm(app, formatWarning(description))))
+      if (!(await confirm(app, formatWarning(description))))
         throw swarmError('USAGE', { why: 'image prune has been cancelled' });
       const engine = new NodeEngineClient(app);
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);

@@ -6,7 +6,7 @@ import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
 import type { Io } from '../../app.js';
 import { collectValues } from '../../flags/define.js';
 import { parsePeriod, TIMES_HELP } from '../../flags/period.js';
-import { createFormatOption, createAliasOption } from '../../flags/scripting.js';
+import { createFormatOption, createAliasOption, createYesOption } from '../../flags/scripting.js';
 import { parseCount } from '../../flags/units.js';
 
 export interface LogFlags {
@@ -47,8 +47,8 @@ export function addLogOptions(command: Command): Command {
     .option('--raw', 'Print log lines as they are')
     .addOption(createFormatOption('Format of each line').conflicts(['raw', 'purge']))
     .option('--purge', 'Delete the lines that the nodes keep, as after a leaked password')
-    .option('--force', 'Do not ask before --purge')
-    .addOption(createAliasOption('-y, --yes', 'force'));
+    .addOption(createYesOption('Do not ask before --purge'))
+    .addOption(createAliasOption('--force', 'yes'));
 }
 
 export const LOGS_HELP = `--since, --until and --grep search the lines that the nodes keep, also those of removed tasks and services. Without

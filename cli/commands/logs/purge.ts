@@ -10,7 +10,7 @@ import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { joinLines } from '../../render/escape.js';
-import { confirm } from '../shared.js';
+import { confirm } from '../../confirm.js';
 
 /**
  * `names` are the services' names, and `tasks` are the tasks that they still have. The exit code is `failed` if a node
@@ -18,15 +18,12 @@ import { confirm } from '../shared.js';
  */
 export async function purgeLogs(
   app: App,
-  { names, tasks, force }: { names: string[]; tasks: readonly Task[]; force: boolean },
+  { names, tasks }: { names: string[]; tasks: readonly Task[] },
 ): Promise<ExitCode> {
   const { io } = app;
   const serviceList = formatShortList(names, 10);
-  if (
-    !force &&
-    !(await confirm(app, `This deletes all lines and requests that the nodes keep of ${serviceList}. Continue?`))
-  ) {
-    io.err('Nothing was purged. In a script, add --force.\n');
+  if (!(await confirm(app, `This deletes all lines and requests that the nodes keep of ${serviceList}. Continue?`))) {
+    io.err('Nothing was purged. In a script, add --yes.\n');
     return exitCodes.failed;
   }
   const timeoutMs = 2 * limits.log_purge_wait_ms;

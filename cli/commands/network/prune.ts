@@ -8,8 +8,9 @@ import { parseDuration } from '../../../lib/units.js';
 import { collectValues } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { compareNaturally } from '../../../lib/human.js';
-import { createAliasOption } from '../../flags/scripting.js';
-import { confirm, listNetworks, type AddCommand } from '../shared.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { confirm } from '../../confirm.js';
+import { listNetworks, type AddCommand } from '../shared.js';
 
 const WARNING =
   'WARNING! This will remove all networks of the cluster not used by at least one service or container.\nAre you sure you want to continue?';
@@ -17,13 +18,12 @@ const WARNING =
 export const addCommand: AddCommand = (command, app) => {
   command.option('--filter <filter>', 'Provide filter values (e.g. "until=<timestamp>")', collectValues);
   command
-    .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
-    .addOption(createAliasOption('-y, --yes', 'force'))
+    .addOption(new Option('-f, --force', 'Do not prompt for confirmation').implies({ yes: true }))
+    .addOption(createYesOption())
     .action(
-      app.action<{ filter?: string[]; force?: boolean }>(async (_, { filter = [], force }) => {
+      app.action<{ filter?: string[] }>(async (_, { filter = [] }) => {
         const matchesFilters = parsePruneFilters(filter, app.io.clock.now());
-        if (!force && !(await confirm(app, WARNING)))
-          throw swarmError('USAGE', { why: 'network prune has been cancelled' });
+        if (!(await confirm(app, WARNING))) throw swarmError('USAGE', { why: 'network prune has been cancelled' });
         const removed: string[] = [];
         const candidates = (await listNetworks(app))
           .filter(matchesFilters)

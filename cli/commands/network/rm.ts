@@ -4,7 +4,9 @@
  */
 import { Option } from 'commander';
 import { hasCode } from '../../../lib/errors.js';
-import { confirm, runForEach, getNetwork, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { runForEach, getNetwork, type AddCommand } from '../shared.js';
 
 const INGRESS_WARNING =
   'WARNING! Without the routing-mesh network, ports published on all nodes do not work until you create another one.\nAre you sure you want to continue?';
@@ -13,13 +15,13 @@ const EXTENSION_NOTE =
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<network...>', 'names, ids or beginnings of ids');
-  command.option('-y, --yes', 'Do not ask before removing the ingress network');
+  command.addOption(createYesOption('Do not ask before removing the ingress network'));
   command.addOption(new Option('-f, --force', 'Do not error if the network does not exist')).action(
-    app.action<{ force?: boolean; yes?: boolean }>(async (refs, { force, yes }) =>
+    app.action<{ force?: boolean }>(async (refs, { force }) =>
       runForEach(app, refs, async (ref) => {
         try {
           const { id, spec } = await getNetwork(app, ref);
-          if (spec.ingress && !spec.extension && !yes && !(await confirm(app, INGRESS_WARNING))) return;
+          if (spec.ingress && !spec.extension && !(await confirm(app, INGRESS_WARNING))) return;
           await app.cluster.removeNetwork({ ref: id });
           if (spec.extension) app.io.err(EXTENSION_NOTE);
         } catch (error) {

@@ -39,7 +39,6 @@ interface Options extends AddressFlags {
   role: NodeRole;
   package?: string;
   engine?: string;
-  yes?: boolean;
 }
 
 const HELP = `
@@ -129,8 +128,8 @@ async function addHosts(
     ...plan,
     install: async () => void executablePaths.set(plan.host, await installPackage(plan.host, archive)),
   }));
-  await prepareHosts(app, [...installPlans, ...existingNodePlans], options.yes === true);
-  await offerProxyPorts(app, newHosts, options.yes === true);
+  await prepareHosts(app, [...installPlans, ...existingNodePlans]);
+  await offerProxyPorts(app, newHosts);
 
   // Join sequentially, because raft changes its membership one node at a time.
   for (const host of newHosts) {

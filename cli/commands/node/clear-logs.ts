@@ -9,15 +9,16 @@ import { limits } from '../../../lib/limits.js';
 import { NodeEngineClient } from '../../containers/engine.js';
 import { toNodeTarget } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
-import { createAliasOption } from '../../flags/scripting.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { createAliasOption, createYesOption } from '../../flags/scripting.js';
+import { confirm } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<node>', 'A node, or "self"')
     .argument('[service...]', 'Default: all services')
-    .option('-f, --force', 'Do not prompt for confirmation')
-    .addOption(createAliasOption('-y, --yes', 'force'))
+    .addOption(createYesOption())
+    .addOption(createAliasOption('-f, --force', 'yes'))
     .addHelpText(
       'after',
       `
@@ -31,14 +32,13 @@ emptied, the engine may show new lines only with --tail or --follow, until the t
 Example: swarm node clear-logs worker-2 shop_web`,
     )
     .action(
-      app.action<{ force?: boolean }>(async ([ref = '', ...services], { force = false }) => {
+      app.action(async ([ref = '', ...services]) => {
         /** Undefined for "self": the request then goes directly to the daemon, and needs no manager. */
         const node = ref === 'self' ? undefined : toNodeTarget(await app.cluster.getNode({ ref }));
         const nodeLabel = node?.name ?? 'this node';
         const serviceList = services.length > 0 ? services.join(', ') : 'all services';
         const warning = `WARNING! This will empty the logs of ${serviceList} on ${nodeLabel}.\nAre you sure you want to continue?`;
-        if (!force && !(await confirm(app, warning)))
-          throw swarmError('USAGE', { why: 'node clear-logs has been cancelled' });
+        if (!(await confirm(app, warning))) throw swarmError('USAGE', { why: 'node clear-logs has been cancelled' });
         const path = `${CLEAR_LOGS_PATH}?${services.map((name) => `service=${encodeURIComponent(name)}`).join('&')}`;
         const engine = new NodeEngineClient(app);
         const cleared = await (node ? engine.post<ClearedLogs>(node, path) : engine.postToDaemon<ClearedLogs>(path));

@@ -17,12 +17,13 @@ import { toRebootableHost, inspectBootSetup } from '../../hosts/reboot/on-host.j
 import { planReboots, renderRebootPlan } from '../../hosts/reboot/plan.js';
 import type { RollingStep } from '../../hosts/rolling/plan.js';
 import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { type AddCommand } from '../shared.js';
 
 interface Options {
   all?: boolean;
   skip?: string[];
-  yes?: boolean;
   dryRun?: boolean;
   force?: boolean;
   timeout: string;
@@ -44,7 +45,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[node...]', 'names, ids or beginnings of ids')
     .option('--all', 'Reboot all nodes')
     .option('--skip <node>', 'Leave this node as it is', collectValues)
-    .option('-y, --yes', 'Do not ask before the reboots')
+    .addOption(createYesOption('Do not ask before the reboots'))
     .option('--force', 'Stop a member of a clustered store even while another one is down or not ready')
     .option('--dry-run', 'Check the hosts and show the plan, and do not reboot')
     .option(
@@ -92,7 +93,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
       interruptions.push(...(await callPlanReboot({ ref: node.id, action: 'preview', ...force })).warnings);
     io.out(renderRebootPlan(plan, (id) => hosts.get(id)?.name ?? '', interruptions));
     if (options.dryRun) return exitCodes.done;
-    if (!options.yes && !(await confirm(app, 'Reboot?'))) {
+    if (!(await confirm(app, 'Reboot?'))) {
       io.err('Nothing was changed. To reboot without the question, add --yes.\n');
       return exitCodes.failed;
     }

@@ -13,16 +13,18 @@ import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { listAllServices } from '../volume/records.js';
 import { createClusterContext } from '../../cluster-client.js';
-import { confirm, runForEach, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { runForEach, type AddCommand } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<node...>', 'host names, ids or beginnings of ids')
     .option('-f, --force', 'Force remove a node from the swarm')
-    .option('-y, --yes', 'Do not ask if it has the only copy of a host folder, or a writer on shared storage')
+    .addOption(createYesOption('Do not ask if it has the only copy of a host folder, or a writer on shared storage'))
     .action(
-      app.action<{ force?: boolean; yes?: boolean }>(async (refs, { force = false, yes = false }) => {
+      app.action<{ force?: boolean }>(async (refs, { force = false }) => {
         let isAnyNodeUp = false;
         const warn = (warnings: readonly string[]): void =>
           warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
@@ -32,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
           const node = await app.cluster.getNode({ ref });
           const { warnings, rescue } = await collectDataWarnings(app, node);
           const newOwner = await fetchNewAddressOwner(app, node);
-          await removeWithConsent(app, ref, force, yes).catch((error: unknown) => {
+          await removeWithConsent(app, ref, force).catch((error: unknown) => {
             isAnyNodeUp ||= hasCode(error, 'NODE_NOT_DOWN') && !newOwner;
             if (hasCode(error, 'NODE_NOT_DOWN') || hasCode(error, 'NODE_IS_MANAGER'))
               forceWarnings.push(...warnings, ...rescue);
@@ -48,9 +50,9 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-async function removeWithConsent(app: App, ref: string, force: boolean, isAccepted: boolean): Promise<void> {
+async function removeWithConsent(app: App, ref: string, force: boolean): Promise<void> {
   try {
-    await app.cluster.removeNode({ ref, force, accept_data_risk: isAccepted });
+    await app.cluster.removeNode({ ref, force, accept_data_risk: app.assumesYes });
   } catch (error) {
     if (!hasCode(error, 'NODE_HAS_DATA')) throw error;
     if (!(await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)))

@@ -43,8 +43,7 @@ Examples:
           const flag = flags.purge ? '--purge' : '--requests';
           throw swarmError('USAGE', { why: `${flag} is for whole services: name ${scope.service_names.join()}` });
         }
-        if (flags.purge)
-          return purgeLogs(app, { names: scope.service_names, tasks: live?.tasks ?? [], force: flags.force === true });
+        if (flags.purge) return purgeLogs(app, { names: scope.service_names, tasks: live?.tasks ?? [] });
         if (tty && !flags.raw && !flags.requests)
           throw swarmError('USAGE', {
             why: `tty service logs only supported with --raw: run "${commandName} --raw ${ref}"`,

@@ -24,8 +24,9 @@ import { renderBackupSets } from '../../render/stack-backups.js';
 import { formatBackupProblem } from '../../render/volume-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import type { AddCommand } from '../shared.js';
-import { confirm } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
 
 interface Options {
   target?: string;
@@ -34,7 +35,6 @@ interface Options {
   delete?: boolean;
   volume?: string[];
   dryRun?: boolean;
-  yes?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -53,7 +53,7 @@ export const addCommand: AddCommand = (command, app) => {
       name,
     ])
     .option('--dry-run', 'With --delete: only show the plan')
-    .option('-y, --yes', 'Do not ask for confirmation')
+    .addOption(createYesOption())
     .addHelpText(
       'after',
       `
@@ -87,8 +87,8 @@ Lists the sets of all clusters, oldest first. Problems and operations under way 
 function checkOptions(stack: string, options: Options): void {
   const usageError = (why: string): Error => swarmError('USAGE', { why });
   if (!options.delete) {
-    if (options.volume !== undefined || options.dryRun === true || options.yes === true)
-      throw usageError('--volume, --dry-run and --yes need --delete');
+    if (options.volume !== undefined || options.dryRun === true)
+      throw usageError('--volume and --dry-run need --delete');
     return;
   }
   if (stack === '') throw usageError('--delete needs the name of a stack');
@@ -143,7 +143,7 @@ async function describeBackupStatus(app: App, stack: string): Promise<string[]> 
 async function deleteBackups(
   app: App,
   request: Omit<DeleteStackBackupsRequest, 'confirmed'>,
-  { yes, dryRun }: { yes?: boolean; dryRun?: boolean },
+  { dryRun }: { dryRun?: boolean },
 ): Promise<void> {
   const { cluster, io } = app;
   const { stack, cluster_id } = request;
@@ -157,7 +157,7 @@ async function deleteBackups(
   if (repositories.length === 0) io.err(joinLines([`There are no backups of ${subject} to delete.`]));
   else if (cluster_id !== '') app.warn(['if that cluster still runs the stack, these are its current backups']);
   if (repositories.length === 0 || dryRun) return;
-  if (!yes && !(await confirm(app, `Delete these backups of ${subject}? This cannot be undone.`)))
+  if (!(await confirm(app, `Delete these backups of ${subject}? This cannot be undone.`)))
     throw swarmError('DELETION_UNCONFIRMED', {});
   const deleted = await cluster.deleteStackBackups(
     { ...request, confirmed: repositories.map(({ address }) => address) },

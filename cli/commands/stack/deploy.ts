@@ -12,12 +12,13 @@ import { hasChanges } from '../../../stackfiles/plan/operations.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
-import { addResultFormat } from '../../flags/scripting.js';
+import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
 import { createOlderDataOption } from '../older-data.js';
 import { printRouteStatus } from '../route/print-status.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm, isInteractive } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
 import { describeGitCommit } from './git.js';
 import { STACK_OPERAND_HELP } from './load.js';
@@ -42,7 +43,7 @@ export const addCommand: AddCommand = (command, app) => {
     (text) => validateRollbackWithin(parseDuration('--rollback-within', text)),
   );
   command.option('-m, --message <text>', 'Name of the release (default: the git commit of the stack file)');
-  command.option('-y, --yes', 'Do not ask before a deploy from another git repository');
+  command.addOption(createYesOption('Do not ask before a deploy from another git repository'));
   command.addHelpText(
     'after',
     `
@@ -69,11 +70,11 @@ Examples:
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(
-    app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean; yes?: boolean }>(async ([operand], options) => {
+    app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
       const request = await buildDeployRequest(app, operand, options);
       const planned = await planDeploy(createClusterContext(app), request, createProgressPrinter(app));
       if (options.dryRun) return printPlan(app, planned, options);
-      if (!options.yes && !(await confirmRepository(app, planned))) return exitCodes.failed;
+      if (!(await confirmRepository(app, planned))) return exitCodes.failed;
       const message = options.message ?? (await describeGitCommit(app.io, request.workingDir));
       const code = await executePlan(app, planned, { ...options, message });
       const specs = planned.plan.operations.flatMap((operation) =>
@@ -89,7 +90,7 @@ Examples:
 /** On a terminal, asks before a deploy from another git repository. Scripts only get the plan's warning. */
 async function confirmRepository(app: App, { plan, history, sources }: PlannedDeploy): Promise<boolean> {
   const warning = sources && describeRepositoryChange(plan.stack, history.revisions, sources);
-  if (warning === undefined || !hasChanges(plan) || !app.io.terminalSize || app.result.isJsonRequested) return true;
+  if (warning === undefined || !hasChanges(plan) || !isInteractive(app)) return true;
   app.warn([warning]);
   if (await confirm(app, `Deploy over stack ${plan.stack}?`)) return true;
   app.io.err('Nothing was changed.\n');

@@ -54,7 +54,7 @@ Examples:
         const tasks = await listSelectedTasks(app, services, names);
         if (flags.purge) {
           const all = names.length > 0 ? names : await resolver.listAllNames();
-          return purgeLogs(app, { names: all, tasks, force: flags.force === true });
+          return purgeLogs(app, { names: all, tasks });
         }
         const live = {
           selector: { stack: { name: stack, service_names: names } },

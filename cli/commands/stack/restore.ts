@@ -14,12 +14,13 @@ import { encodeOlderDataConsent, type OlderDataConsent } from '../../../client/c
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseTimeFlag, TIMES_HELP } from '../../flags/period.js';
-import { createAliasOption } from '../../flags/scripting.js';
+import { createYesOption } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithOlderDataPrompt } from '../older-data.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followStackOperation } from './follow-operation.js';
 
@@ -46,8 +47,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addOption(new Option('--test', 'Restore such a copy, wait until it is healthy, and remove it').conflicts('as'))
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
-    .option('--replace', 'Do not ask before replacing services and data')
-    .addOption(createAliasOption('-y, --yes', 'replace'))
+    .addOption(createYesOption('Do not ask before replacing services and data').implies({ replace: true }))
+    .option('--replace', 'An earlier name of --yes')
     .addOption(createOlderDataOption())
     .addHelpText(
       'after',

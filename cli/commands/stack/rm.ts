@@ -20,7 +20,9 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { joinLines } from '../../render/escape.js';
-import { confirm, runForEach, buildListRequest, type AddCommand } from '../shared.js';
+import { confirm, isInteractive } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { runForEach, buildListRequest, type AddCommand } from '../shared.js';
 import { getMaxStopGracePeriod } from '../../../model/service/defaults.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { fetchStackServices, suggestSimilarStack } from './load.js';
@@ -49,7 +51,6 @@ interface Options {
   detach?: boolean;
   purge?: boolean;
   volumes?: boolean;
-  yes?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -72,7 +73,7 @@ Examples:
         purge: true,
       }),
     )
-    .option('-y, --yes', 'Do not ask for confirmation');
+    .addOption(createYesOption());
   command.action(
     app.action<Options>(async (stacks, options) => {
       stacks.forEach(validateStackName);
@@ -117,7 +118,7 @@ async function purgeStack(
   app: App,
   stack: string,
   removedServices: Service[],
-  { volumes, yes }: Options,
+  { volumes }: Options,
 ): Promise<ExitCode> {
   const { cluster, io } = app;
   await cluster.purgeStack({ stack, dry_run: true }, { isIdempotent: true });
@@ -134,7 +135,7 @@ async function purgeStack(
   const { variables } = volumes ? await cluster.listStackVariables({ stack }) : NO_VARIABLES;
   if (specs.length + objects.resources.length + volumeNames.length + variables.length === 0)
     await reportNothingFound(app, stack);
-  else if (io.terminalSize && !yes) {
+  else if (isInteractive(app)) {
     const data = volumeNames.length > 0 ? ` and the data in ${volumeNames.join(', ')}` : '';
     if (!(await confirm(app, `Delete stack ${stack}${data}? This cannot be undone.`))) {
       io.err(`Stack ${stack} was not changed.\n`);

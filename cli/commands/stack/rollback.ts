@@ -12,9 +12,10 @@ import { describeUndoneRollback } from '../../../stackfiles/plan/rollback-warnin
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
-import { addResultFormat } from '../../flags/scripting.js';
+import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { createOlderDataOption } from '../older-data.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm, isInteractive } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { addDetailOptions, type PlanFormatFlags } from './options.js';
@@ -23,14 +24,14 @@ import { createCredentialsLookup } from './request.js';
 import { withStackExistenceCheck, parseRevision } from './revisions.js';
 import { printDeployTarget } from './target.js';
 
-type Options = DeployFlags & PlanFormatFlags & { dryRun?: boolean; yes?: boolean; withRegistryAuth?: boolean };
+type Options = DeployFlags & PlanFormatFlags & { dryRun?: boolean; withRegistryAuth?: boolean };
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<stack>')
     .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
-    .option('-y, --yes', 'Do not ask before returning to a release that was rolled back')
+    .addOption(createYesOption('Do not ask before returning to a release that was rolled back'))
     .addOption(createOlderDataOption())
     .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
   addResultFormat(addDetailOptions(command), app);
@@ -64,7 +65,7 @@ Examples:
           options,
         ),
       );
-      if (to === undefined && !options.yes && !(await confirmRolledBackTarget(app, planned))) return exitCodes.failed;
+      if (to === undefined && !(await confirmRolledBackTarget(app, planned))) return exitCodes.failed;
       return executePlan(app, planned, options);
     }),
   );
@@ -77,7 +78,7 @@ Examples:
 async function confirmRolledBackTarget(app: App, { plan, history: { revisions } }: PlannedDeploy): Promise<boolean> {
   const target = revisions.find(({ number }) => number === plan.restores);
   const warning = target && describeUndoneRollback(target, revisions);
-  if (warning === undefined || !app.io.terminalSize || app.result.isJsonRequested) return true;
+  if (warning === undefined || !isInteractive(app)) return true;
   app.io.err(`Warning: ${warning}\n`);
   if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
   app.io.err('Nothing was changed.\n');

@@ -21,6 +21,7 @@ import type { App, Io } from '../../app.js';
 import { DEFAULT_STATE_DIR, ensureDaemon } from '../../daemon.js';
 import { boolFlag, textFlag, type FlagDefinition } from '../../flags/define.js';
 import { parseSubnet } from '../../flags/ipam.js';
+import { createYesOption } from '../../flags/scripting.js';
 import { parseBytes, parseCount, parseDuration, parseChoice } from '../../flags/units.js';
 
 /** Timeout of calls such as Init and Join, which generate keys and wait for other machines. */
@@ -41,7 +42,6 @@ export interface DaemonFlags extends WebUiFlags {
   metrics?: string;
   /** Whether to run swarmd as a systemd service. */
   service: boolean;
-  yes?: boolean;
 }
 
 export interface AddressFlags {
@@ -99,9 +99,10 @@ export function addDaemonOptions(command: Command): Command {
 
 /** For commands that may prepare a host, by installing programs or opening ports. */
 export const addYesOption = (command: Command): Command =>
-  command.option(
-    '-y, --yes',
-    'Do not ask before opening ports 80 and 443 in ufw or firewalld. By SSH: nor before installing what a host lacks, and opening ports between nodes',
+  command.addOption(
+    createYesOption(
+      'Do not ask before opening ports 80 and 443 in ufw or firewalld. By SSH: nor before installing what a host lacks, and opening ports between nodes',
+    ),
   );
 
 /**
@@ -168,16 +169,14 @@ export async function startDaemonIfNeeded(app: App, command: string, flags: Daem
   const machine = await resolveTargetMachine(app, command);
   const options = { allow: [], ...flags, host: machine.socket };
   if (machine.ssh) {
-    await (
-      await import('../../remote/remote-daemon.js')
-    ).ensureRemoteDaemon(app, machine.ssh, options, flags.yes === true);
+    await (await import('../../remote/remote-daemon.js')).ensureRemoteDaemon(app, machine.ssh, options);
   } else {
     const files = tls?.by === 'files' && {
       uiCert: resolveReadablePath(io, tls.cert),
       uiKey: resolveReadablePath(io, tls.key),
     };
     if (await ensureDaemon(io, { ...options, ...files }))
-      await (await import('../../hosts/prepare/proxy-ports.js')).offerLocalProxyPorts(app, flags.yes === true);
+      await (await import('../../hosts/prepare/proxy-ports.js')).offerLocalProxyPorts(app);
   }
   return machine;
 }

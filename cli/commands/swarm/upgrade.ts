@@ -18,10 +18,11 @@ import { findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
 import { renderUpgradePlan } from '../../hosts/upgrade/render.js';
 import { writePrivateFile } from '../../private-file.js';
 import { describeSecrecy } from '../../render/backup.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { createYesOption } from '../../flags/scripting.js';
+import { type AddCommand } from '../shared.js';
 
 interface Options {
-  yes?: boolean;
   dryRun?: boolean;
   backup?: string;
   skip?: string[];
@@ -44,7 +45,7 @@ Examples:
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[file]', 'package from "npm pack" (default: the version of this command)')
-    .option('-y, --yes', 'Do not ask before the upgrade')
+    .addOption(createYesOption('Do not ask before the upgrade'))
     .option('--dry-run', 'Check the hosts and show the plan, and do not upgrade')
     .option('--backup <file>', 'Where to write the backup (default: a new file in ~/.local/state/swarm/backups)')
     .option('--skip <node>', 'Leave this node as it is', collectValues)
@@ -89,7 +90,7 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
       const backup = chooseBackupPath(io, options.backup);
       io.out(renderUpgradePlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
       if (options.dryRun) return exitCodes.done;
-      if (!options.yes && !(await confirm(app, 'Upgrade?'))) {
+      if (!(await confirm(app, 'Upgrade?'))) {
         io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
         return exitCodes.failed;
       }

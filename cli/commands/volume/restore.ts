@@ -16,11 +16,12 @@ import { ensureFeatureLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { parseTimeFlag, TIMES_HELP, getTimeZone } from '../../flags/period.js';
-import { createAliasOption } from '../../flags/scripting.js';
+import { createYesOption } from '../../flags/scripting.js';
 import { renderRestorePreview } from '../../render/previews.js';
 import { formatLocalTime } from '../../render/timeline.js';
 import { announceDowntimes } from '../downtime.js';
-import { confirm, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { type AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
@@ -55,8 +56,10 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
-    .option('--replace', 'Do not ask before replacing the data of a volume whose host is up')
-    .addOption(createAliasOption('-y, --yes', 'replace'))
+    .addOption(
+      createYesOption('Do not ask before replacing the data of a volume whose host is up').implies({ replace: true }),
+    )
+    .option('--replace', 'An earlier name of --yes')
     .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')
     .addOption(
       new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
@@ -76,7 +79,7 @@ ${TIMES_HELP}
 Examples:
   swarm volume restore --test shop_db
   swarm volume restore --node host-2 shop_db
-  swarm volume restore --replace --snapshot 4f2a91c0 shop_db
+  swarm volume restore --yes --snapshot 4f2a91c0 shop_db
   swarm volume restore --before-revision 12 shop_db
   swarm volume restore --from shop_db --at "yesterday 14:05" shop_db_copy`,
     )

@@ -10,19 +10,19 @@ import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { createAliasOption } from '../../flags/scripting.js';
+import { createAliasOption, createYesOption } from '../../flags/scripting.js';
 import { joinLines } from '../../render/escape.js';
 import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
 import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
-import { confirm, fetchNodeNames, type AddCommand } from '../shared.js';
+import { confirm } from '../../confirm.js';
+import { fetchNodeNames, type AddCommand } from '../shared.js';
 import { followVolumeOperation } from './follow.js';
 import { VOLUME_OPERAND_HELP } from './records.js';
 
 interface Options {
   empty?: boolean;
   standby?: boolean;
-  force?: boolean;
 }
 
 export const addVolumeUse: AddCommand = (command, app) => {
@@ -34,8 +34,8 @@ export const addVolumeUse: AddCommand = (command, app) => {
       "Promote the database's lagging standby, and give up the commits that only its lost primary has",
     )
     .option('--empty', 'Give up the data, and start with an empty volume on a node that has no copy')
-    .option('-f, --force', 'Do not ask for confirmation')
-    .addOption(createAliasOption('-y, --yes', 'force'))
+    .addOption(createYesOption())
+    .addOption(createAliasOption('-f, --force', 'yes'))
     .addHelpText(
       'after',
       `
@@ -67,13 +67,9 @@ async function confirmEmptyVolume(app: App, ref: string): Promise<boolean> {
 }
 
 /** Asks, and repeats the request with consent, if a task may still write to the data. Returns undefined after a "no". */
-async function requestWithConsent(
-  app: App,
-  force: boolean,
-  request: (force: boolean) => Promise<Volume>,
-): Promise<Volume | undefined> {
+async function requestWithConsent(app: App, request: (force: boolean) => Promise<Volume>): Promise<Volume | undefined> {
   try {
-    return await request(force);
+    return await request(app.assumesYes);
   } catch (error) {
     if (!hasCode(error, 'TASK_MAY_WRITE')) throw error;
     return (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) ? request(true) : undefined;
@@ -81,7 +77,7 @@ async function requestWithConsent(
 }
 
 function reportUnconfirmed({ io }: App): ExitCode {
-  io.err('Nothing has changed. In a script, add --force.\n');
+  io.err('Nothing has changed. In a script, add --yes.\n');
   return exitCodes.failed;
 }
 
@@ -89,18 +85,18 @@ async function useVolume(
   app: App,
   ref: string,
   node: string | undefined,
-  { empty, standby, force = false }: Options,
+  { empty, standby }: Options,
 ): Promise<ExitCode> {
   if ([node !== undefined, empty, standby].filter(Boolean).length !== 1)
     throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty, or --standby' });
   if (standby) {
-    const volume = await requestWithConsent(app, force, (force) => app.cluster.promoteStandby({ ref, force }));
+    const volume = await requestWithConsent(app, (force) => app.cluster.promoteStandby({ ref, force }));
     return volume ? followVolumeOperation(app, { volume, ref }, {}) : reportUnconfirmed(app);
   }
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
   announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeReplacement({ ref, node: nodeId })));
-  if (empty && !force && !(await confirmEmptyVolume(app, ref))) return reportUnconfirmed(app);
-  const volume = await requestWithConsent(app, force, (force) =>
+  if (empty && !(await confirmEmptyVolume(app, ref))) return reportUnconfirmed(app);
+  const volume = await requestWithConsent(app, (force) =>
     app.cluster.useVolume({ ref, node: nodeId, force }, { checkCommand: 'swarm volume ls' }),
   );
   if (!volume) return reportUnconfirmed(app);

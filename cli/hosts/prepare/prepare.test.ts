@@ -29,7 +29,10 @@ async function run(plans: Record<string, Partial<PreparationPlan>>, { yes = fals
     terminal: async () => ({ ...(await noTerminal()), isInputTty: typed !== '' }),
     readLine: () => Promise.resolve(typed || 'y'),
   });
-  const error = await prepareHosts(new App(io), jobs, yes).then(() => '', getErrorMessage);
+  const error = await prepareHosts(Object.assign(new App(io), { assumesYes: yes }), jobs).then(
+    () => '',
+    getErrorMessage,
+  );
   return { done, said, error };
 }
 

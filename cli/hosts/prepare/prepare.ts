@@ -7,7 +7,7 @@ import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js'
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import type { App, Io } from '../../app.js';
-import { confirm } from '../../commands/shared.js';
+import { confirm } from '../../confirm.js';
 import { createDisplay } from '../../progress/display.js';
 import { joinLines } from '../../render/escape.js';
 import { describeStep, isRequiredStep } from './plan.js';
@@ -20,10 +20,10 @@ export interface PreparationJob extends HostPlan {
 }
 
 /**
- * No host is changed before the user has confirmed, or if any host has an obstacle. `yes` skips the question. Throws
+ * No host is changed before the user has confirmed, or if any host has an obstacle. Throws
  * HOST_LACKS, NOT_PREPARED.
  */
-export async function prepareHosts(app: App, jobs: readonly PreparationJob[], yes: boolean): Promise<void> {
+export async function prepareHosts(app: App, jobs: readonly PreparationJob[]): Promise<void> {
   const blocked = jobs.filter(({ obstacles }) => obstacles.length > 0);
   if (blocked.length > 0) {
     const formatObstacle = ({ host }: PreparationJob, obstacle: string) =>
@@ -37,7 +37,7 @@ export async function prepareHosts(app: App, jobs: readonly PreparationJob[], ye
   const withRequiredSteps = planned.filter(({ steps }) => steps.some(isRequiredStep));
   const question = `Make these changes?${withRequiredSteps.length > 0 ? '' : ' If not, the command goes on without them.'}`;
   printPlans(app.io, planned);
-  if (planned.length === 0 || yes || (await confirmInteractively(app, question))) return runJobs(app.io, jobs);
+  if (planned.length === 0 || (await confirmInteractively(app, question))) return runJobs(app.io, jobs);
 
   if (withRequiredSteps.length > 0)
     throw hostLacksError(withRequiredSteps, ['To carry out the plan without the question, add --yes.']);
@@ -59,7 +59,7 @@ function printPlans(io: Io, plans: readonly HostPlan[]): void {
 
 /** Asks only if stdin is a terminal. In a script, stdin may be the rest of that script. */
 const confirmInteractively = async (app: App, question: string): Promise<boolean> =>
-  (await app.io.terminal()).isInputTty && confirm(app, question);
+  (app.assumesYes || (await app.io.terminal()).isInputTty) && confirm(app, question);
 
 /** A failure on one host does not stop the others, so that the next run has less to do. */
 async function runJobs(io: Io, jobs: readonly PreparationJob[]): Promise<void> {

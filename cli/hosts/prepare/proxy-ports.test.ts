@@ -32,7 +32,7 @@ async function offer({ yes = false, more = '', code = 0 }, given: Partial<Io> = 
     },
     ...given,
   });
-  await offerLocalProxyPorts(new App(io), yes);
+  await offerLocalProxyPorts(Object.assign(new App(io), { assumesYes: yes }));
   return { ran, said };
 }
 

@@ -16,7 +16,7 @@ import {
   type BlockedPorts,
 } from '../../../model/firewall/blocked-ports.js';
 import type { App, Io } from '../../app.js';
-import { confirm } from '../../commands/shared.js';
+import { confirm } from '../../confirm.js';
 import { joinLines } from '../../render/escape.js';
 import type { HostShell } from './survey.js';
 
@@ -34,15 +34,15 @@ ${Object.entries(COMMANDS)
 true`;
 
 /**
- * Returns the ports that stay blocked. Never fails. The question has a timeout, since the caller may be a script. `yes`
- * (--yes) opens the ports without asking, except for ports that an administrator has opened to some addresses only
+ * Returns the ports that stay blocked. Never fails. The question has a timeout, since the caller may be a script. `--yes`
+ * opens the ports without asking, except for ports that an administrator has opened to some addresses only
  * (`isPartlyOpen`): those need an interactive confirmation.
  */
-export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes: boolean): Promise<BlockedPorts[]> {
+export async function offerProxyPorts(app: App, hosts: readonly HostShell[]): Promise<BlockedPorts[]> {
   const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlockedProxyPorts)).flat();
   const offered = blockedHosts.filter(({ blocked }) => canOpenPermanently(blocked));
-  const isConfirmed = !yes && offered.length > 0 && (await askToOpen(app, offered));
-  const allowed = offered.filter(({ blocked }) => isConfirmed || (yes && !blocked.isPartlyOpen));
+  const isConfirmed = !app.assumesYes && offered.length > 0 && (await askToOpen(app, offered));
+  const allowed = offered.filter(({ blocked }) => isConfirmed || (app.assumesYes && !blocked.isPartlyOpen));
   const openIfAllowed = async (blockedHost: BlockedHost): Promise<BlockedPorts[]> =>
     allowed.includes(blockedHost) ? openPorts(app.io, blockedHost) : [blockedHost.blocked];
   return (await mapConcurrently(blockedHosts, limits.hosts_at_once_max, openIfAllowed)).flat();
@@ -52,13 +52,13 @@ export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes
  * Like `offerProxyPorts` for this host, with a warning about the ports that stay blocked. The warning also reaches a
  * user who runs the command through SSH.
  */
-export async function offerLocalProxyPorts(app: App, yes: boolean): Promise<void> {
+export async function offerLocalProxyPorts(app: App): Promise<void> {
   const { io } = app;
   const run: HostShell['shell']['run'] = async (script) => {
     const { code = 1, output } = await io.runHelper('sh', ['-c', `PATH=$PATH:/usr/sbin:/sbin; ${script}`], '');
     return { code, stdout: output, stderr: '' };
   };
-  for (const blocked of await offerProxyPorts(app, [{ name: 'this host', shell: { run } }], yes)) {
+  for (const blocked of await offerProxyPorts(app, [{ name: 'this host', shell: { run } }])) {
     const advice = blocked.isPartlyOpen
       ? '. If that keeps visitors from routes, run'
       : ', so visitors cannot reach routes here. To let them in, run';

@@ -1,0 +1,27 @@
+/** People take `backup` and `restore` for commands about their application's data, and pass the name of its stack. */
+import { SwarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isValidStackName } from '../../../model/stack/name.js';
+import type { App } from '../../app.js';
+import { buildListRequest } from '../shared.js';
+
+/** Short, since a hint must not delay the command. */
+const LOOKUP_OPTIONS = { timeoutMs: 2_000 };
+
+export function mentionStackCommand({ io }: App, verb: 'backup' | 'restore', stack: string): void {
+  io.err(
+    `Note: this command is for the managers' state, without the data in volumes. For the stack ${stack}, use "swarm stack ${verb} ${stack}".\n`,
+  );
+}
+
+/** Returns false if the managers cannot tell. */
+export async function isDeployedStack({ cluster }: App, name: string): Promise<boolean> {
+  if (!isValidStackName(name)) return false;
+  try {
+    const request = buildListRequest({}, { label: [`${STACK_LABEL}=${name}`] });
+    return (await cluster.listServices(request, LOOKUP_OPTIONS)).services.length > 0;
+  } catch (error) {
+    if (error instanceof SwarmError) return false;
+    throw error;
+  }
+}
