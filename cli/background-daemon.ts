@@ -1,4 +1,6 @@
-/** Finds and stops a swarmd that `swarm init`, `swarm join` or `swarm restore` has started in the background. */
+/**
+ * Finds and stops a swarmd that `swarm init`, `swarm join` or `swarm manager restore` has started in the background.
+ */
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { sleep, type Millis } from '../lib/clock.js';

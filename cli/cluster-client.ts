@@ -131,7 +131,7 @@ const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method>
   removeDnsZone: () => ({ checkCommand: 'swarm dns ls' }),
   setSilence: () => ({ checkCommand: 'swarm alert silences' }),
   endSilence: () => ({ checkCommand: 'swarm alert silences' }),
-  revokeGrants: () => ({ checkCommand: 'swarm ui ls' }),
+  revokeGrants: () => ({ checkCommand: 'swarm access ls' }),
 };
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Starts swarmd on this host for `swarm init`, `swarm join` and `swarm restore`, and restarts it. swarmd runs as a
- * systemd service, or else as a background process. `host` is the address of its control socket, as in `--host`.
+ * Starts swarmd on this host for `swarm init`, `swarm join` and `swarm manager restore`, and restarts it. swarmd runs
+ * as a systemd service, or else as a background process. `host` is the address of its control socket, as in `--host`.
  * `io.unitFolder` is undefined if this machine does not run systemd.
  */
 import { spawn, type ChildProcess } from 'node:child_process';

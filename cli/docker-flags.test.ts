@@ -124,9 +124,11 @@ test('every switch of every command takes true and false, and refuses other word
     for (const { name, short, takesValue } of helpFlags(out)) {
       if (takesValue || name === '--help') continue;
       const given = [`${name}=true`, `${name}=0`, ...(short === '' ? [] : [`${short}=false`])];
-      const { err } = await fake.swarm([...words, ...given, '--end']); // so that the command is not carried out
+      const required = out.includes('--role <role>') ? ['--role', 'admin'] : [];
+      // The unknown flag keeps the command from being carried out.
+      const { err } = await fake.swarm([...words, ...required, ...given, '--end']);
       assert.match(err, /unknown option '--end'/, `${words.join(' ')} ${name}`);
-      const wrong = await fake.swarm([...words, `${name}=yes`]);
+      const wrong = await fake.swarm([...words, ...required, `${name}=yes`]);
       assert.match(wrong.err, /^error: invalid argument "yes" for ".*" flag: use true or false\n/, name);
     }
   }

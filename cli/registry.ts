@@ -4,7 +4,7 @@
  */
 import type { PayloadClient } from './commands/payload/kind.js';
 import type { AddCommand } from './commands/shared.js';
-import type { CommandNoun, CommandVerb } from './verb.js';
+import { markRare, markReplaced, type CommandNoun, type CommandVerb } from './verb.js';
 
 /** Defines a command whose file exports `addCommand`. */
 function verb(
@@ -16,8 +16,17 @@ function verb(
   return { name, aliases, description, load: async () => (await file()).addCommand };
 }
 
+const managerVerbs: readonly CommandVerb[] = [
+  verb('backup', "Save the managers' state, without the data in volumes", () => import('./commands/swarm/backup.js')),
+  verb(
+    'restore',
+    "Restore the managers' state, with this host as the only manager",
+    () => import('./commands/swarm/restore.js'),
+  ),
+];
+
 export const swarmVerbs: readonly CommandVerb[] = [
-  verb('ca', 'Display and rotate the root CA', () => import('./commands/swarm/ca.js')),
+  markRare(verb('ca', 'Display and rotate the root CA', () => import('./commands/swarm/ca.js'))),
   verb(
     'check',
     'Check whether a host can be a node, and reaches the others',
@@ -27,36 +36,39 @@ export const swarmVerbs: readonly CommandVerb[] = [
   verb('join', 'Join a swarm by hand ("node add" does it for you)', () => import('./commands/swarm/join.js')),
   verb('join-token', 'Manage join tokens', () => import('./commands/swarm/join-token.js')),
   verb('leave', 'Leave the swarm', () => import('./commands/swarm/leave.js')),
-  verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
-  verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
+  markRare(verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js'))),
+  markRare(verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js'))),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
   verb('upgrade', 'Do a rolling upgrade of all nodes', () => import('./commands/swarm/upgrade.js')),
-  verb('backup', "Save the managers' state, without the data in volumes", () => import('./commands/swarm/backup.js')),
-  verb(
-    'restore',
-    'Restore a swarm from a backup, with this host as its only manager',
-    () => import('./commands/swarm/restore.js'),
+  ...managerVerbs.map((entry) => markReplaced(`manager ${entry.name}`, entry)),
+  markRare(
+    verb('start-daemon', 'Start swarmd on this host, if none runs', () => import('./commands/swarm/start-daemon.js')),
   ),
-  verb('start-daemon', 'Start swarmd on this host, if none runs', () => import('./commands/swarm/start-daemon.js')),
-  verb(
-    'restart-daemon',
-    'Restart swarmd on this host, with the installed version',
-    () => import('./commands/swarm/restart-daemon.js'),
+  markRare(
+    verb(
+      'restart-daemon',
+      'Restart swarmd on this host, with the installed version',
+      () => import('./commands/swarm/restart-daemon.js'),
+    ),
   ),
-  verb(
-    'attach',
-    'Attach local standard input, output, and error streams to a running task',
-    () => import('./commands/container/attach.js'),
+  markRare(
+    verb(
+      'attach',
+      'Attach local standard input, output, and error streams to a running task',
+      () => import('./commands/container/attach.js'),
+    ),
   ),
   verb(
     'cp',
     'Copy files/folders between a task on any node and the local filesystem',
     () => import('./commands/container/cp.js'),
   ),
-  verb(
-    'events',
-    'Stream Docker\'s events, for scripts (else use "timeline")',
-    () => import('./commands/swarm/events.js'),
+  markRare(
+    verb(
+      'events',
+      'Stream Docker\'s events, for scripts (else use "timeline")',
+      () => import('./commands/swarm/events.js'),
+    ),
   ),
   verb('exec', 'Execute a command in a running task on any node', () => import('./commands/container/exec.js')),
   verb('logs', 'Fetch the logs of a service or task', () => import('./commands/service/logs.js')),
@@ -90,10 +102,12 @@ export const swarmVerbs: readonly CommandVerb[] = [
 
 const nodeVerbs: readonly CommandVerb[] = [
   verb('add', 'Install swarm-ts on hosts by ssh, and make them nodes', () => import('./commands/node/add.js')),
-  verb(
-    'clear-logs',
-    'Free disk space by emptying the logs of tasks on a node',
-    () => import('./commands/node/clear-logs.js'),
+  markRare(
+    verb(
+      'clear-logs',
+      'Free disk space by emptying the logs of tasks on a node',
+      () => import('./commands/node/clear-logs.js'),
+    ),
   ),
   verb('inspect', 'Display detailed information on one or more nodes', () => import('./commands/node/inspect.js')),
   verb('ls', 'List nodes in the swarm', () => import('./commands/node/ls.js'), 'list'),
@@ -193,7 +207,7 @@ const stackVerbs: readonly CommandVerb[] = [
 
 const networkVerbs: readonly CommandVerb[] = [
   verb('create', 'Create a network', () => import('./commands/network/create.js')),
-  verb('grow', 'Add addresses to the ingress network', () => import('./commands/network/grow.js')),
+  markRare(verb('grow', 'Add addresses to the ingress network', () => import('./commands/network/grow.js'))),
   verb(
     'inspect',
     'Display detailed information on one or more networks',
@@ -202,10 +216,12 @@ const networkVerbs: readonly CommandVerb[] = [
   verb('ls', 'List networks', () => import('./commands/network/ls.js'), 'list'),
   verb('prune', 'Remove all unused networks', () => import('./commands/network/prune.js')),
   verb('rm', 'Remove one or more networks', () => import('./commands/network/rm.js'), 'remove'),
-  verb(
-    'verify',
-    'Check on every node whether its networks are set up as they should be',
-    () => import('./commands/network/verify.js'),
+  markRare(
+    verb(
+      'verify',
+      'Check on every node whether its networks are set up as they should be',
+      () => import('./commands/network/verify.js'),
+    ),
   ),
 ];
 
@@ -271,9 +287,9 @@ const stackEnv: CommandNoun = {
   ],
 };
 
-const volumeTarget: CommandNoun = {
-  name: 'target',
-  description: 'Manage backup targets (S3, SFTP or a folder)',
+const backupTarget: CommandNoun = {
+  name: 'backup-target',
+  description: 'Manage where backups are stored (S3, SFTP or a folder)',
   verbs: [
     verb('check', 'Test whether a node can use a target', () => import('./commands/backup-target/check.js')),
     verb('create', 'Add a target for backups, and test it', () => import('./commands/backup-target/create.js')),
@@ -299,7 +315,7 @@ const alertVerbs: readonly CommandVerb[] = [
 ];
 
 const routeVerbs: readonly CommandVerb[] = [
-  verb('ca', 'Print the root CA certificate for private host names', () => import('./commands/route/ca.js')),
+  markRare(verb('ca', 'Print the root CA certificate for private host names', () => import('./commands/route/ca.js'))),
   verb('ls', 'List routes with their tasks and certificates', () => import('./commands/route/ls.js'), 'list'),
   verb(
     'maintenance',
@@ -312,21 +328,30 @@ const dnsVerbs: readonly CommandVerb[] = [
   verb('add', 'Add a DNS zone with its credential, and test it', () => import('./commands/dns/add.js')),
   verb('ls', 'List the managed DNS names and their addresses', () => import('./commands/dns/ls.js'), 'list'),
   verb('rm', 'Stop managing a zone. Its records stay', () => import('./commands/dns/rm.js'), 'remove'),
-  verb('take', 'Replace the records that a name has, after showing a plan', () => import('./commands/dns/take.js')),
+  markRare(
+    verb('take', 'Replace the records that a name has, after showing a plan', () => import('./commands/dns/take.js')),
+  ),
   verb('update', 'Change the credential or the settings of a zone', () => import('./commands/dns/update.js')),
 ];
 
 const accessVerbs: readonly CommandVerb[] = [
-  verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
+  verb(
+    'add',
+    'Create a certificate, or a link to the web UI, with a name and a role',
+    () => import('./commands/access/add.js'),
+  ),
   verb('ls', 'List who has access, by certificate or to the web UI', () => import('./commands/access/ls.js'), 'list'),
   verb('revoke', 'Revoke the certificates and sign-ins of a name', () => import('./commands/access/revoke.js'), 'rm'),
 ];
 
 const apiVerbs: readonly CommandVerb[] = [
-  verb(
-    'cert',
-    'Create a client certificate for using the Docker API over the network',
-    () => import('./commands/api/cert.js'),
+  markReplaced(
+    'access add --out',
+    verb(
+      'cert',
+      'Create a client certificate for using the Docker API over the network',
+      () => import('./commands/api/cert.js'),
+    ),
   ),
   verb('revoke', 'Revoke all certificates for the Docker API', () => import('./commands/api/revoke.js')),
 ];
@@ -334,9 +359,22 @@ const apiVerbs: readonly CommandVerb[] = [
 const ui: CommandNoun = {
   ...verb('ui', 'Serve the web UI (dashboard)', () => import('./commands/ui/serve.js')),
   verbs: [
-    verb('token', 'Create a link that signs somebody in to the shared web UI', () => import('./commands/ui/token.js')),
-    verb('ls', 'List the sign-ins to the shared web UI', () => import('./commands/ui/ls.js'), 'list'),
-    verb('revoke', 'End sign-ins to the shared web UI', () => import('./commands/ui/revoke.js')),
+    markReplaced(
+      'access add --ui',
+      verb(
+        'token',
+        'Create a link that signs somebody in to the shared web UI',
+        () => import('./commands/ui/token.js'),
+      ),
+    ),
+    markReplaced(
+      'access ls',
+      verb('ls', 'List the sign-ins to the shared web UI', () => import('./commands/ui/ls.js'), 'list'),
+    ),
+    markReplaced(
+      'access revoke',
+      verb('revoke', 'End sign-ins to the shared web UI', () => import('./commands/ui/revoke.js')),
+    ),
   ],
 };
 
@@ -355,7 +393,9 @@ const migrateVerbs: readonly CommandVerb[] = [
 ];
 
 const taskVerbs: readonly CommandVerb[] = [
-  verb('inspect', 'Display detailed information on one or more tasks', () => import('./commands/task/inspect.js')),
+  markRare(
+    verb('inspect', 'Display detailed information on one or more tasks', () => import('./commands/task/inspect.js')),
+  ),
   verb(
     'why',
     'Explain node by node why a task runs where it does, or why it waits',
@@ -417,7 +457,7 @@ export const nouns: readonly CommandNoun[] = [
   { name: 'service', description: 'Inspect, scale and change single services', verbs: serviceVerbs },
   {
     name: 'stack',
-    description: 'Deploy Docker Compose files, list their releases, and roll back',
+    description: 'Deploy Docker Compose files, roll back, back up and restore',
     verbs: stackVerbs,
     nouns: [stackEnv],
   },
@@ -428,10 +468,21 @@ export const nouns: readonly CommandNoun[] = [
   { name: 'config', description: 'Manage configs', verbs: createSecretOrConfigVerbs('config') },
   { name: 'task', description: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
   { name: 'image', description: 'Manage images on all nodes', verbs: imageVerbs },
-  { name: 'volume', description: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },
+  {
+    name: 'volume',
+    description: 'List, back up, restore and move volumes',
+    verbs: volumeVerbs,
+    nouns: [markReplaced('backup-target', { ...backupTarget, name: 'target' })],
+  },
+  backupTarget,
+  {
+    name: 'manager',
+    description: "Back up and restore the managers' state, without the data in volumes",
+    verbs: managerVerbs,
+  },
   { name: 'alert', description: 'Manage alert channels and silences', verbs: alertVerbs },
   { name: 'access', description: 'Manage role-based access control (RBAC)', verbs: accessVerbs },
-  { name: 'api', description: 'Make and revoke unnamed certificates (prefer "access")', verbs: apiVerbs },
+  markRare({ name: 'api', description: 'Revoke all client certificates at once', verbs: apiVerbs }),
   { name: 'context', description: 'Manage named connections to swarms', verbs: contextVerbs },
   { name: 'migrate', description: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

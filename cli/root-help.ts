@@ -6,7 +6,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Set up a swarm:': ['init', 'node', 'context', 'access', 'alert', 'dns', 'update', 'upgrade'],
   'Parts of a stack:': ['service', 'task', 'route', 'volume', 'secret', 'config', 'network', 'image'],
   'Look inside tasks:': ['stats', 'top', 'cp', 'port-forward', 'attach'],
-  'Keys and recovery:': ['backup', 'restore', 'ca', 'unlock', 'unlock-key'],
+  'Backups and recovery:': ['backup-target', 'manager', 'backup', 'restore', 'ca', 'unlock', 'unlock-key'],
   'One host:': ['check', 'info', 'report', 'join', 'join-token', 'leave', 'start-daemon', 'restart-daemon'],
   'Other commands:': ['migrate', 'events', 'api', 'completion', 'version', 'help'],
 };

@@ -33,10 +33,10 @@ test('a misspelled command suggests one of its own group, or of docker, and neve
   assert.equal(await advice('down', 'shop'), 'Did you mean "swarm stack rm"?');
   assert.match(
     (await advice('volume', 'copy')) ?? '',
-    /^"swarm volume" has these commands: backup, .*, cp, .*, use, target$/,
+    /^"swarm volume" has these commands: backup, .*, cp, .*, use$/,
   );
   assert.equal(
     await advice('inspect', 'web'),
-    `Did you mean ${['node', 'service', 'network', 'secret', 'config', 'task', 'volume', 'context'].map((noun) => `"swarm ${noun} inspect"`).join(' or ')}?`,
+    `Did you mean ${['node', 'service', 'network', 'secret', 'config', 'task', 'volume', 'backup-target', 'context'].map((noun) => `"swarm ${noun} inspect"`).join(' or ')}?`,
   );
 });

@@ -4,9 +4,9 @@
  */
 import { findNearestWords } from '../lib/suggestion.js';
 import { nouns } from './registry.js';
-import type { CommandNoun, CommandVerb } from './verb.js';
+import { isCurrent, type CommandNoun, type CommandVerb } from './verb.js';
 
-/** All groups of commands, including nested groups. `name` is the full prefix, such as "volume target". */
+/** All groups of commands, including nested groups. `name` is the full prefix, such as "stack env". */
 const GROUPS: readonly CommandNoun[] = nouns.flatMap((noun) => [
   noun,
   ...(noun.nouns ?? []).map((inner) => ({ ...inner, name: `${noun.name} ${inner.name}` })),
@@ -57,7 +57,7 @@ export function withCommandSuggestion(message: string, group: string | undefined
  * several groups have the name, such as "rm", suggests none of them, since each would change something different.
  */
 function suggestInGroup({ name: noun, verbs: ownVerbs, nouns: groups = [] }: CommandNoun, word: string): string {
-  const verbs = [...ownVerbs, ...groups];
+  const verbs = [...ownVerbs, ...groups].filter(isCurrent);
   const similar = verbs.filter((verb) => findNearestWords(word, listSpellings(verb)).length > 0);
   if (similar.length > 0) return formatDidYouMean(similar.map(({ name }) => `swarm ${noun} ${name}`));
   const [dockerCommand] = (DOCKER_ONLY_COMMANDS[noun] ?? []).filter(
@@ -65,15 +65,18 @@ function suggestInGroup({ name: noun, verbs: ownVerbs, nouns: groups = [] }: Com
   );
   if (dockerCommand !== undefined) return `Did you mean "docker ${noun} ${dockerCommand}", on the ${noun}'s node?`;
   const commands = findCommandsByVerb(word);
-  return commands.length === 1
-    ? formatDidYouMean(commands)
+  if (commands.length === 1) return formatDidYouMean(commands);
+  return verbs.length === 0
+    ? `"swarm ${noun}" takes no command`
     : `"swarm ${noun}" has these commands: ${verbs.map(({ name }) => name).join(', ')}`;
 }
 
 /** Returns the full commands for a verb that was typed without its noun, such as `swarm ps`. */
 function findCommandsByVerb(word: string): string[] {
   return nouns.flatMap(({ name: noun, verbs }) =>
-    verbs.filter((verb) => listSpellings(verb).includes(word)).map(({ name }) => `swarm ${noun} ${name}`),
+    verbs
+      .filter((verb) => isCurrent(verb) && listSpellings(verb).includes(word))
+      .map(({ name }) => `swarm ${noun} ${name}`),
   );
 }
 

@@ -4,20 +4,36 @@
  */
 import type { AddCommand } from './commands/shared.js';
 
-export interface CommandVerb {
+export interface CommandEntry {
   name: string;
-  aliases?: readonly string[];
   description: string;
+  /**
+   * Why the help and the completion omit the command. A rare one is named by a message or a guide when it is needed.
+   * The `successor` of a replaced one is given without "swarm".
+   */
+  hidden?: { reason: 'rare' } | { reason: 'replaced'; successor: string };
+}
+
+export interface CommandVerb extends CommandEntry {
+  aliases?: readonly string[];
   /** Loads the function that adds the operands, options and action of the command. */
   load: () => Promise<AddCommand>;
 }
 
-export interface CommandNoun {
-  name: string;
-  description: string;
+export interface CommandNoun extends CommandEntry {
   verbs: readonly CommandVerb[];
   /** Loads the action for the noun without a verb. By default, the noun shows its help. */
   load?: CommandVerb['load'];
-  /** Groups within the group, such as `volume target`. */
+  /** Groups within the group, such as `stack env`. */
   nouns?: readonly CommandNoun[];
 }
+
+export const markRare = <Entry extends CommandEntry>(entry: Entry): Entry => ({ ...entry, hidden: { reason: 'rare' } });
+
+export const markReplaced = <Entry extends CommandEntry>(successor: string, entry: Entry): Entry => ({
+  ...entry,
+  hidden: { reason: 'replaced', successor },
+});
+
+/** Whether messages, suggestions and the manual may teach the command. */
+export const isCurrent = ({ hidden }: CommandEntry): boolean => hidden?.reason !== 'replaced';

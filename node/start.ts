@@ -59,7 +59,7 @@ interface Flags extends WebUiFlags {
 const DEFAULT_STATE_DIR = '/var/lib/swarm';
 
 const API_HELP =
-  'also serve the Docker API at this address, such as 0.0.0.0:2376, with certificates from "swarm api cert"';
+  'also serve the Docker API at this address, such as 0.0.0.0:2376, with certificates from "swarm access add"';
 
 const API_NAME_HELP =
   "names and addresses that clients of --api use for this host, separated by commas. The host's own are always included";

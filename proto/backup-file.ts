@@ -1,5 +1,5 @@
 /**
- * The file that `swarm backup` writes. It has three parts:
+ * The file that `swarm manager backup` writes. It has three parts:
  *
  *   swarm-ts backup 1 sha256:<64 hexadecimal digits>      the format, and the digest of everything after this line
  *   {"cluster":"…", …}                                    a description of the content, as JSON in one line

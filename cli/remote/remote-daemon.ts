@@ -1,4 +1,4 @@
-/** Starts swarmd on another host for `swarm init`, `swarm join` and `swarm restore`. */
+/** Starts swarmd on another host for `swarm init`, `swarm join` and `swarm manager restore`. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 import { isNobodyListening, parseSocketPath } from '../connect.js';

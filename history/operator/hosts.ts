@@ -38,14 +38,14 @@ export async function join(operator: Operator, host: string): Promise<void> {
 export async function backUpManagers(operator: Operator): Promise<void> {
   const file = `${HOST_ROOT}/managers-${operator.commands.length}`;
   const hosts = new Set(operator.nodes);
-  if ((await operator.run(`backup ${file}`)).outcome === 'ok') operator.managersBackup = { file, hosts };
+  if ((await operator.run(`manager backup ${file}`)).outcome === 'ok') operator.managersBackup = { file, hosts };
 }
 
 /** The nodes of the backup that have not left since then connect again by themselves. */
 export async function restoreManagers(operator: Operator): Promise<void> {
   const { managersBackup: backup, backend } = operator;
   if (!backup) return;
-  const { outcome } = await operator.run(`restore --advertise-addr ${backend.getAddress(HOME)} ${backup.file}`);
+  const { outcome } = await operator.run(`manager restore --advertise-addr ${backend.getAddress(HOME)} ${backup.file}`);
   if (outcome !== 'ok') return;
   for (const host of [HOME, ...backup.hosts]) operator.markPresent(host);
   operator.isFileDeployed = false;

@@ -33,7 +33,7 @@ export const backupRunErrors = {
     'FAILED_PRECONDITION',
   ),
   SET_SEALED: defineError(
-    'cannot open the backup set {id}: {why}. Give the target the key that the stack was backed up with: "swarm volume target update --recovery-key-file FILE {target}"',
+    'cannot open the backup set {id}: {why}. Give the target the key that the stack was backed up with: "swarm backup-target update --recovery-key-file FILE {target}"',
     'FAILED_PRECONDITION',
   ),
   RESTORE_NO_MOMENT: defineError(

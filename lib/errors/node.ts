@@ -89,11 +89,11 @@ export const nodeErrors = {
     'INVALID_ARGUMENT',
   ),
   RECOVERY_NO_STATE: defineError(
-    'this host has no manager state. Run "swarm init --force-new-cluster" on a remaining manager, or "swarm restore FILE" to use a backup. For a new swarm, run "swarm init".',
+    'this host has no manager state. Run "swarm init --force-new-cluster" on a remaining manager, or "swarm manager restore FILE" to use a backup. For a new swarm, run "swarm init".',
     'FAILED_PRECONDITION',
   ),
   RECOVERY_ON_WORKER: defineError(
-    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager, or "swarm restore FILE" on a host that is not in a swarm.',
+    'This node is a worker and has no state of the swarm. Run "swarm init --force-new-cluster" on a remaining manager, or "swarm manager restore FILE" on a host that is not in a swarm.',
     'FAILED_PRECONDITION',
   ),
   BACKUP_FOREIGN: defineError('{path} is not a backup of a swarm: {detail}', 'INVALID_ARGUMENT'),

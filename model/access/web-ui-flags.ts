@@ -13,7 +13,7 @@ export const WEB_UI_FLAGS = {
   ui: {
     flag: '--ui',
     value: 'addr',
-    says: `serve the web UI for a team at this address, such as 0.0.0.0:${DEFAULT_PORT}, with sign-ins from "swarm ui token"`,
+    says: `serve the web UI for a team at this address, such as 0.0.0.0:${DEFAULT_PORT}, with sign-ins from "swarm access add --ui"`,
   },
   uiName: {
     flag: '--ui-name',

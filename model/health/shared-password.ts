@@ -34,7 +34,7 @@ function adviseNextStep(view: HealthView, { spec, managers_status: status }: Bac
   const { name, managers_schedule: schedule } = spec;
   if (schedule === '') {
     const folder = status.repository || 'the folder _managers of the target';
-    return `Delete the old backups in ${folder}. Then run "swarm volume target check ${name}"`;
+    return `Delete the old backups in ${folder}. Then run "swarm backup-target check ${name}"`;
   }
   const targets = [...view.backupTargets.values()];
   const safeTarget = targets.find(
@@ -43,10 +43,10 @@ function adviseNextStep(view: HealthView, { spec, managers_status: status }: Bac
   if (safeTarget) {
     const waitAdvice =
       safeTarget.managers_status.last_good_at === '' ? `Wait for the first backup in ${safeTarget.spec.name}. ` : '';
-    return `${waitAdvice}End these with "swarm volume target update --managers-schedule '' ${name}"`;
+    return `${waitAdvice}End these with "swarm backup-target update --managers-schedule '' ${name}"`;
   }
   let freeName = 'managers';
   for (let number = 2; targets.some((other) => other.spec.name === freeName); number++) freeName = `managers${number}`;
-  const command = `swarm volume target create --managers-schedule ${shellQuote(schedule)} ${freeName} ADDRESS`;
+  const command = `swarm backup-target create --managers-schedule ${shellQuote(schedule)} ${freeName} ADDRESS`;
   return `Give them a target with a new password, and keep that outside the swarm: "${command}"`;
 }

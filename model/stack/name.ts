@@ -1,8 +1,10 @@
 import { swarmError } from '../../lib/errors.js';
 
+export const isValidStackName = (name: string): boolean => /^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name);
+
 /** Throws INVALID_FIELD for an invalid stack name. The name becomes part of service names and DNS names. */
 export function validateStackName(name: string): string {
-  if (!/^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name)) {
+  if (!isValidStackName(name)) {
     throw swarmError('INVALID_FIELD', {
       field: 'stack name',
       value: name,

@@ -100,8 +100,8 @@ export async function rebuildAsSoleManager(
 }
 
 /**
- * `swarm restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED if it needs an
- * unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` moves this node's
+ * `swarm manager restore`. Validates the file (BACKUP_FOREIGN, BACKUP_FORMAT, BACKUP_DAMAGED, BACKUP_SEALED if it needs
+ * an unlock key), the unlock key and the addresses before it changes anything. `setDamagedStateAside` moves this node's
  * damaged state out of the way, and returns the folder where it is now.
  */
 export async function restoreCluster(

@@ -126,7 +126,10 @@ test('recovery: refused if there is no state to continue with, and the error say
   await manager.init();
   await worker.joinAs('worker', manager);
   const force = { force_new_cluster: true };
-  await assert.rejects(unary(idle.local, 'Init', force), { code: 'RECOVERY_NO_STATE', message: /swarm restore FILE/ });
+  await assert.rejects(unary(idle.local, 'Init', force), {
+    code: 'RECOVERY_NO_STATE',
+    message: /swarm manager restore FILE/,
+  });
   await assert.rejects(unary(worker.local, 'Init', force), {
     code: 'RECOVERY_ON_WORKER',
     message: /on a remaining manager/,

@@ -1,6 +1,6 @@
 /**
- * The commands that recover a cluster after managers are lost: `swarm init --force-new-cluster` and `swarm restore`.
- * Each stops the `member` (this host's agent and manager), has rebuild-state.ts change the files in the state
+ * The commands that recover a cluster after managers are lost: `swarm init --force-new-cluster` and `swarm manager
+ * restore`. Each stops the `member` (this host's agent and manager), has rebuild-state.ts change the files in the state
  * directory, and starts the member again. Containers keep running. If autolock or a damaged file kept the member from
  * starting, `blocked` holds that error.
  */
@@ -56,8 +56,8 @@ export async function forceNewSwarm(membership: HostMembership, request: InitReq
 }
 
 /**
- * `swarm restore`: recreates the cluster from a backup file. If this host's own state is damaged, that state is first
- * moved aside. Throws ALREADY_IN_SWARM, and the errors of restoreCluster.
+ * `swarm manager restore`: recreates the cluster from a backup file. If this host's own state is damaged, that state is
+ * first moved aside. Throws ALREADY_IN_SWARM, and the errors of restoreCluster.
  */
 export async function restoreSwarm(
   membership: HostMembership,

@@ -149,7 +149,10 @@ test('damage: an only manager with a damaged log can restore a backup, and keeps
   await rename(path('elsewhere'), path('raft'));
   await rm(path('raft/log/CURRENT'));
   await host.start();
-  assert.match((await host.status()).error, /log is damaged: .*This is the only manager: run "swarm restore FILE"/);
+  assert.match(
+    (await host.status()).error,
+    /log is damaged: .*This is the only manager: run "swarm manager restore FILE"/,
+  );
   await assert.rejects(unary(host.local, 'Init', { force_new_cluster: true }), { code: 'LOG_DAMAGED' });
   const before = await readdir(path('raft/log'));
   await assert.rejects(restore(host, file.subarray(1)), { message: /FILE is/ });
@@ -164,7 +167,7 @@ test('damage: an only manager with a damaged log can restore a backup, and keeps
   await rm(path('spare'), { recursive: true });
   await rm(path('certificates'), { recursive: true });
   await host.start();
-  assert.match((await host.status()).error, /the certificate is missing.*"swarm restore FILE" here/);
+  assert.match((await host.status()).error, /the certificate is missing.*"swarm manager restore FILE" here/);
   const makeRoom = fillDisk(10);
   const failure = await restore(host, file).then(() => '', getErrorMessage);
   makeRoom();

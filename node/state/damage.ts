@@ -14,7 +14,7 @@ import { hasLostNodeFile, getRaftFolder } from './directory.js';
 export function toNodeDamagedError(error: unknown, stateDir: string): unknown {
   if (!hasCode(error, 'STATE_DAMAGED')) return error;
   const rejoinAdvice = 'run "swarm leave --force" here, which removes its containers, and join again';
-  const recoveryCommand = hasLostNodeFile(stateDir) ? 'swarm init --force-new-cluster' : 'swarm restore FILE';
+  const recoveryCommand = hasLostNodeFile(stateDir) ? 'swarm init --force-new-cluster' : 'swarm manager restore FILE';
   const advice = existsSync(getRaftFolder(stateDir))
     ? `Otherwise, if other managers answer, ${rejoinAdvice}. If this was the only manager, run "${recoveryCommand}" here.`
     : `Otherwise, ${rejoinAdvice}.`;
@@ -27,7 +27,7 @@ export function toNodeDamagedError(error: unknown, stateDir: string): unknown {
  */
 export function toLogDamagedError(error: unknown, nodeId: string, others: readonly string[]): unknown {
   if (!hasCode(error, 'RAFT_STORAGE_CORRUPT') && !hasCode(error, 'LOG_MISSING')) return error;
-  const restoreAdvice = 'run "swarm restore FILE" here with the newest backup';
+  const restoreAdvice = 'run "swarm manager restore FILE" here with the newest backup';
   const advice =
     others.length === 0
       ? `This is the only manager: ${restoreAdvice}.`
@@ -37,8 +37,8 @@ export function toLogDamagedError(error: unknown, nodeId: string, others: readon
 }
 
 /**
- * Extends an error of `swarm restore` with the folder to which the damaged state was moved. `folder` is "" if the state
- * was not moved.
+ * Extends an error of `swarm manager restore` with the folder to which the damaged state was moved. `folder` is "" if
+ * the state was not moved.
  */
 export function toRestoreError(error: unknown, folder: string): unknown {
   if (folder === '') return error;

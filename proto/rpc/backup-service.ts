@@ -12,8 +12,8 @@ import type { RestoreResponseInput } from '../gen/swarm/v1/RestoreResponse.js';
 import { endWithError, toCallStatus } from './handlers.js';
 
 /**
- * The daemon's operations behind `swarm backup` and `swarm restore`, which save and restore the managers' cluster
- * state.
+ * The daemon's operations behind `swarm manager backup` and `swarm manager restore`, which save and restore the
+ * managers' cluster state.
  */
 export interface RecoveryApi {
   /** Returns the bytes of the backup file, as a list of buffers. */

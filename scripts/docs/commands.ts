@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { App } from '../../cli/app.js';
 import { TIMES_HELP } from '../../cli/flags/period.js';
-import { buildFullProgram } from '../../cli/program.js';
+import { buildFullProgram, getFullName } from '../../cli/program.js';
+import { SUCCESSORS } from '../../cli/replaced-commands.js';
 import { FakeSwarm } from '../../cli/testing/fake-swarm.js';
 import { must } from '../../lib/assert.js';
 import { code, codeBlock, escaped, link, page, paragraph, table } from './markdown.js';
@@ -59,14 +60,13 @@ function daemonHelp(): string {
   return execFileSync(process.execPath, [swarmd, '--help'], { encoding: 'utf8' }).trimEnd();
 }
 
-const subcommands = ({ commands }: Command): Command[] => commands.filter((command) => command.name() !== 'help');
+const subcommands = ({ commands }: Command): Command[] =>
+  commands.filter((command) => command.name() !== 'help' && !SUCCESSORS.has(getFullName(command)));
 /** Returns the commands of a group, and of the groups within it. A group with flags of its own is a command too. */
 const listLeafCommands = (command: Command): Command[] => [
   ...(command.commands.length === 0 || command.options.length > 0 ? [command] : []),
   ...subcommands(command).flatMap(listLeafCommands),
 ];
-const fullName = (command: Command): string =>
-  command.parent ? `${fullName(command.parent)} ${command.name()}` : command.name();
 
 function listCommandGroups(program: Command): Group[] {
   const isGroup = (command: Command): boolean => command.commands.length > 0;
@@ -83,11 +83,11 @@ function listCommandGroups(program: Command): Group[] {
 }
 
 function splitIntoPages(group: Command): Group[] {
-  const [name, title, all] = [group.name(), fullName(group), listLeafCommands(group)];
+  const [name, title, all] = [group.name(), getFullName(group), listLeafCommands(group)];
   const topics = Object.entries(TOPICS).map(([topic, names]) => ({
     file: `${name}-${topic}.md`,
     title: `${title}: ${topic}`,
-    commands: all.filter((one) => names.test(fullName(one))),
+    commands: all.filter((one) => names.test(getFullName(one))),
   }));
   const apart = topics.flatMap(({ commands }) => commands);
   return [{ file: `${name}.md`, title, commands: all.filter((one) => !apart.includes(one)) }, ...topics].filter(
@@ -100,15 +100,21 @@ function indexPage(program: Command, groups: readonly Group[]): string {
     '# Commands',
     `${GENERATED}\nThe daemon has a page of its own: [swarmd](swarmd.md).`,
     codeBlock(program.createHelp().commandUsage(program)),
-    'Every command has `--help`. These flags come before the command:',
+    'Every command has `--help`, and accepts `--yes`, which answers its questions. These flags come before the command:',
     ...flagTables(program, listFlags(program)),
     ...groups.flatMap(({ file, title, commands }) => [
       `## ${title}`,
       table(
         ['command', 'what it does'],
-        commands.map((one) => [link(code(fullName(one)), fullName(one), file), escaped(one.description())]),
+        commands.map((one) => [link(code(getFullName(one)), getFullName(one), file), escaped(one.description())]),
       ),
     ]),
+    '## Earlier spellings',
+    'They keep working, with their own flags and `--help`.',
+    table(
+      ['earlier', 'now'],
+      [...SUCCESSORS].map((names) => names.map(code)),
+    ),
     `## ${TIMES_HEADING}`,
     TIMES,
   );
@@ -121,9 +127,9 @@ function commandSection(command: Command, groups: readonly Group[]): string[] {
     .map((operand) => [code(operand.name()), escaped(help.argumentDescription(operand))] as const)
     .filter(([, meaning]) => meaning !== '');
   return [
-    `## ${fullName(command)}`,
+    `## ${getFullName(command)}`,
     paragraph(`${escaped(command.description()).replace(/\.?$/, '.')} ${aliases && `Also: ${aliases}.`}`),
-    codeBlock(`${fullName(command)} ${command.usage()}`),
+    codeBlock(`${getFullName(command)} ${command.usage()}`),
     table(['operand', 'meaning'], operands),
     ...flagBlocks(command, groups),
     ...listHelpNotes(command).map((note) =>
@@ -147,11 +153,11 @@ function listFlags(command: Command): FlagHelp[] {
 
 /** Names every flag, also one that another command describes, so that a search of the page finds it. */
 function flagBlocks(command: Command, groups: readonly Group[]): string[] {
-  const name = DESCRIBED_AT[fullName(command)];
+  const name = DESCRIBED_AT[getFullName(command)];
   if (name === undefined) return flagTables(command, listFlags(command));
   const all = groups.flatMap(({ file, commands }) => commands.map((other) => ({ file, other })));
   const { file, other } = must(
-    all.find((one) => fullName(one.other) === name),
+    all.find((one) => getFullName(one.other) === name),
     name,
   );
   const { own, same, withoutDefault } = divideFlags(listFlags(command), listFlags(other));

@@ -17,7 +17,7 @@ export const DESCRIBED_AT: Readonly<Record<string, string>> = {
   'swarm dns update': 'swarm dns add',
   'swarm join': 'swarm init',
   'swarm node add': 'swarm init',
-  'swarm restore': 'swarm init',
+  'swarm manager restore': 'swarm init',
   'swarm service logs': 'swarm logs',
   'swarm service update': 'swarm service create',
   'swarm stack env import': 'swarm stack env set',
@@ -25,7 +25,7 @@ export const DESCRIBED_AT: Readonly<Record<string, string>> = {
   'swarm stack logs': 'swarm logs',
   'swarm stack plan': 'swarm stack deploy',
   'swarm start-daemon': 'swarm init',
-  'swarm volume target update': 'swarm volume target create',
+  'swarm backup-target update': 'swarm backup-target create',
 };
 
 const DEFAULT = / \(default[^()]*\)$/;

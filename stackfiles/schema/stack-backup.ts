@@ -14,7 +14,7 @@ import { findChild, field, isYes, oneOf, reportMissing, record, text, withZero, 
 import { retention, NEEDS_TARGET } from './volume-policy.js';
 
 const policyKeys = record({
-  to: field(text, 'The name of a target with a recovery key, from `swarm volume target create`. It must be given.'),
+  to: field(text, 'The name of a target with a recovery key, from `swarm backup-target create`. It must be given.'),
   schedule: field(schedule, 'When backup sets are made. `@never`: only on request. Default: `@daily`.'),
   keep: field(
     withZero(retention),

@@ -82,7 +82,7 @@ export const expandOnLoss = (
 ): Omit<AutoRestoreConfig, 'action'> & { action?: OnLossAction } =>
   typeof config === 'string' ? { action: config } : config;
 
-export const NEEDS_TARGET = '"to" must name a target, from "swarm volume target create"';
+export const NEEDS_TARGET = '"to" must name a target, from "swarm backup-target create"';
 
 const COUNT_MAX = 1_000_000;
 const count: ValueReader<number> = defineReader(wholeNumber.form, (node, context) => {
@@ -125,7 +125,7 @@ const method: ValueReader<BackupMethodName> = defineReader(keywords(...METHOD_NA
 const backupKeys = record({
   to: field(
     text,
-    'The name of the target, from `swarm volume target create`. Default: that of the top-level `x-backup`.',
+    'The name of the target, from `swarm backup-target create`. Default: that of the top-level `x-backup`.',
   ),
   schedule: field(
     schedule,

@@ -24,8 +24,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--days <n>', 'How long it is valid', '365')
     .addHelpText(
       'after',
-      '\nThese files give root on every node: keep them secret. "swarm access add" makes some with fewer rights.\nManagers serve the API over the network when their swarmd runs with --api.' +
-        '\n\nExample:\n  swarm api cert laptop\n  DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=laptop DOCKER_HOST=tcp://10.0.0.1:2376 docker service ls',
+      '\nThese files give root on every node: keep them secret. "swarm access add" makes some with fewer rights.\nManagers serve the API over the network when their swarmd runs with --api.',
     )
     .action(
       app.action<Options>(async ([name = ''], { out = name, days }) => {
@@ -33,7 +32,7 @@ export const addCommand: AddCommand = (command, app) => {
         const keys = await generateKeys();
         const { certificate, root } = await app.cluster.issueApiCertificate(
           { name, csr: Buffer.from(await createNodeCsr(keys)), days: lifetimeDays },
-          { checkCommand: 'swarm api cert' },
+          { checkCommand: 'swarm access ls' },
         );
         const folder = resolve(app.io.cwd, out);
         const key = await privateKeyToPem(keys.privateKey);

@@ -12,9 +12,9 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action(async () => {
-        await app.cluster.issueApiCertificate({ revoke: true }, { checkCommand: 'swarm api cert' });
+        await app.cluster.issueApiCertificate({ revoke: true }, { checkCommand: 'swarm access ls' });
         app.io.out(
-          'All certificates for the Docker API are revoked. Within half a minute, every manager refuses them. "swarm api cert" makes new ones.\n',
+          'All certificates for the Docker API are revoked. Within half a minute, every manager refuses them. "swarm access add" makes new ones.\n',
         );
       }),
     );

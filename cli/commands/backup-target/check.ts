@@ -1,5 +1,5 @@
 /**
- * `swarm volume target check`: has a node test, with restic, that it can read and write a backup target (the S3 bucket,
+ * `swarm backup-target check`: has a node test, with restic, that it can read and write a backup target (the S3 bucket,
  * SFTP server or folder that stores backups). `checkCommand` is suggested to the user if the call's outcome is unknown.
  */
 import type { AddCommand } from '../shared.js';
@@ -11,7 +11,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--init', 'Allow backups to create their repositories again, after you have emptied the target')
     .action(
       app.action<{ node?: string; init?: boolean }>(async ([ref = ''], { node = '', init = false }) => {
-        const options = { ...RESTIC_CALL_OPTIONS, isIdempotent: !init, checkCommand: 'swarm volume target ls' };
+        const options = { ...RESTIC_CALL_OPTIONS, isIdempotent: !init, checkCommand: 'swarm backup-target ls' };
         const response = await app.cluster.checkBackupTarget({ ref, node, init }, options);
         printWarnings(app.io, response);
         app.io.out(`${ref}: ${response.node} can read and write it\n`);

@@ -1,5 +1,5 @@
 /**
- * `swarm volume target create`: registers a backup target, which is an S3 bucket, SFTP server or folder where restic
+ * `swarm backup-target create`: registers a backup target, which is an S3 bucket, SFTP server or folder where restic
  * stores backups. Its password encrypts the backups. Its optional recovery key is a second password, which encrypts the
  * secrets in backups of whole stacks.
  */
@@ -30,10 +30,10 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without a password, the command ask
 Backups of whole stacks need a recovery key as well.
 
 Examples:
-  swarm volume target create --password-file vault.password --recovery-key-file recovery.key \\
+  swarm backup-target create --password-file vault.password --recovery-key-file recovery.key \\
     vault s3:https://s3.example.com/backups
   ssh-keyscan nas.example.com > known_hosts
-  swarm volume target create --ssh-key-file id_ed25519 --known-hosts-file known_hosts \\
+  swarm backup-target create --ssh-key-file id_ed25519 --known-hosts-file known_hosts \\
     nas sftp:backup@nas.example.com:/srv/backups`,
     )
     .action(
@@ -45,7 +45,7 @@ Examples:
         credentials.password ||= await promptForPassword(io);
         const recovery_key = await readRecoveryKey(app, options);
         const request = { spec: { ...settings, name, address, credentials }, node: options.node ?? '', recovery_key };
-        const checkCommand = 'swarm volume target ls';
+        const checkCommand = 'swarm backup-target ls';
         printWarnings(io, await app.cluster.createBackupTarget(request, { ...RESTIC_CALL_OPTIONS, checkCommand }));
         io.out(`${name}\n`);
         const secretsToKeep = recovery_key === '' ? ' and the password' : ', the password and the recovery key';

@@ -1,5 +1,5 @@
 /**
- * `swarm volume target inspect`: prints backup targets, the places that store backups, as JSON or by a template. The
+ * `swarm backup-target inspect`: prints backup targets, the places that store backups, as JSON or by a template. The
  * argument `false` below leaves out the option --pretty.
  */
 import { renderInspect } from '../../render/inspect.js';

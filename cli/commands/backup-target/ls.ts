@@ -1,5 +1,5 @@
 /**
- * `swarm volume target ls`: lists the backup targets, which are the places that store backups. `managers_schedule` says
+ * `swarm backup-target ls`: lists the backup targets, which are the places that store backups. `managers_schedule` says
  * when the managers' own state is backed up to a target.
  */
 import type { BackupTarget } from '../../../proto/types.js';

@@ -1,5 +1,5 @@
 /**
- * The flags that `volume target create` and `volume target update` share. A backup target is a place that stores
+ * The flags that `backup-target create` and `backup-target update` share. A backup target is a place that stores
  * backups: S3, SFTP or a folder. The tool restic writes the backups. Secrets come from files and never from arguments,
  * which `ps` would show.
  */

@@ -1,5 +1,5 @@
 /**
- * `swarm volume target rm`: removes backup targets, which are the places that store backups (S3, SFTP or a folder). If
+ * `swarm backup-target rm`: removes backup targets, which are the places that store backups (S3, SFTP or a folder). If
  * the response is lost, the error suggests `checkCommand` to see whether the removal has happened.
  */
 import { runForEach, type AddCommand } from '../shared.js';
@@ -11,7 +11,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action((refs) =>
         runForEach(app, refs, async (ref) => {
-          await app.cluster.removeBackupTarget({ ref }, { checkCommand: 'swarm volume target ls' });
+          await app.cluster.removeBackupTarget({ ref }, { checkCommand: 'swarm backup-target ls' });
           app.io.out(`${ref}\n`);
         }),
       ),

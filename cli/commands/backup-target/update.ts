@@ -1,5 +1,5 @@
 /**
- * `swarm volume target update`: changes the address, settings or credentials of a backup target: the S3 bucket, SFTP
+ * `swarm backup-target update`: changes the address, settings or credentials of a backup target: the S3 bucket, SFTP
  * server or folder in which the tool restic stores backups. The target's recovery key is a second password. It encrypts
  * ("seals") the secrets in a backup set, which is the backup of a whole stack.
  */
@@ -45,7 +45,7 @@ them with "restic key add". A new recovery key seals the next backup sets, and t
         const spec = { ...oldSpec, ...parseTargetSettings(io, options), address, credentials };
         const recovery_key = await readRecoveryKey(app, options);
         const request = { ref: id, version: version.index, spec, node: options.node ?? '', recovery_key };
-        const checkCommand = `swarm volume target inspect ${oldSpec.name}`;
+        const checkCommand = `swarm backup-target inspect ${oldSpec.name}`;
         printWarnings(io, await cluster.updateBackupTarget(request, { ...RESTIC_CALL_OPTIONS, checkCommand }));
         io.out(`${ref}\n`);
       }),

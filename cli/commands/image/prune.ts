@@ -18,7 +18,7 @@ import { parseFilters } from '../../flags/pairs.js';
 import { formatDockerBytes, shortenId } from '../../../lib/human.js';
 import { createYesOption } from '../../flags/scripting.js';
 import { confirm } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 interface Options {
   all?: boolean;

@@ -11,7 +11,7 @@ import { toNodeTarget } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
 import { createAliasOption, createYesOption } from '../../flags/scripting.js';
 import { confirm } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command

@@ -19,7 +19,7 @@ import type { RollingStep } from '../../hosts/rolling/plan.js';
 import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
 import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 interface Options {
   all?: boolean;

@@ -79,8 +79,8 @@ async function fetchNewAddressOwner(app: App, node: Node): Promise<Node | undefi
 }
 
 /**
- * The managers reject the agent of a removed node, but the agent does not stop its containers. On a host that is another
- * node now, `swarm leave` would remove the wrong ones.
+ * The managers reject the agent of a removed node, but the agent does not stop its containers. On a host that is
+ * another node now, `swarm leave` would remove the wrong ones.
  */
 function listRunningContainerWarnings(node: Node, newOwner: Node | undefined): string[] {
   if (newOwner)

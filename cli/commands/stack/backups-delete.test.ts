@@ -133,7 +133,8 @@ test('only the role admin deletes backups', async () => {
     await assert.rejects(ask(callAs(role), 'deleteStackBackups', { stack: 'shop' }), { code: 'ACCESS_REFUSED' });
 });
 
-test('--yes needs --delete, also beside --dry-run=false', async (t) => {
+test('--dry-run needs --delete, and --yes alone only lists', async (t) => {
   const { run } = await start(t);
-  assert.match((await run('--dry-run=false --yes shop')).err, /need --delete/);
+  assert.match((await run('--dry-run shop')).err, /need --delete/);
+  assert.equal((await run('--dry-run=false --yes shop')).out, (await run('shop')).out);
 });

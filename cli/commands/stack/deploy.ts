@@ -18,7 +18,7 @@ import { createProgressPrinter } from '../../progress/deploy.js';
 import { createOlderDataOption } from '../older-data.js';
 import { printRouteStatus } from '../route/print-status.js';
 import { confirm, isInteractive } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
 import { describeGitCommit } from './git.js';
 import { STACK_OPERAND_HELP } from './load.js';

@@ -20,7 +20,7 @@ import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithOlderDataPrompt } from '../older-data.js';
 import { confirm } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followStackOperation } from './follow-operation.js';
 

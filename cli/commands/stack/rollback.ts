@@ -15,7 +15,7 @@ import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { createOlderDataOption } from '../older-data.js';
 import { confirm, isInteractive } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import { addDetailOptions, type PlanFormatFlags } from './options.js';

@@ -92,7 +92,7 @@ async function waitForRotation(app: App, flags: WaitFlags): Promise<ExitCode> {
   if (!flags.quiet) {
     app.io.out((await app.cluster.getCluster({})).root_ca.certificate);
     app.io.err(
-      'The join tokens have changed: "swarm join-token worker" and "swarm join-token manager" show them. Certificates of "swarm api cert" are revoked. Make a new backup: older ones have the old root.\n',
+      'The join tokens have changed: "swarm join-token worker" and "swarm join-token manager" show them. Client certificates are revoked. Make a new backup: older ones have the old root.\n',
     );
   }
   return exitCodes.done;

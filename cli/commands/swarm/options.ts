@@ -299,7 +299,7 @@ function setLogRetention(spec: ClusterSpec, change: Partial<LogRetention>): void
 export function warnAboutMaxSnapshots({ io }: App, { raft }: ClusterSpec): void {
   if (!raft?.keep_old_snapshots) return;
   io.err(
-    'Warning: --max-snapshots has no effect: managers keep one snapshot. To save the state, use "swarm backup".\n',
+    'Warning: --max-snapshots has no effect: managers keep one snapshot. To save the state, use "swarm manager backup".\n',
   );
 }
 

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { backupFile } from '../../../proto/testing/backup-file.js';
 import { formatUnlockKey } from '../../../proto/unlock-key.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -79,7 +80,7 @@ test('backup follows a link, such as /dev/stdout, and does not replace devices a
   execFileSync('mkfifo', [at('pipe')]);
   assert.match(
     (await fake.swarm(['backup', 'pipe'])).err,
-    /^Error: cannot write .*pipe: it is a device or a pipe; "swarm backup -" writes to standard output\n$/,
+    /^Error: cannot write .*pipe: it is a device or a pipe; "swarm manager backup -" writes to standard output\n$/,
   );
   assert.ok((await lstat(at('pipe'))).isFIFO());
 });
@@ -95,7 +96,7 @@ test('restore --verify checks the file without a request to the daemon', async (
   );
   await writeFile(at('cut'), file.subarray(0, 2_000_000));
   assert.match((await fake.swarm(['restore', '--verify', 'cut'])).err, /^Error: cut is damaged .* expected sha256:/);
-  assert.match((await fake.swarm(['restore', 'none'])).err, /^Error: cannot read .*none: no such file/);
+  assert.match((await fake.swarm(['restore', 'none'])).err, /^Error: cannot read .*none: no such file/m);
   assert.deepEqual(fake.requests, []);
 });
 
@@ -193,5 +194,20 @@ test('restore, init --force-new-cluster and leave show what the daemon says abou
     const { code, err } = await fake.swarm(words);
     assert.equal(code, 0, err);
     assert.match(err, /^Warning: tasks wait$/m);
+  }
+});
+
+test("backup and restore mention the stack's command if they are given a stack's name", async () => {
+  fake.backup = await backupFile(facts, Buffer.from('objects'));
+  await fake.swarm(['service', 'create', '-d', '--name', 'shop_web', '-l', `${STACK_LABEL}=shop`, 'nginx']);
+  for (const group of [[], ['manager']]) {
+    const restored = await fake.swarm([...group, 'restore', 'blog']);
+    assert.equal(restored.code, 1);
+    assert.match(restored.err, /^Note: .*"swarm stack restore blog"\.\nError: /);
+    assert.doesNotMatch((await fake.swarm([...group, 'restore', 'no/file'])).err, /stack/);
+    const saved = await fake.swarm([...group, 'backup', 'shop']);
+    assert.equal(saved.code, 0);
+    assert.match(saved.err, /^Note: .*without the data in volumes.*"swarm stack backup shop"/);
+    assert.doesNotMatch((await fake.swarm([...group, 'backup', 'monday'])).err, /stack backup/);
   }
 });

@@ -10,7 +10,7 @@ const LOOKUP_OPTIONS = { timeoutMs: 2_000 };
 
 export function mentionStackCommand({ io }: App, verb: 'backup' | 'restore', stack: string): void {
   io.err(
-    `Note: this command is for the managers' state, without the data in volumes. For the stack ${stack}, use "swarm stack ${verb} ${stack}".\n`,
+    `Note: this command is for the managers' state, without the data in volumes. For a stack, use "swarm stack ${verb} ${stack}".\n`,
   );
 }
 

@@ -7,7 +7,7 @@ import { addDaemonOptions, startDaemonIfNeeded, type DaemonFlags } from './optio
 
 export const addCommand: AddCommand = (command, app) => {
   addDaemonOptions(command)
-    .addHelpText('after', '\n"swarm init", "swarm join" and "swarm restore" do this by themselves.')
+    .addHelpText('after', '\n"swarm init", "swarm join" and "swarm manager restore" do this by themselves.')
     .action(
       app.direct<DaemonFlags>(async (_, options) => void (await startDaemonIfNeeded(app, 'start-daemon', options))),
     );

@@ -20,7 +20,7 @@ import { writePrivateFile } from '../../private-file.js';
 import { describeSecrecy } from '../../render/backup.js';
 import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 interface Options {
   dryRun?: boolean;

@@ -9,9 +9,6 @@ import { renderList, type ListColumn } from '../../render/list.js';
 import { toRawOutput } from '../../render/escape.js';
 import { getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
-/** For calls that change grants: names the command to run if a call's outcome is unknown. */
-export const UI_CALL_OPTIONS = { checkCommand: 'swarm ui ls' };
-
 const createColumns = (now: Millis): ListColumn<Grant>[] => [
   { key: 'ID', header: 'ID', value: ({ id }) => id },
   { key: 'Name', header: 'NAME', value: ({ name }) => name },

@@ -17,9 +17,9 @@ async function setUp(t: TestContext) {
   t.after(() => fake.stop());
   const env = { SWARM_HOST: `unix://${host.socket}`, SWARM_AUTHOR: 'ana', SUDO_USER: 'ana' };
   const surroundings = { env, clock: new SystemClock(), random: new SystemRandom() };
-  const ui = (words: string, io: Partial<Io> = {}) =>
-    fake.swarm(['ui', ...words.split(' ')], { ...surroundings, ...io });
-  return { fake, host, env, ui };
+  const swarm = (words: string, io: Partial<Io> = {}) => fake.swarm(words.split(' '), { ...surroundings, ...io });
+  const ui = (words: string, io?: Partial<Io>) => swarm(`ui ${words}`, io);
+  return { fake, host, env, swarm, ui };
 }
 
 test('ui: it prints only links, one more for Enter, and serves until Ctrl-C although its input has ended', async (t) => {
@@ -52,7 +52,7 @@ test('ui: it prints only links, one more for Enter, and serves until Ctrl-C alth
 });
 
 test('ui: a link is made, listed and revoked, and wrong requests say what to do', async (t) => {
-  const { host, ui } = await setUp(t);
+  const { host, swarm, ui } = await setUp(t);
   await host.init();
   const taken = createServer().listen(0, '127.0.0.1');
   t.after(() => taken.close());
@@ -62,7 +62,7 @@ test('ui: a link is made, listed and revoked, and wrong requests say what to do'
     [`--port ${(taken.address() as AddressInfo).port}`, /Choose another with --port/],
     ['--port 65536', /0 to 65535/],
     ['--role root', /one of view, admin/],
-    ['tokn', /Did you mean "swarm ui token"/],
+    ['tokn', /"swarm ui" takes no command/],
     ['token bob', /--role/],
     ['token bob --role view', /no manager serves the web UI over the network.*--ui 0\.0\.0\.0:2443/],
     ['token bob --role view --url http://swarm.test', /with https/],
@@ -82,4 +82,9 @@ test('ui: a link is made, listed and revoked, and wrong requests say what to do'
   assert.match((await ui('ls')).out, /^ID .*\n(\w+ +bob +view +Invited .* ana\n){2}$/);
   assert.match((await ui('revoke bob')).out, /^(The link \w+ of bob has ended\.\n){2}$/);
   assert.equal((await ui('ls -q')).out, '');
+
+  const add = 'access add eve --role view --url https://swarm.test';
+  assert.match((await swarm(add)).err, /--url.*--ui/);
+  assert.match((await swarm(`${add} --ui`)).err, /signs in eve for 30d/);
+  assert.match((await swarm('access ls')).out, /^\w+ +eve +view +link /m);
 });

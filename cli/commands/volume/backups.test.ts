@@ -55,28 +55,28 @@ const credentialsOf = ({ cluster }: BackupWorld, name: string) =>
   cluster.view.backupTargets.byName(name)?.spec.credentials;
 const AWS = { AWS_ACCESS_KEY_ID: 'AKID', AWS_SECRET_ACCESS_KEY: 'sesame' };
 
-test('volume target: secrets come from a file without its line end, or from the environment', async (t) => {
+test('backup-target: secrets come from a file without its line end, or from the environment', async (t) => {
   const world = await BackupWorld.open();
   const swarm = await commandsFor(t, world);
   const io = { env: { ...AWS, RESTIC_PASSWORD: 'other' }, readFile: () => 'hunter2\r\n' };
-  const created = await swarm('volume target create --password-file p cloud S3:https://s3.example.com/b/', io);
+  const created = await swarm('backup-target create --password-file p cloud S3:https://s3.example.com/b/', io);
   assert.deepEqual([created.code, created.out], [0, 'cloud\n']);
   assert.match(created.err, /Keep the address and the password outside this swarm/);
   const stored = { password: 'hunter2', access_key_id: 'AKID', secret_access_key: 'sesame', ssh_key: '' };
   assert.deepEqual(credentialsOf(world, 'cloud'), stored);
-  assert.match((await swarm('volume target ls')).out, /^cloud +s3:https:\/\/s3.example.com\/b\b/m);
-  assert.doesNotMatch((await swarm('volume target inspect cloud')).out, /hunter2|AKID|sesame/);
+  assert.match((await swarm('backup-target ls')).out, /^cloud +s3:https:\/\/s3.example.com\/b\b/m);
+  assert.doesNotMatch((await swarm('backup-target inspect cloud')).out, /hunter2|AKID|sesame/);
 
   // An update takes nothing from the environment by accident, and a folder needs no keys of Amazon.
-  await swarm('volume target update --managers-keep Daily=7,weekly=4 cloud', io);
+  await swarm('backup-target update --managers-keep Daily=7,weekly=4 cloud', io);
   assert.deepEqual([credentialsOf(world, 'cloud'), world.targets.get('cloud').spec.managers_keep?.daily], [stored, 7]);
-  await swarm('volume target update --from-env cloud', io);
+  await swarm('backup-target update --from-env cloud', io);
   assert.equal(credentialsOf(world, 'cloud')?.password, 'other');
-  await swarm('volume target create nas /mnt/nas', io);
+  await swarm('backup-target create nas /mnt/nas', io);
   assert.equal(credentialsOf(world, 'nas')?.secret_access_key, '');
 });
 
-test('volume target: bad input names its cause', async (t) => {
+test('backup-target: bad input names its cause', async (t) => {
   const swarm = await commandsFor(t, await BackupWorld.open());
   const refusals: [string, RegExp][] = [
     ['create nas /mnt/nas', /a target needs a password/],
@@ -84,9 +84,9 @@ test('volume target: bad input names its cause', async (t) => {
     ['create --password-file - --ssh-key-file - nas /mnt/nas', /only one secret can come from stdin/],
     ['update --managers-keep days=7 vault', /write pairs such as daily=7/],
     ['update --managers-keep last=0 vault', /would keep no backup/],
-    ['creat', /Did you mean "swarm volume target create"/],
+    ['creat', /Did you mean "swarm backup-target create"/],
   ];
-  for (const [line, refusal] of refusals) assert.match((await swarm(`volume target ${line}`)).err, refusal);
+  for (const [line, refusal] of refusals) assert.match((await swarm(`backup-target ${line}`)).err, refusal);
 });
 
 test('volume backups: shows the last good backup and a failure, and lists what the target has', async (t) => {
@@ -127,7 +127,7 @@ test('volume restore: it replaces the data of a node that is up only after a yes
   await world.pass(HOUR);
   const refused = await swarm('volume restore data');
   assert.deepEqual([refused.code, world.nodes.requests('backup-restore')], [1, []]);
-  assert.match(refused.err, /use --replace/);
+  assert.match(refused.err, /use --yes/);
   const agreed = await swarm('volume restore data', { readLine: () => Promise.resolve('y') });
   assert.match(agreed.out, /^data: restored on h1 from the backup aaaaaaa2 .*\(60 minutes old\)/);
   assert.equal((await swarm('volume restore --replace data')).code, 0);

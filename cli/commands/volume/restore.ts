@@ -21,7 +21,7 @@ import { renderRestorePreview } from '../../render/previews.js';
 import { formatLocalTime } from '../../render/timeline.js';
 import { announceDowntimes } from '../downtime.js';
 import { confirm } from '../../confirm.js';
-import { type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';

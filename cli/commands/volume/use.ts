@@ -66,7 +66,9 @@ async function confirmEmptyVolume(app: App, ref: string): Promise<boolean> {
   return confirm(app, `The services of ${name} will start without their data. Continue?`);
 }
 
-/** Asks, and repeats the request with consent, if a task may still write to the data. Returns undefined after a "no". */
+/**
+ * Asks, and repeats the request with consent, if a task may still write to the data. Returns undefined after a "no".
+ */
 async function requestWithConsent(app: App, request: (force: boolean) => Promise<Volume>): Promise<Volume | undefined> {
   try {
     return await request(app.assumesYes);

@@ -189,7 +189,7 @@ function detectSetup({ io, socket }: InstallerEnvironment, record: UpgradeRecord
 }
 
 function findUpgradeBlocker(setup: DaemonSetup | undefined): string | undefined {
-  if (!setup) return 'its swarmd was not started by "swarm init", "swarm join" or "swarm restore"';
+  if (!setup) return 'its swarmd was not started by "swarm init", "swarm join" or "swarm manager restore"';
   if ((findInstallPrefix(setup.program) ?? findUnpackedFolder(setup.program)) !== undefined) return undefined;
   return `its swarmd is ${setup.program}, which neither "npm install -g" nor a swarm command has installed`;
 }

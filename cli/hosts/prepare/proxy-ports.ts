@@ -34,8 +34,8 @@ ${Object.entries(COMMANDS)
 true`;
 
 /**
- * Returns the ports that stay blocked. Never fails. The question has a timeout, since the caller may be a script. `--yes`
- * opens the ports without asking, except for ports that an administrator has opened to some addresses only
+ * Returns the ports that stay blocked. Never fails. The question has a timeout, since the caller may be a script.
+ * `--yes` opens the ports without asking, except for ports that an administrator has opened to some addresses only
  * (`isPartlyOpen`): those need an interactive confirmation.
  */
 export async function offerProxyPorts(app: App, hosts: readonly HostShell[]): Promise<BlockedPorts[]> {

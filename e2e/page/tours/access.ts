@@ -35,11 +35,11 @@ export const tour: Tour = async (stage) => {
     await tab.sees('unused link');
     await page.getByLabel('Name').fill('<b>$(id)');
     await page.getByRole('button', { name: 'Admin' }).click();
-    await tab.sees("swarm ui token '<b>$(id)' --role admin");
+    await tab.sees("swarm access add --ui '<b>$(id)' --role admin");
     await tab.check();
 
     await page.getByRole('button', { name: 'End the link for x' }).click();
-    await tab.sees('swarm ui revoke');
+    await tab.sees('swarm access revoke');
     await confirm(tab, 'End it', /link for x+ has ended/);
     await tab.seesNo('unused link');
     const others = page.getByRole('row').filter({ hasNotText: 'this browser' });

@@ -37,7 +37,7 @@ test('damage: the only manager recovers from lost files and a damaged log, and i
 
   await chapter('a damaged log: the backup takes its place', async () => {
     const info = await damaged('rm raft/log/CURRENT');
-    assert.match(info, /Error: the raft log in \S+ is damaged: .* run "swarm restore FILE" here/);
+    assert.match(info, /Error: the raft log in \S+ is damaged: .* run "swarm manager restore FILE" here/);
     const restored = await cluster.tryOn('h1', 'restore', '--advertise-addr', cluster.address('h1'), BACKUP);
     assert.equal(restored.code, 0, restored.stderr);
     assert.match(restored.stdout, /is that node again/);

@@ -72,18 +72,18 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
     assert.ok((await fetch(password, password)).stdout.includes(id));
     assert.match(
       await status(),
-      /in vault are open to workers.*"swarm volume target create --managers-schedule @yearly/,
+      /in vault are open to workers.*"swarm backup-target create --managers-schedule @yearly/,
     );
 
     const own = folder(t)('password', 'another long password');
     await cluster.swarm(...create, own, 'managers', dirname(own));
     await hasBackup('managers');
-    assert.match(await status(), /"swarm volume target update --managers-schedule '' vault"/);
+    assert.match(await status(), /"swarm backup-target update --managers-schedule '' vault"/);
     await cluster.swarm('volume', 'target', 'update', '--managers-schedule', '', 'vault');
     const [, left = ''] = /Delete the old backups in (\S+)\. Then run/.exec(await status()) ?? [];
     assert.equal(left, join(dirname(password), id, '_managers'));
     await lab.must('h1', ['rm', '-r', left]);
-    await db.follow(await status(), 'volume target check');
+    await db.follow(await status(), 'backup-target check');
     assert.doesNotMatch(await status(), /managers' backups/);
     assert.match(await cluster.swarm('volume', 'backups', '--target', 'vault'), /shop_db/);
 

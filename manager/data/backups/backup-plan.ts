@@ -57,7 +57,7 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   if (!target)
     throw createImpossibleError(
       volume,
-      `there is no target ${policy.target}. Create it with "swarm volume target create"`,
+      `there is no target ${policy.target}. Create it with "swarm backup-target create"`,
     );
   return { policy, repository: getOwnRepository(view, target, volume.id), pass: buildFirstPass(view, volume, policy) };
 }

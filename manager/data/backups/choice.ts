@@ -25,7 +25,7 @@ export function resolveTarget(view: StoreView, volume: Volume | undefined, ref: 
   if (name) return resolveBackupTarget(view, name);
   const [only, ...others] = view.backupTargets.values();
   if (only && others.length === 0) return only;
-  const expected = only ? 'name one with --target' : 'create one with "swarm volume target create"';
+  const expected = only ? 'name one with --target' : 'create one with "swarm backup-target create"';
   throw swarmError('MISSING_FIELD', { field: 'the target of the backups', expected });
 }
 

@@ -38,7 +38,7 @@ import { computeNextRunTime, computeWaitDuration } from './schedule.js';
 
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
-  /** This manager's node, and a function that returns its state in the file format of `swarm backup`. */
+  /** This manager's node, and a function that returns its state in the file format of `swarm manager backup`. */
   localManager: { nodeId: string; backup: () => Promise<BufferList> };
 }
 

@@ -149,7 +149,7 @@ test('passwords: after an upgrade, a shared target keeps working, and the advice
 
   assert.match(reported(world), /in vault are open to workers.*create --managers-schedule @hourly managers ADDRESS"$/);
   await create(world, OWN);
-  assert.match(reported(world), /^[^\n]*"swarm volume target update --managers-schedule '' vault"$/);
+  assert.match(reported(world), /^[^\n]*"swarm backup-target update --managers-schedule '' vault"$/);
   await update(world, 'vault', { managers_schedule: '' });
   assert.match((await check(world, 'vault')).warnings.join(), /still in \/backups\/c\/_managers/);
   assert.match(reported(world), /Delete the old backups in \/backups\/c\/_managers.*target check vault"$/);

@@ -168,7 +168,7 @@ export class BackupApi {
     const repository = resolveRepository(view, volume, requested);
     const { name } = repository.target;
     if (repository.volumeId === MANAGERS_VOLUME_ID)
-      throw createImpossibleError(volume, 'the backups of the managers are for "swarm restore"');
+      throw createImpossibleError(volume, 'the backups of the managers are for "swarm manager restore"');
     const { clusterId, volumeId } = isNewRepository(
       (findBackupOrigin(view, volume, requested) ?? volume).backup_status,
       repository,

@@ -58,7 +58,7 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
     [db(backedUp({ ...dump, same_dump: true })), /"same_dump" needs backup sets/],
     [db(backedUp({ same_dump: true })), /the method "stop" has no use for "same_dump"/],
     [db({ ...backedUp(dump), ...job }), /cannot run in a job/],
-    [db(backedUp({ target: 'attic' })), /no backup target attic\. Create it with "swarm volume target create attic/],
+    [db(backedUp({ target: 'attic' })), /no backup target attic\. Create it with "swarm backup-target create attic/],
     [db(backedUp({ target: 'Vault' })), /did you mean "vault"\?/],
   ];
   for (const [spec, message] of cases) {

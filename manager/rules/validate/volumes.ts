@@ -63,7 +63,7 @@ export function checkBackupTargets(view: StoreView, { volumes, stack_backup: sta
     throw specError(
       `x-backup: the target ${stackBackup.target} needs a recovery key, which seals the secrets of a stack. ` +
         `Make one with "(umask 077; head -c 24 /dev/urandom | base64 > recovery.key)", keep it outside the cluster, ` +
-        `and use "swarm volume target update --recovery-key-file recovery.key ${stackBackup.target}"`,
+        `and use "swarm backup-target update --recovery-key-file recovery.key ${stackBackup.target}"`,
     );
 }
 
@@ -71,7 +71,7 @@ function resolveTarget({ backupTargets: targets }: StoreView, subject: string, n
   const target = targets.byName(name);
   if (target) return target;
   const names = [...targets.values()].map(({ spec }) => spec.name);
-  const remedy = suggestName(name, names) || `. Create it with "swarm volume target create ${name} ADDRESS"`;
+  const remedy = suggestName(name, names) || `. Create it with "swarm backup-target create ${name} ADDRESS"`;
   throw specError(`${subject}: there is no backup target ${name}${remedy}`);
 }
 

@@ -130,7 +130,7 @@ export function selectTargets(view: StoreView, { stack, target }: ListBackupSets
   if (allTargets.length === 0)
     throw swarmError('MISSING_FIELD', {
       field: 'the target of the backups',
-      expected: 'create it with "swarm volume target create"',
+      expected: 'create it with "swarm backup-target create"',
     });
   const withKey = allTargets.filter(({ recovery_keys }) => recovery_keys.length > 0);
   return withKey.length > 0 ? withKey : allTargets;

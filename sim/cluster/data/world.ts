@@ -93,7 +93,7 @@ export class DataWorld {
     const [site, user] = [this.#site, this.#user];
     await site.wait(2_000);
     const spec = { name: TARGET, address: '/vault', credentials: { password: 'secret' } };
-    await user.terminal.standIn(`volume target create ${TARGET}`, ({ cluster }) =>
+    await user.terminal.standIn(`backup-target create ${TARGET}`, ({ cluster }) =>
       cluster.createBackupTarget({ spec, recovery_key: 'the recovery key of a simulation' }),
     );
     const { output } = await user.deploy();

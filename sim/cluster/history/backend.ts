@@ -107,7 +107,7 @@ class SimulatedBackend implements History.Backend {
   }
   async addBackupTarget(): Promise<void> {
     const spec = { name: BACKUP_TARGET, address: '/vault', credentials: { password: 'secret' } };
-    const { answer, output } = await this.#terminal.standIn('volume target create', ({ cluster }) =>
+    const { answer, output } = await this.#terminal.standIn('backup-target create', ({ cluster }) =>
       cluster.createBackupTarget({ spec, recovery_key: 'the recovery key of a simulation' }),
     );
     if (answer !== 'done') throw new Error(output);
@@ -158,8 +158,8 @@ class SimulatedBackend implements History.Backend {
       await this.#membership.leave(this.#requireResponsive(host), args.includes('--force'));
       this.#containers.install(host);
     },
-    backup: (_app, host, args) => this.#membership.backUp(this.#requireResponsive(host), args.at(-1) ?? ''),
-    restore: (_app, host, args) => this.#membership.restore(this.#requireResponsive(host), args.at(-1) ?? ''),
+    'manager backup': (_app, host, args) => this.#membership.backUp(this.#requireResponsive(host), args.at(-1) ?? ''),
+    'manager restore': (_app, host, args) => this.#membership.restore(this.#requireResponsive(host), args.at(-1) ?? ''),
   };
 
   #requireResponsive(host: Host): Host {

@@ -54,7 +54,7 @@ export function Invite({ origins, isLocal }: AccessOverview) {
         <div class="column tight">
           <p>Run this on a manager. It prints a link that works once, within 10 minutes.</p>
           <CopyableCommand
-            text={`swarm ui token ${shellQuote(name.trim() || 'NAME')} --role ${role}${role === 'deploy' ? ' --stack STACK' : ''}`}
+            text={`swarm access add --ui ${shellQuote(name.trim() || 'NAME')} --role ${role}${role === 'deploy' ? ' --stack STACK' : ''}`}
           />
         </div>
         {origins.length > 0 && <Origins origins={origins} />}

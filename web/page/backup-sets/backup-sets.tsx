@@ -70,6 +70,6 @@ const NoBackupSets = () => (
       Create a target with a recovery key, and put <code class="inline">x-backup</code> at the top of a stack file. To
       restore the stacks of a lost cluster, create its target here, and list the sets.
     </p>
-    <CopyableCommand text="swarm volume target create --help" />
+    <CopyableCommand text="swarm backup-target create --help" />
   </EmptyState>
 );

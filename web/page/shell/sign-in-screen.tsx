@@ -30,7 +30,7 @@ export function SignInScreen() {
                 If <code class="inline">swarm ui</code> serves this page, press Enter there. If the managers serve it,
                 run:
               </p>
-              <CopyableCommand text="swarm ui token NAME --role view" />
+              <CopyableCommand text="swarm access add --ui NAME --role view" />
             </div>
           </>
         )}

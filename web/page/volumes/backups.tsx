@@ -160,7 +160,7 @@ const NoBackups = () => (
       <p>
         Create a backup target. Then give the volume <code class="inline">x-backup</code> in its stack file.
       </p>
-      <CopyableCommand text="swarm volume target create --help" />
+      <CopyableCommand text="swarm backup-target create --help" />
     </EmptyState>
   </Card>
 );

@@ -32,7 +32,7 @@ test("access: the view lists the sign-ins of swarm ui and the team's, and the ac
     await tab.ask('action.run', { action, basis });
     assert.ok((await tab.ask('action.plan', action)).isNothing);
   }
-  assert.deepEqual(commands, ['', `swarm ui revoke ${actionFor(2).id}`]);
+  assert.deepEqual(commands, ['', `swarm access revoke ${actionFor(2).id}`]);
   await closed(bob);
   assert.deepEqual((await unary(host.control, 'ListGrants', {})).grants, []);
 });

@@ -1,6 +1,6 @@
 /**
- * The web UI's action that ends someone's access: a sign-in, an unused sign-in link or a client certificate, as `swarm
- * ui revoke` and `swarm access revoke` do. It also ends the local sign-ins of `swarm ui`, for which there is no
+ * The web UI's action that ends someone's access: a sign-in, an unused sign-in link or a client certificate, as
+ * `swarm access revoke` does. It also ends the local sign-ins of `swarm ui`, for which there is no
  * command. `prepare` returns the plan that the user confirms, and `run` carries it out. A `holder` is one such
  * credential with its user.
  */
@@ -15,16 +15,16 @@ import {
   type ActionHandlers,
 } from './action-handler.js';
 
-const SIGN_IN_TEXTS = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
+const SIGN_IN_TEXTS = { kind: 'sign-in of', note: 'its open tabs and terminals close at once' };
 /**
  * `local`: signed in to this `swarm ui` process. `team`: signed in to the web UI that the managers serve. `invited`:
- * has an unused sign-in link. `noun` is the `swarm` subcommand that revokes this kind of access.
+ * has an unused sign-in link.
  */
 const TEXTS_BY_STATE = {
   local: SIGN_IN_TEXTS,
   team: SIGN_IN_TEXTS,
-  invited: { kind: 'link for', note: 'the link will not work', noun: 'ui' },
-  certificate: { kind: 'certificate of', note: 'its connections close at once', noun: 'access' },
+  invited: { kind: 'link for', note: 'the link will not work' },
+  certificate: { kind: 'certificate of', note: 'its connections close at once' },
 };
 
 export const signInActions: ActionHandlers<'end-sign-in'> = {
@@ -34,9 +34,9 @@ export const signInActions: ActionHandlers<'end-sign-in'> = {
       const localSignIn = listLocalSignIns(context).find((holder) => holder.id === id);
       const holder = localSignIn ?? (await fetchClusterGrants(context)).find((candidate) => candidate.id === id);
       if (!holder) return createNoOpAction('', 'this sign-in has ended already');
-      const { kind, note, noun } = TEXTS_BY_STATE[holder.state];
+      const { kind, note } = TEXTS_BY_STATE[holder.state];
       return {
-        plan: createPlan(localSignIn ? '' : formatSwarmCommand(noun, 'revoke', id), [id, holder.state], {
+        plan: createPlan(localSignIn ? '' : formatSwarmCommand('access', 'revoke', id), [id, holder.state], {
           changes: [createChange('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
           notes: [note],
           warnings: holder.isOwn ? ['this browser is signed out, and needs a new link'] : [],
