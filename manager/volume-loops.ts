@@ -7,6 +7,7 @@ import { BackupScheduler } from './data/backups/backup-scheduler.js';
 import { createBackupProcedure } from './data/backups/backup.js';
 import { LossRestorer } from './data/backups/loss-restorer.js';
 import { ManagersBackupLoop, type ManagersBackupOptions } from './data/backups/managers-backup.js';
+import { PrivateCopyCleaner } from './data/backups/private-copy-cleaner.js';
 import { createRestoreTestProcedure } from './data/backups/restore-test.js';
 import { createRestoreProcedure } from './data/backups/restore.js';
 import { createSetBackupProcedure } from './data/backups/set-backup.js';
@@ -68,6 +69,7 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     nodeSurveyor,
     new VolumeOperationLoop({ ...options, procedures }),
     new BackupScheduler(options),
+    new PrivateCopyCleaner(options),
     new ArchiveLoop(options),
     new StandbyLoop(options),
     new LossRestorer(options),

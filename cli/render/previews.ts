@@ -4,6 +4,7 @@
  * `stop`, which stops its tasks briefly). `until` is the time to which a PostgreSQL database is restored, and "" for
  * any other restore.
  */
+import { describeFreezeForecast } from '../../model/volume/methods/freeze.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
@@ -13,7 +14,10 @@ import { joinLines } from './escape.js';
 export const renderBackupPreview = (subject: string, { target, volumes }: Omit<BackupPreview, 'downtimes'>): string =>
   joinLines([
     `Would back up ${subject} to ${target}`,
-    ...volumes.map(({ name, node, method }) => `+ volume ${name} (on ${node}, by the method ${method})`),
+    ...volumes.flatMap(({ name, node, method, freeze }) => [
+      `+ volume ${name} (on ${node}, by the method ${method})`,
+      ...(freeze ? [`  ${describeFreezeForecast(freeze)}`] : []),
+    ]),
   ]);
 
 export const renderRestorePreview = (

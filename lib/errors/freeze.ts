@@ -15,5 +15,9 @@ export const freezeErrors = {
     'the freeze ended after {limit}, before the files were copied. Raise max_freeze, or use the method "stop"',
     'DEADLINE_EXCEEDED',
   ),
+  FREEZE_MEMBER_OVERTIME: defineError(
+    'cannot copy the files within {limit}, and a longer freeze would start an election in {group}. Use the method "dump"',
+    'DEADLINE_EXCEEDED',
+  ),
   FREEZE_DISTURBED: defineError('the private copy of {name} is inconsistent: {why}', 'ABORTED'),
 };

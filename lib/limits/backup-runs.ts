@@ -15,6 +15,8 @@ export const backupRunLimits = {
   /** The range of `max_freeze`. A shorter freeze cannot copy anything, and a longer one is an outage. */
   freeze_min_ms: 100,
   freeze_max_ms: 10_000,
+  /** The longest freeze of a member of a quorum group. etcd's members, the least patient, vote after a silent second. */
+  freeze_member_ms: 750,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
   /**

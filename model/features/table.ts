@@ -241,6 +241,8 @@ export const FEATURES: readonly Feature[] = [
     indicators: [
       ...['BackupPolicy.method=freeze', 'BackupPolicy.max_freeze'],
       ...['StackBackupPolicy.method', 'StackBackupPolicy.max_freeze'],
+      ...['BackupStatus.content_id', 'BackupStatus.given_up', 'BackupStatus.last_freeze'],
+      ...['VolumeOperation.round', 'VolumeOperation.previous_set', 'Cluster.private_copy_nodes'],
     ],
   },
 ];
@@ -386,6 +388,8 @@ export const HOST_REACHABLE_LEVEL = 19;
 export const TMPFS_GROUPS_LEVEL = 22;
 /** From this level on, the record of a volume counts what its backups upload. */
 export const UPLOADS_LEVEL = 22;
+/** From this level on, a node keeps private copies for the backup method `freeze`. */
+export const FREEZE_LEVEL = 22;
 /** From this level on, a node gives a container its task's `default_hostname`. */
 export const HOSTNAMES_LEVEL = 22;
 /** From this level on, a replaced task may be draining. An older manager would stop it at the usual time. */

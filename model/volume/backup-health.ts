@@ -145,8 +145,10 @@ function listFreshnessProblems(
       { kind: 'failed', text: `the last backup has failed: ${status.failure}`, ...(isTransient && { isTransient }) },
     ];
   }
-  if (now <= computeOverdueTime(due, activity, isFrequent)) return [];
-  return [{ kind: 'overdue', text: `the backup that was due at ${formatRfc3339(due)} has not been made` }];
+  // After a round that was given up, the next attempt must not end the alert merely by running.
+  if (now <= computeOverdueTime(due, status.given_up === '' ? activity : { kind: 'idle' }, isFrequent)) return [];
+  const cause = status.given_up && `: ${status.given_up}`;
+  return [{ kind: 'overdue', text: `the backup that was due at ${formatRfc3339(due)} has not been made${cause}` }];
 }
 
 function computeOverdueTime(due: Millis, activity: BackupActivity, isFrequent: boolean): Millis {

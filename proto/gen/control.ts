@@ -143,6 +143,7 @@ import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion 
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from './swarm/v1/FollowRunRequest.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from './swarm/v1/FormerRoutes.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
+import type { FreezeForecastInput as _swarm_v1_FreezeForecastInput, FreezeForecast as _swarm_v1_FreezeForecast } from './swarm/v1/FreezeForecast.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from './swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from './swarm/v1/GetHealthRequest.js';
@@ -650,6 +651,7 @@ export interface ProtoGrpcType {
       FollowRunRequest: MessageTypeDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_FollowRunRequest>
       FormerRoutes: MessageTypeDefinition<_swarm_v1_FormerRoutesInput, _swarm_v1_FormerRoutes>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
+      FreezeForecast: MessageTypeDefinition<_swarm_v1_FreezeForecastInput, _swarm_v1_FreezeForecast>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
       GetClusterRequest: MessageTypeDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_GetClusterRequest>
       GetHealthRequest: MessageTypeDefinition<_swarm_v1_GetHealthRequestInput, _swarm_v1_GetHealthRequest>

@@ -6,7 +6,7 @@
  * Several nodes may have a copy of a local volume. Backups read the "true copy": the authoritative one, which tasks
  * use, on the node `volume.node_id`. Pure.
  */
-import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { describeStoppedServices, shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -14,8 +14,10 @@ import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { BackupSource, ContainerExecRequest, ResticRepository } from '../../../model/volume/calls/backup.js';
+import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
+import type { FreezeForecast } from '../../../proto/gen/swarm/v1/FreezeForecast.js';
 import type { PreviewedVolume } from '../../../proto/gen/swarm/v1/PreviewedVolume.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
@@ -24,8 +26,9 @@ import { isOnLostNode } from '../../rules/tasks/task.js';
 import { formatStoredVolumeRef, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { findReceiver } from './archive/receiver.js';
+import { computeFreezeLimit } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
-import { isNodeUp, explainRestartObstacle } from './nodes.js';
+import { isNodeUp, explainRestartObstacle, explainUnsupportedMethod } from './nodes.js';
 import { getOwnRepository } from './repository.js';
 
 export interface BackupPlan {
@@ -53,6 +56,7 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   const reason = explainDoubtfulData(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
   if (getBackupMethod(policy).stopsTasks) checkStoppable(view, volume);
+  if (getBackupMethod(policy).freezesTasks) checkFreezable(view, volume);
   const target = view.backupTargets.byName(policy.target);
   if (!target)
     throw createImpossibleError(
@@ -93,6 +97,12 @@ export function canBackUp(view: StoreView, volume: Volume): boolean {
 export function checkStoppable(view: StoreView, volume: Volume): void {
   const reason = explainRestartObstacle(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
+}
+
+function checkFreezable(view: StoreView, volume: Volume): void {
+  const node = view.nodes.get(volume.node_id);
+  const reason = node && explainUnsupportedMethod(volume, node);
+  if (reason !== undefined) throw createImpossibleError(volume, `${reason}. Upgrade it, or use the method "stop"`);
 }
 
 /**
@@ -187,15 +197,35 @@ const createImpossibleError = ({ name }: Volume, reason: string): Error =>
 /** Previews the backup of volumes that are backed up as of the same moment. */
 export function buildBackupPreview(view: StoreView, target: string, volumes: readonly Volume[]): BackupPreview {
   const stopping = volumes.filter(({ policy: { backup } }) => backup && getBackupMethod(backup).stopsTasks);
+  const frozen = volumes.filter(({ policy: { backup } }) => backup && getBackupMethod(backup).freezesTasks);
   return {
     target,
-    volumes: volumes.map((volume) => toPreviewedVolume(view, volume)),
+    volumes: volumes.map((volume) => toPreviewedVolume(view, volume, frozen)),
     downtimes: predictVolumeDowntimes(view, 'backup', stopping),
   };
 }
 
-const toPreviewedVolume = (view: StoreView, { name, node_id, policy }: Volume): PreviewedVolume => ({
-  name,
-  node: formatNodeName(view, node_id),
-  method: policy.backup?.method ?? '',
-});
+function toPreviewedVolume(view: StoreView, volume: Volume, frozen: readonly Volume[]): PreviewedVolume {
+  const { name, node_id, policy } = volume;
+  const freeze = frozen.includes(volume) ? forecastFreeze(view, volume, frozen) : null;
+  return { name, node: formatNodeName(view, node_id), method: policy.backup?.method ?? '', freeze };
+}
+
+/** `frozen` are all volumes of the round. */
+function forecastFreeze(
+  view: StoreView,
+  { node_id, backup_status }: Volume,
+  frozen: readonly Volume[],
+): FreezeForecast {
+  const maxFreeze = getSharedMaxFreeze(frozen.flatMap(({ policy }) => policy.backup ?? []));
+  const { duration } = computeFreezeLimit(
+    view,
+    frozen.filter((other) => other.node_id === node_id),
+    maxFreeze,
+  );
+  return {
+    copy_bytes: backup_status.last_bytes,
+    expected_pause: backup_status.last_freeze,
+    max_pause: millisToNanos(duration),
+  };
+}

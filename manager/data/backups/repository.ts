@@ -11,7 +11,7 @@ import { runWithTimeout, type TimeLimit } from '../../../lib/timeout.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { formatRepositoryAddress } from '../../../model/volume/repository.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
-import type { BackupRetention, BackupStatus, BackupTarget, Volume } from '../../../proto/types.js';
+import type { BackupRetention, BackupStatus, BackupTarget, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -57,17 +57,42 @@ type BackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
 
 /**
  * Records a successful backup. This clears `restored` (the backup that the data was last restored from), and `suspect`
- * (the last backup, if it was empty or much smaller than before).
+ * (the last backup, if it was empty or much smaller than before). `contentId` lets a later round see that nothing has
+ * changed.
  */
-export const withGoodBackup = (status: BackupStatus, backup: BackupSummary, began: Millis): BackupStatus => ({
+export const withGoodBackup = (
+  status: BackupStatus,
+  backup: BackupSummary,
+  began: Millis,
+  contentId = '',
+): BackupStatus => ({
   ...status,
   last_good_at: formatRfc3339(began),
   last_snapshot: backup.snapshot,
   last_bytes: backup.bytes,
+  content_id: contentId,
   failure: '',
+  given_up: '',
   restored: null,
   suspect: null,
 });
+
+/** Records that the data was still as in the last good backup at the time `checked`. */
+export const withUnchangedData = (status: BackupStatus, checked: Millis): BackupStatus =>
+  withGoodBackup(status, { snapshot: status.last_snapshot, bytes: status.last_bytes }, checked, status.content_id);
+
+/**
+ * A round that was given up raises an alert only through the age of the last good backup. Without such a backup, it
+ * counts as a failure.
+ */
+export const withFailedBackup = (
+  status: BackupStatus,
+  message: string,
+  round: VolumeOperation['round'],
+): BackupStatus =>
+  round === 'given_up' && status.last_good_at !== ''
+    ? { ...status, given_up: message }
+    : { ...status, failure: message };
 
 /**
  * Records a suspect backup (one that is empty or much smaller than the last good one). The fields about the last good
@@ -81,6 +106,7 @@ export const withSuspectBackup = (
   ...status,
   suspect: { snapshot, bytes, began_at: formatRfc3339(began) },
   failure: '',
+  given_up: '',
 });
 
 /** What is needed to access a repository: the node that runs restic, and the means to call that node. */
@@ -125,6 +151,11 @@ export async function checkRepository(
     return { found: {}, warnings: [`the repository was not checked: ${getErrorMessage(error)}`] };
   }
 }
+
+export const withOperationResult = (volume: Volume, result: Partial<VolumeOperation>): Volume => ({
+  ...volume,
+  operation: volume.operation && { ...volume.operation, ...result },
+});
 
 export const withBackupStatus = (volume: Volume, status: Partial<BackupStatus>): Volume => ({
   ...volume,

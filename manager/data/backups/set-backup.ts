@@ -4,8 +4,8 @@
  *
  * Each volume's backup `method` says how its data is read, such as from a database dump or from its files. A first pass
  * stores each volume while its tasks run. For the method `stop`, a second pass stores the changes during a "hold",
- * which stops the tasks for a limited time. A snapshot only counts once the leader has confirmed it. `run` is the
- * context of the running operation, through which the procedure reads the cluster store and reports progress.
+ * which stops the tasks for a limited time. The volumes with the method `freeze` are frozen during that hold, and stored
+ * afterwards. A snapshot only counts once the leader has confirmed it.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
@@ -17,6 +17,7 @@ import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { BaseBackup } from '../../../model/volume/calls/backup.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
+import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import { spanCovers, computeRestorableSpan } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -34,9 +35,10 @@ import {
   getBackupTimeout,
 } from './backup-plan.js';
 import { prepareBackup } from './backup-barrier.js';
+import { FreezeRound, isRoundGivenUp, type CapturedCopy } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { withResticPool } from './pool.js';
-import { createBackupTimeLimit, withBackupStatus } from './repository.js';
+import { createBackupTimeLimit, withBackupStatus, withOperationResult } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
 export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
@@ -49,10 +51,13 @@ export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure =>
       ),
     );
   },
+  onFailure: (volume, _message, error) =>
+    isRoundGivenUp(error) ? withOperationResult(volume, { round: 'given_up' }) : volume,
 });
 
 const ERRORS_NAMING_VOLUME = [
   'BACKUP_IMPOSSIBLE',
+  'FREEZE_DISTURBED',
   'RESTORE_IMPOSSIBLE',
   'RESTORE_NO_MOMENT',
   'VOLUME_MISSING',
@@ -64,6 +69,12 @@ export const withVolumeContext = <Result>({ name }: Volume, work: Promise<Result
     if (!(error instanceof SwarmError) || ERRORS_NAMING_VOLUME.some((code) => hasCode(error, code))) throw error;
     throw swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
   });
+
+/** A volume with the method `freeze`. */
+interface FrozenPart {
+  backup: VolumeBackup;
+  copy: CapturedCopy;
+}
 
 /** What was stored of one volume. */
 interface StoredPart {
@@ -97,10 +108,8 @@ function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly Sto
  */
 const createResultChange =
   ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
-  (stored) => ({
-    ...withBackupStatus(stored, found),
-    operation: stored.operation && { ...stored.operation, ...result, backup, bytes },
-  });
+  (stored) =>
+    withOperationResult(withBackupStatus(stored, found), { ...result, backup, bytes });
 
 class SetBackup {
   readonly #run: VolumeOperationRun;
@@ -125,12 +134,24 @@ class SetBackup {
    */
   async execute(policy: StackBackupPolicy): Promise<ProcedureResult> {
     const run = this.#run;
-    const isLive = (volume: Volume): boolean => withBackupSetPolicy(run.view, volume).policy.backup?.method === 'live';
-    const live = run.volumes.filter(isLive);
-    const others = run.volumes.filter((volume) => !live.includes(volume));
+    const listByMethod = (method: BackupPolicy['method']): Volume[] =>
+      run.volumes.filter((volume) => withBackupSetPolicy(run.view, volume).policy.backup?.method === method);
+    const [live, frozen] = [listByMethod('live'), listByMethod('freeze')];
+    const others = run.volumes.filter((volume) => !live.includes(volume) && !frozen.includes(volume));
     const firstBackups = await this.#runFirstPasses('storing the volumes while their tasks run', others);
-    const moment = await this.#runStoppedPasses(firstBackups, policy);
-    const backups = [...firstBackups, ...(await this.#runFirstPasses('storing the live files', live))];
+    const frozenBackups = await this.#runParts('updating the private copies', frozen, (backup) =>
+      backup.checkDataLocation(this.#signal),
+    );
+    const round = await this.#beginFreezeRound(frozenBackups);
+    const { moment, copies } = await this.#captureMoment(firstBackups, round, policy);
+    const frozenParts = frozenBackups.map((backup) => ({
+      backup,
+      copy: must(copies.get(backup.run.volume.id), 'a copy'),
+    }));
+    if (await this.#isAsInPreviousSet(frozenParts)) return this.#keepPreviousSet(frozenParts, moment);
+    const liveBackups = await this.#runFirstPasses('storing the live files', live);
+    await this.#storePrivateCopies(frozenParts);
+    const backups = [...firstBackups, ...frozenBackups, ...liveBackups];
     run.report({ step: 'confirming the backups' });
     const parts = await mapConcurrently(backups, limits.set_copies_max, (backup) =>
       withVolumeContext(backup.run.volume, this.#confirmPart(backup, moment)),
@@ -146,6 +167,15 @@ class SetBackup {
   }
 
   #runFirstPasses(step: string, volumes: readonly Volume[]): Promise<VolumeBackup[]> {
+    return this.#runParts(step, volumes, (backup) => backup.runFirstPass(this.#signal));
+  }
+
+  /** Plans the backup of each volume, and runs its first step. */
+  #runParts(
+    step: string,
+    volumes: readonly Volume[],
+    begin: (backup: VolumeBackup) => Promise<void>,
+  ): Promise<VolumeBackup[]> {
     const run = this.#run;
     if (volumes.length > 0) run.beginParts(step, volumes);
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
@@ -156,17 +186,33 @@ class SetBackup {
       );
       const volume = withBackupSetPolicy(run.view, this.#getLatestRecord(each));
       const backup = new VolumeBackup(run.forVolume(volume), planBackup(run.view, volume), this.#callNode);
-      await withVolumeContext(volume, backup.runFirstPass(this.#signal));
+      await withVolumeContext(volume, begin(backup));
       run.finishPart(volume);
       return backup;
     });
   }
 
+  async #beginFreezeRound(backups: readonly VolumeBackup[]): Promise<FreezeRound | undefined> {
+    if (backups.length === 0) return undefined;
+    const { view, clock } = this.#run;
+    const round = new FreezeRound(
+      { view, clock, callNode: this.#callNode, signal: this.#signal },
+      backups.map(({ run }) => run.volume),
+      getSharedMaxFreeze(backups.map(({ plan }) => plan.policy)),
+    );
+    await round.refresh();
+    return round;
+  }
+
   /**
-   * Stops all tasks that write files at once, and stores what they have changed. Returns the backup set's point in
-   * time.
+   * Stops or freezes all tasks that write files at once, and captures what they have changed. Returns the backup set's
+   * point in time, and the private copies of the round by volume id.
    */
-  async #runStoppedPasses(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
+  async #captureMoment(
+    backups: readonly VolumeBackup[],
+    round: FreezeRound | undefined,
+    policy: StackBackupPolicy,
+  ): Promise<{ moment: string; copies: Map<string, CapturedCopy> }> {
     const [run, signal] = [this.#run, this.#signal];
     const backupsNeedingStop = backups.filter(({ plan }) => getBackupMethod(plan.policy).stopsTasks);
     const databases = backups.filter(({ plan }) => getMethodDriver(plan.policy).archiver);
@@ -185,19 +231,65 @@ class SetBackup {
       ...[policy, ...backupsNeedingStop.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause),
     );
     await run.hold(getMaxPause({ max_pause: maxPause }), volumesToStop);
-    const moment = formatRfc3339(run.clock.now());
-    await Promise.all([
-      ...passes.map((pass) => pass.start()),
-      ...databases.map(async (backup) => {
-        const { time } = await this.#callNode(backup.run.volume.node_id, 'backup-clock', {}, { signal });
-        this.#replayUntil.set(backup, time);
-      }),
+    const stoppedAt = run.clock.now();
+    const readClocks = (callSignal: AbortSignal): Promise<void> => this.#readDatabaseClocks(databases, callSignal);
+    const hasOtherWriters = passes.length + databases.length > 0;
+    const [, copies] = await Promise.all([
+      Promise.all(passes.map((pass) => pass.start())),
+      round
+        ? round.capture(hasOtherWriters ? readClocks : undefined)
+        : readClocks(signal).then(() => new Map<string, CapturedCopy>()),
     ]);
     // Ends the hold. This write fails if another node's copy of a volume has become the authoritative one, or another
     // manager leads. Then nothing is confirmed.
     await run.release();
     await Promise.all(passes.map(({ ended }) => ended));
-    return moment;
+    const [copy] = copies.values();
+    return { moment: formatRfc3339(copy?.moment ?? stoppedAt), copies };
+  }
+
+  async #readDatabaseClocks(databases: readonly VolumeBackup[], signal: AbortSignal): Promise<void> {
+    await Promise.all(
+      databases.map(async (backup) => {
+        const { time } = await this.#callNode(backup.run.volume.node_id, 'backup-clock', {}, { signal });
+        this.#replayUntil.set(backup, time);
+      }),
+    );
+  }
+
+  async #isAsInPreviousSet(parts: readonly FrozenPart[]): Promise<boolean> {
+    const { operation, volumes } = this.#run;
+    if (operation.previous_set === '' || parts.length < volumes.length) return false;
+    const found = await mapConcurrently(parts, limits.set_copies_max, ({ backup, copy }) =>
+      withVolumeContext(backup.run.volume, backup.findBackupOfCopy(copy, this.#signal)),
+    );
+    return found.every((stored) => stored?.set?.id === operation.previous_set);
+  }
+
+  async #keepPreviousSet(parts: readonly FrozenPart[], moment: string): Promise<ProcedureResult> {
+    await mapConcurrently(parts, limits.set_copies_max, async ({ backup, copy }) => {
+      await backup.recordUnchanged(copy);
+      const found = await backup.checkRepositoryIfDue();
+      await backup.run.update((volume) => withBackupStatus(volume, found));
+    });
+    return {
+      message: `nothing has changed since the backup set ${this.#run.operation.previous_set}`,
+      warnings: parts.flatMap(({ backup }) => backup.warnings),
+      change: (volume) => withOperationResult(volume, { round: 'unchanged', moment }),
+    };
+  }
+
+  async #storePrivateCopies(parts: readonly FrozenPart[]): Promise<void> {
+    const run = this.#run;
+    if (parts.length > 0)
+      run.beginParts(
+        'storing the private copies',
+        parts.map(({ backup }) => backup.run.volume),
+      );
+    await mapConcurrently(parts, limits.set_copies_max, async ({ backup, copy }) => {
+      await withVolumeContext(backup.run.volume, backup.storePrivateCopy(copy, this.#signal));
+      run.finishPart(backup.run.volume);
+    });
   }
 
   /**

@@ -5,7 +5,7 @@
  * unless the user has passed `accept`.
  */
 import { must } from '../../../lib/assert.js';
-import type { Millis } from '../../../lib/clock.js';
+import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { ANONYMOUS_VOLUMES_LEVEL, MARKS_LEVEL, UPLOADS_LEVEL } from '../../../model/features/table.js';
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
@@ -23,6 +23,7 @@ import type { SingleVolumeRun } from '../volumes/run.js';
 import { createProgressListener } from '../volumes/run.js';
 import type { BarrierCallOptions } from './backup-barrier.js';
 import type { BackupPlan } from './backup-plan.js';
+import type { CapturedCopy } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import {
   checkRepository,
@@ -33,6 +34,7 @@ import {
   withGoodBackup,
   withRepository,
   withSuspectBackup,
+  withUnchangedData,
 } from './repository.js';
 
 export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>;
@@ -43,6 +45,7 @@ export class VolumeBackup {
   readonly warnings: string[] = [];
   readonly #callNode: CallNode;
   readonly #startedAt: Millis;
+  #privateCopy: CapturedCopy | undefined;
   #lastPassResult: NodeCallResult<'backup-store'> | undefined;
   #addedBytes = 0;
   /** The good backups that the repository had before this one. */
@@ -60,9 +63,43 @@ export class VolumeBackup {
    * verifies the image, the password and the target before any task is stopped.
    */
   async runFirstPass(signal: AbortSignal): Promise<void> {
+    await this.checkDataLocation(signal);
+    await this.#storeFirstSnapshot(this.plan.pass, signal);
+  }
+
+  checkDataLocation(signal: AbortSignal): Promise<void> {
+    return checkDataLocation(this.run, this.plan.pass.source, this.#callNode, signal);
+  }
+
+  /** The only pass of the method `freeze`. */
+  async storePrivateCopy(copy: CapturedCopy, signal: AbortSignal): Promise<void> {
+    const { name, mark } = this.run.volume;
+    this.#privateCopy = copy;
+    const source = { kind: 'files', volume: name, atRest: false, mark, frozenCopy: copy.id } as const;
+    await this.#storeFirstSnapshot({ source }, signal);
+  }
+
+  /**
+   * Returns the last good backup if it was made from this very copy. The target is asked, since a volume that never
+   * changes would otherwise look well with a target that has lost its backup.
+   */
+  async findBackupOfCopy({ id }: CapturedCopy, signal: AbortSignal): Promise<StoredBackup | undefined> {
+    const { backup_status: status, node_id: nodeId, generation } = this.run.volume;
+    const { repository } = this.plan;
+    if (status.content_id !== id || status.suspect || status.damage !== '' || isNewRepository(status, repository))
+      return undefined;
+    const last = (await this.#callNode(nodeId, 'backup-list', { repository }, { signal })).backups.at(-1);
+    return last?.snapshot === status.last_snapshot && last.generation === generation ? last : undefined;
+  }
+
+  /** Lets the backup that `findBackupOfCopy` has found count as one of now. */
+  recordUnchanged({ moment }: CapturedCopy): Promise<void> {
+    return this.run.update((volume) => withBackupStatus(volume, withUnchangedData(volume.backup_status, moment)));
+  }
+
+  async #storeFirstSnapshot(pass: BackupPlan['pass'], signal: AbortSignal): Promise<void> {
     const { run } = this;
-    const { policy, repository, pass } = this.plan;
-    await checkDataLocation(run, pass.source, this.#callNode, signal);
+    const { policy, repository } = this.plan;
     const create = isNewRepository(run.volume.backup_status, repository);
     const { backups } = await this.#storeSnapshot(getMethodDriver(policy).step, { ...pass, create }, signal);
     if (create)
@@ -121,13 +158,15 @@ export class VolumeBackup {
    * volume contains a different database.
    */
   withResult(volume: Volume, backup: ConfirmedBackup): Volume {
+    const { id: contentId = '', moment = this.#startedAt, pause = 0 } = this.#privateCopy ?? {};
     const status = backup.suspect
-      ? withSuspectBackup(volume.backup_status, backup, this.#startedAt)
+      ? withSuspectBackup(volume.backup_status, backup, moment)
       : {
-          ...withGoodBackup(this.#withUpload(volume.backup_status), backup, this.#startedAt),
+          ...withGoodBackup(this.#withUpload(volume.backup_status), backup, moment, contentId),
           empty_accepted: isEmptyBackup(backup),
         };
-    const next = withBaseBackup(withBackupStatus(volume, status), backup.base);
+    const last_freeze = millisToNanos(Math.ceil(pause)) || status.last_freeze;
+    const next = withBaseBackup(withBackupStatus(volume, { ...status, last_freeze }), backup.base);
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;
   }
 

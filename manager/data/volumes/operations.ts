@@ -148,7 +148,7 @@ export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: V
       if (stopping.aborted) return; // the next leader begins it again
       const cause = error instanceof SwarmError ? { reason: error.message } : { err: error };
       log.warn({ ...logFields, ...cause }, 'an operation on a volume has failed');
-      await this.jobs.retry(() => run.fail(getErrorMessage(error), procedure)); // tasks may wait for this write
+      await this.jobs.retry(() => run.fail(error, procedure)); // tasks may wait for this write
     }
     run.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
     await procedure

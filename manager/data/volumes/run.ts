@@ -52,7 +52,7 @@ export interface ProcedureResult {
 export interface VolumeProcedure {
   run(run: VolumeOperationRun): Promise<ProcedureResult>;
   /** Returns the record to commit together with a failure. */
-  onFailure?(volume: Volume, message: string): Volume;
+  onFailure?(volume: Volume, message: string, error: unknown): Volume;
   /**
    * Removes what the attempt has left on nodes. Runs after the attempt has ended, successfully or not, and after the
    * hold is released.
@@ -241,12 +241,13 @@ export class VolumeOperationRun {
     return this.update((volume, view) => withOperationEnded(change(volume, view), end, this.clock.now()));
   }
   /** Does nothing if the operation has ended in another way. */
-  fail(message: string, procedure: VolumeProcedure): Promise<void> {
+  fail(error: unknown, procedure: VolumeProcedure): Promise<void> {
+    const message = getErrorMessage(error);
     return this.#store.update((view) =>
       this.#listCurrentRecords(view).map((volume) =>
         buildVolumeUpdate(
           withOperationEnded(
-            procedure.onFailure?.(volume, message) ?? volume,
+            procedure.onFailure?.(volume, message, error) ?? volume,
             { state: 'failed', message },
             this.clock.now(),
           ),

@@ -12,7 +12,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import { buildInheritedPolicy, isCoveredByStackBackup, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
 import { findAutoRestoreProblem } from '../../../model/volume/auto-restore.js';
-import { findMaxFreezeProblem } from '../../../model/volume/methods/freeze.js';
+import { findFreezeProblem } from '../../../model/volume/methods/freeze.js';
 import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
 import {
   listMethodCommands,
@@ -49,7 +49,7 @@ function findStackBackupProblem({ name, labels }: ServiceSpec, policy: StackBack
   checkNotNegative('timeout', timeout);
   if (!['unset', 'freeze'].includes(policy.method)) return 'the method of a whole stack can only be "freeze"';
   const inherited = { ...buildInheritedPolicy(policy, name), schedule, test_schedule };
-  return findSettingsProblem(inherited) ?? findMethodKeysProblem(inherited) ?? findMaxFreezeProblem(inherited);
+  return findSettingsProblem(inherited) ?? findMethodKeysProblem(inherited) ?? findFreezeProblem(inherited);
 }
 
 export function checkBackupTargets(view: StoreView, { volumes, stack_backup: stackBackup }: ServiceSpec): void {
@@ -98,7 +98,7 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
   return (
     findSettingsProblem(backup) ??
     findMethodKeysProblem(backup) ??
-    findMaxFreezeProblem(backup) ??
+    findFreezeProblem(backup) ??
     findCommandsProblem(spec, backup)
   );
 }

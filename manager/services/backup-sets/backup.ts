@@ -20,7 +20,7 @@ import { getBackupSetRetention } from '../../../model/stack/backup.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
-import type { SetManifest, Volume, VolumeOperation } from '../../../proto/types.js';
+import type { BackupStatus, SetManifest, SetVolume, Volume, VolumeOperation } from '../../../proto/types.js';
 import { withBackupSetPolicy, canBackUp, getBackupTimeout } from '../../data/backups/backup-plan.js';
 import {
   checkRepository,
@@ -31,6 +31,7 @@ import {
   withGoodBackup,
   withRepository,
   withSuspectBackup,
+  withUnchangedData,
 } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
@@ -53,6 +54,7 @@ import { sealManifest } from './seal.js';
 import { chooseSetServices } from './service-versions.js';
 import { MANIFEST_FILE } from './set-archive.js';
 import type { StackOperationRun } from './stack-run.js';
+import { computeSetContentId } from './unchanged.js';
 
 /** Returns the message for the user. */
 export async function backUpStack(execution: StackOperationRun): Promise<string> {
@@ -65,6 +67,8 @@ export async function backUpStack(execution: StackOperationRun): Promise<string>
      */
     const nodeWarnings = await recordFirstWrites(execution, listStackServices(execution.view, execution.stack));
     const reason = findInconsistency(execution, results);
+    const unchanged = results.find(({ round }) => round === 'unchanged');
+    if (reason === undefined && unchanged) return keepPreviousSet(execution, unchanged);
     if (reason === undefined) await collectResults(execution, results, nodeWarnings);
     else if (attempt < limits.set_attempts_max) await execution.advance(() => ({ operation: { phase: 'preparing' } }));
     else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: execution.stack, why: reason });
@@ -126,6 +130,11 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<void> {
       if (!areVolumesFree() && !isLate) return {};
       const setVolumes = listBackupSetVolumes(view, stack);
       checkBackupSetVolumes(view, stack, setVolumes);
+      const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
+      const previous =
+        automatic && isAsInLastSet(execution, volumes)
+          ? keptSets.find((kept) => kept.id === execution.record.status.last_snapshot)
+          : undefined;
       const input = {
         id,
         stack,
@@ -133,8 +142,8 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<void> {
         automatic,
         accept,
         volumes: setVolumes.map((volume) => volume.id),
+        previous_set: previous?.id ?? '',
       };
-      const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
       // The result of an earlier attempt has the same id, and would end this attempt.
       const withoutEarlierAttempt = (volume: Volume): Volume => ({
         ...volume,
@@ -150,12 +159,32 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<void> {
   }
 }
 
+/** Whether everything but the volumes' data is as in the last good set. */
+function isAsInLastSet({ view, stack, record: { status } }: StackOperationRun, volumes: readonly SetVolume[]): boolean {
+  if (status.content_id === '' || status.suspect || status.damage !== '') return false;
+  return status.content_id === computeSetContentId(view, stack, volumes);
+}
+
+/** Lets the last good set count as one of now. Returns the message for the user. */
+async function keepPreviousSet(
+  execution: StackOperationRun,
+  { previous_set, moment, warnings }: VolumeOperation,
+): Promise<string> {
+  await execution.advance(() => ({
+    record: { status: withUnchangedData(execution.record.status, parseTime(moment)) },
+    operation: { set: { ...execution.operation.set, id: previous_set }, warnings },
+  }));
+  await checkRepositoryIfDue(execution);
+  return `nothing has changed since the backup set ${previous_set} in ${execution.operation.set.target}`;
+}
+
 /** Returns why the volumes' backups do not form a consistent set, or undefined if they do. */
 function findInconsistency(execution: StackOperationRun, [result]: readonly VolumeOperation[]): string | undefined {
   const { view, stack } = execution;
   const { volumes } = execution.operation;
   const added = listBackupSetVolumes(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
+  if (result?.round === 'unchanged' && !isAsInLastSet(execution, volumes)) return 'the stack has changed meanwhile';
   // Check whether the stack's services were changed after the data was captured, since their code may then not match
   // the data. The capture time is `result.moment`, or the beginning of the backup if it includes a database dump.
   const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
@@ -204,6 +233,7 @@ async function storeSet(execution: StackOperationRun, progress: BackupImageProgr
     release: chosenVersions.revision?.name ?? '',
   };
   const objects = collectObjects(view, stack, chosenVersions.services);
+  const contentId = computeSetContentId(view, stack, volumes);
   const { images, warnings } = await collectImages(execution, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
   const [key] = resolveBackupTarget(view, set.target).recovery_keys;
@@ -239,11 +269,14 @@ async function storeSet(execution: StackOperationRun, progress: BackupImageProgr
     },
   );
   progress.end();
-  const withResult = set.suspect ? withSuspectBackup : withGoodBackup;
+  const [summary, moment] = [{ snapshot: set.id, bytes: set.bytes }, parseTime(set.time)];
+  // A set that lacks an image must not keep later sets from being made.
+  const withResult = (status: BackupStatus): BackupStatus =>
+    set.suspect
+      ? withSuspectBackup(status, summary, moment)
+      : withGoodBackup(status, summary, moment, warnings.length > 0 ? '' : contentId);
   await execution.advance(() => ({
-    record: {
-      status: withResult(execution.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)),
-    },
+    record: { status: withResult(execution.record.status) },
     operation: {
       set,
       progress: null,

@@ -13,8 +13,8 @@ import { ensureStackAllows, buildPreemptedResult, type DataRequest } from '../..
 import { appendToHistory } from '../../../model/volume/routine-backups.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
-import type { BackupStatus, StackBackup, StackOperation, Volume } from '../../../proto/types.js';
-import { getClusterId } from '../../data/backups/repository.js';
+import type { BackupStatus, StackBackup, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
+import { getClusterId, withFailedBackup } from '../../data/backups/repository.js';
 import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -92,7 +92,9 @@ export function endStackOperation(
   const { view, now } = viewAndTime;
   if (!record.operation) return [];
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
-  const paused = computeLongestPause(view, record.operation);
+  const results = listVolumeBackupResults(view, record.operation);
+  // From this, the scheduler learns whether the retry of a failed backup would stop the tasks for nothing.
+  const paused = Math.max(0, ...results.map((each) => each.paused));
   const endedOperation = {
     ...withoutWorkingData(record.operation),
     paused,
@@ -101,22 +103,20 @@ export function endStackOperation(
     ended_at: formatRfc3339(now),
   };
   const history = appendToHistory(record.history, endedOperation);
-  const failure =
-    endedOperation.kind === 'backup' && endedOperation.state === 'failed' ? message : record.status.failure;
+  const hasFailedBackup = endedOperation.kind === 'backup' && endedOperation.state === 'failed';
+  const status = hasFailedBackup
+    ? withFailedBackup(record.status, message, results[0]?.round ?? 'stored')
+    : record.status;
   return [
-    writeStackRecord(view, withBackupStatus({ ...record, operation: next, history }, { failure })),
+    writeStackRecord(view, { ...record, operation: next, history, status }),
     ...cancelVolumeOperations(viewAndTime, record.operation, message),
     ...recordTestResult(view, endedOperation),
   ];
 }
 
-/**
- * Returns the longest time for which the backup has stopped a volume's tasks. If the backup has failed, the backup
- * scheduler learns from this value that a retry would stop the tasks again.
- */
-function computeLongestPause(view: StoreView, { id, kind, volumes }: StackOperation): number {
+function listVolumeBackupResults(view: StoreView, { id, kind, volumes }: StackOperation): VolumeOperation[] {
   const results = kind === 'backup' ? volumes.flatMap((volume) => view.volumes.get(volume.id)?.history ?? []) : [];
-  return Math.max(0, ...results.filter((result) => result.id === id).map(({ paused }) => paused));
+  return results.filter((result) => result.id === id);
 }
 
 /** A restore test runs in the record of the temporary copy, but its result is stored in the original stack's record. */

@@ -31,6 +31,8 @@ export interface BackupMethod {
   runsInTask?: true;
   /** The method first copies the files while the tasks run, and then stops the tasks to copy what has changed. */
   stopsTasks?: true;
+  /** The method stores a private copy of the files, which the node completes while the tasks are frozen. */
+  freezesTasks?: true;
   /** A restore must know when a container of the service is ready. */
   needsReady?: true;
   /** Returns why the method cannot work with the service in whose task it runs. */

@@ -3,6 +3,7 @@ import { swarmError } from '../../../../lib/errors.js';
 import type { ResticRepository, StoredBackup } from '../../../../model/volume/calls/backup.js';
 import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
+import { FakeFreezer } from './fake-freezer.js';
 
 type Snapshot = StoredBackup & { data: string; counts: boolean; archive?: Buffer };
 type Handlers = { [Name in NodeCallName]?: (request: NodeCallRequest<Name>, node: string) => NodeCallResult<Name> };
@@ -27,18 +28,21 @@ export class FakeNodes {
   damage = '';
   /** What a dump prints. */
   dump = 'rows '.repeat(100);
+  readonly freezer: FakeFreezer;
   readonly #clock: Clock;
   #snapshots = 0;
   #upload = Buffer.alloc(0);
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.freezer = new FakeFreezer(clock, this.data);
   }
 
-  readonly call: CallNode = async (node, name, request, { signal, upload = [], download }) => {
+  readonly call: CallNode = async (node, name, request, options) => {
+    const { signal, upload = [], download } = options;
     if ('onCue' in request) await download?.(Buffer.of(1));
     const pieces: Uint8Array[] = [];
-    for await (const piece of upload) pieces.push(piece);
+    if (name !== 'freeze-copy') for await (const piece of upload) pieces.push(piece);
     if (pieces.length > 0) this.#upload = Buffer.concat(pieces);
     if (name === 'backup-read') {
       const { repository, snapshot } = request as NodeCallRequest<'backup-read'>;
@@ -48,6 +52,7 @@ export class FakeNodes {
       this.calls.push({ name, node, request });
       await sleep(this.#clock, this.before(name, request) ?? 1000, signal);
     }
+    if (name === 'freeze-copy') return this.freezer.copy(request as NodeCallRequest<'freeze-copy'>, node, options);
     return (this.more[name] ?? this.#handlers[name]!)(request, node);
   };
 
@@ -85,6 +90,8 @@ export class FakeNodes {
         .map((name) => [name, { shared: false, empty: false, modified: 0 }]),
     }),
     'anonymous-volumes': () => ({ volumes: [] }),
+    'freeze-refresh': (request, node) => this.freezer.refresh(request, node),
+    'freeze-clean': (request, node) => this.freezer.clean(request, node),
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({
       repositories: [...this.repositories.keys(), ...this.deleted].map((key) => {
@@ -95,7 +102,9 @@ export class FakeNodes {
     'backup-store': ({ repository, create, source, generation, set }, node) => {
       const data =
         source.kind === 'files'
-          ? this.data.get(`${node}:${source.volume}`)!
+          ? source.frozenCopy
+            ? this.freezer.read(source.frozenCopy)
+            : this.data.get(`${node}:${source.volume}`)!
           : source.kind === 'dump'
             ? this.dump
             : source.kind;

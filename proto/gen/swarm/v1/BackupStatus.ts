@@ -27,6 +27,9 @@ export interface BackupStatusInput {
   'upload_since'?: (string);
   'upload_bytes'?: (number | string | Long);
   'unpruned_bytes'?: (number | string | Long);
+  'content_id'?: (string);
+  'given_up'?: (string);
+  'last_freeze'?: (number | string | Long);
 }
 
 export interface BackupStatus {
@@ -51,4 +54,7 @@ export interface BackupStatus {
   'upload_since': (string);
   'upload_bytes': (number);
   'unpruned_bytes': (number);
+  'content_id': (string);
+  'given_up': (string);
+  'last_freeze': (number);
 }

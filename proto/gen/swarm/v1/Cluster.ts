@@ -31,6 +31,7 @@ export interface ClusterInput {
   'tests_paths'?: (boolean);
   'lost_images'?: (string)[];
   'system_images'?: (_swarm_v1_SystemImageInput)[];
+  'private_copy_nodes'?: (string)[];
 }
 
 export interface Cluster {
@@ -55,4 +56,5 @@ export interface Cluster {
   'tests_paths': (boolean);
   'lost_images': (string)[];
   'system_images': (_swarm_v1_SystemImage)[];
+  'private_copy_nodes': (string)[];
 }

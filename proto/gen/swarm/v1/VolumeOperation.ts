@@ -45,6 +45,24 @@ export type _swarm_v1_VolumeOperation_Promotion = typeof _swarm_v1_VolumeOperati
 
 // Original file: proto/volume.proto
 
+export const _swarm_v1_VolumeOperation_Round = {
+  stored: 'stored',
+  unchanged: 'unchanged',
+  given_up: 'given_up',
+} as const;
+
+export type _swarm_v1_VolumeOperation_RoundInput =
+  | 'stored'
+  | 0
+  | 'unchanged'
+  | 1
+  | 'given_up'
+  | 2
+
+export type _swarm_v1_VolumeOperation_Round = typeof _swarm_v1_VolumeOperation_Round[keyof typeof _swarm_v1_VolumeOperation_Round]
+
+// Original file: proto/volume.proto
+
 export const _swarm_v1_VolumeOperation_State = {
   running: 'running',
   succeeded: 'succeeded',
@@ -89,6 +107,8 @@ export interface VolumeOperationInput {
   'warnings'?: (string)[];
   'forced'?: (boolean);
   'ignores_quorum'?: (boolean);
+  'round'?: (_swarm_v1_VolumeOperation_RoundInput);
+  'previous_set'?: (string);
   '_ignores_quorum'?: "ignores_quorum";
 }
 
@@ -117,4 +137,6 @@ export interface VolumeOperation {
   'warnings': (string)[];
   'forced': (boolean);
   'ignores_quorum'?: (boolean);
+  'round': (_swarm_v1_VolumeOperation_Round);
+  'previous_set': (string);
 }

@@ -1,0 +1,130 @@
+/** Brings the private copies of volumes with the method `freeze` to one moment. `VolumeBackup` then stores them. */
+import { must } from '../../../lib/assert.js';
+import type { Millis } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { formatMillis } from '../../../lib/units.js';
+import { findQuorumGroup } from '../../../model/disruption/members.js';
+import type { FreezeVolume } from '../../../model/volume/calls/freeze.js';
+import { writesToVolume } from '../../../model/volume/names.js';
+import type { Volume } from '../../../proto/types.js';
+import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
+import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import type { StoreView } from '../../store/types.js';
+import type { SingleVolumeRun } from '../volumes/run.js';
+import { freezeTogether } from './freeze-barrier.js';
+
+/** A private copy that had the volume's files at `moment`. */
+export interface CapturedCopy {
+  id: string;
+  moment: Millis;
+  /** For how long the node has frozen the writers. 0 if it has not. */
+  pause: Millis;
+}
+
+export interface FreezeLimit {
+  duration: Millis;
+  /** The name of the quorum group for whose sake the duration is shorter than configured. */
+  group?: string;
+}
+
+interface RoundContext extends Pick<SingleVolumeRun, 'view' | 'clock' | 'signal'> {
+  callNode: CallNode;
+}
+
+type MomentAction = (signal: AbortSignal) => Promise<void>;
+type CopyEntry = readonly [volumeId: string, copy: CapturedCopy];
+
+/** Whether the error has only cost this round, so that the next one may well succeed. */
+export const isRoundGivenUp = (error: unknown): boolean =>
+  (['FREEZE_OVERTIME', 'FREEZE_MEMBER_OVERTIME', 'FREEZE_DISTURBED'] as const).some((code) => hasCode(error, code));
+
+/** Returns the limit for volumes that one node freezes together. Even a single frozen member can start an election. */
+export function computeFreezeLimit(view: StoreView, volumes: readonly Volume[], maxFreeze: Millis): FreezeLimit {
+  const [group] = volumes
+    .flatMap((volume) => listTasksOnTrueCopy(view, volume).filter((task) => writesToVolume(task, volume.name)))
+    .flatMap(({ service_id }) => view.services.get(service_id) ?? [])
+    .flatMap(({ spec }) => findQuorumGroup(spec, view.cluster()) ?? []);
+  return group && maxFreeze > limits.freeze_member_ms
+    ? { duration: limits.freeze_member_ms, group: group.name }
+    : { duration: maxFreeze };
+}
+
+export class FreezeRound {
+  readonly #context: RoundContext;
+  readonly #volumes: readonly Volume[];
+  readonly #volumesByNode: ReadonlyMap<string, Volume[]>;
+  readonly #maxFreeze: Millis;
+  /** Set if the last refresh has found all volumes equal to their private copies. */
+  #unchangedCopies: Map<string, CapturedCopy> | undefined;
+
+  constructor(context: RoundContext, volumes: readonly Volume[], maxFreeze: Millis) {
+    this.#context = context;
+    this.#volumes = volumes;
+    this.#volumesByNode = groupBy(volumes, ({ node_id }) => node_id);
+    this.#maxFreeze = maxFreeze;
+  }
+
+  /** Updates the private copies while the tasks run, so that little is left for the freeze. */
+  async refresh(): Promise<void> {
+    const { callNode, clock, signal } = this.#context;
+    // A volume that is found unchanged at any later time was so at this moment.
+    const moment = clock.now();
+    const results = await mapConcurrently(
+      this.#volumes,
+      limits.set_copies_max,
+      async (volume): Promise<CopyEntry[]> => {
+        const { unchanged: id } = await this.#callWithLimit(volume.node_id, (maxFreeze) =>
+          callNode(volume.node_id, 'freeze-refresh', { volume: toFreezeVolume(volume), maxFreeze }, { signal }),
+        );
+        return id === undefined ? [] : [[volume.id, { id, moment, pause: 0 }]];
+      },
+    );
+    const unchanged = new Map(results.flat());
+    this.#unchangedCopies = unchanged.size === this.#volumes.length ? unchanged : undefined;
+  }
+
+  /**
+   * Returns the copies by volume id, and freezes the writers unless all volumes are unchanged. Call it after `refresh`.
+   * The last run of `atMoment` is at a time when all volumes equal their copies.
+   */
+  async capture(atMoment?: MomentAction): Promise<Map<string, CapturedCopy>> {
+    if (this.#unchangedCopies && atMoment) {
+      await atMoment(this.#context.signal);
+      await this.refresh();
+    }
+    return this.#unchangedCopies ?? new Map((await this.#freeze(atMoment)).flat());
+  }
+
+  #freeze(atMoment: MomentAction | undefined): Promise<CopyEntry[][]> {
+    const { callNode, clock, signal } = this.#context;
+    const moment = clock.now();
+    const coordinated = this.#volumesByNode.size > 1 || atMoment !== undefined;
+    const calls = [...this.#volumesByNode].map(([nodeId, volumes]) => async (options: NodeCallOptions) => {
+      const { copies, pause } = await this.#callWithLimit(nodeId, (maxFreeze) =>
+        callNode(nodeId, 'freeze-copy', { volumes: volumes.map(toFreezeVolume), maxFreeze, coordinated }, options),
+      );
+      return volumes.map(({ id }, index): CopyEntry => [id, { id: must(copies[index], 'a copy').id, moment, pause }]);
+    });
+    return coordinated
+      ? freezeTogether(this.#context, calls, atMoment ?? (() => Promise.resolve()))
+      : Promise.all(calls.map((call) => call({ signal })));
+  }
+
+  /** Replaces the node's advice to raise `max_freeze` where that would not help. */
+  async #callWithLimit<Result>(nodeId: string, call: (maxFreeze: Millis) => Promise<Result>): Promise<Result> {
+    const volumes = this.#volumesByNode.get(nodeId) ?? [];
+    const { duration, group } = computeFreezeLimit(this.#context.view, volumes, this.#maxFreeze);
+    try {
+      return await call(duration);
+    } catch (error) {
+      if (group === undefined || !(hasCode(error, 'FREEZE_OVERTIME') || hasCode(error, 'FREEZE_TOO_LARGE')))
+        throw error;
+      throw swarmError('FREEZE_MEMBER_OVERTIME', { group, limit: formatMillis(duration) }, { cause: error });
+    }
+  }
+}
+
+const toFreezeVolume = ({ name, mark }: Volume): FreezeVolume => ({ name, mark });

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import test, { before } from 'node:test';
+import { MINUTE, parseTime } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
+import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
+
+before(() => prepareVirtualTime());
+
+const FREQUENT = { target: 'vault', method: 'freeze', schedule: '*/5 * * * *' } as const;
+
+const countSets = ({ nodes }: SetWorld) => nodes.good('c/_stack.shop').length;
+const listProblems = (world: SetWorld) =>
+  listStackBackupProblems(world.record(), [...world.cluster.view.services.byStack('shop')], world.cluster.clock.now());
+
+test('the volumes of a set are frozen on all nodes before any is thawed, and the set restores', async () => {
+  const world = await SetWorld.open({ method: 'freeze' });
+  assert.notEqual(world.cluster.volume('shop_a').node_id, world.cluster.volume('shop_b').node_id);
+  let delay = 0;
+  world.nodes.before = (name) => (name === 'freeze-copy' ? (delay += 20_000) : undefined);
+  assert.match(await world.backUp(), /^succeeded: stored the backup set \w+ in vault, with 10B in 2 volumes$/);
+  const { events } = world.nodes.freezer;
+  assert.deepEqual(
+    events.map(({ type }) => type),
+    ['freeze', 'freeze', 'thaw', 'thaw'],
+  );
+  assert.equal(events.at(-1)?.at, events[0]?.at, 'no node is frozen while it waits for a slow one');
+  assert.equal(world.record().history.at(-1)?.paused, 0);
+  world.write('later');
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  assert.deepEqual(world.serving(), ['app:1 first', 'app:1 first']);
+});
+
+test('if one node gives up, the other thaws, and the stack has no failed backup', async () => {
+  const world = await SetWorld.open({ method: 'freeze' });
+  await world.backUp();
+  world.write('later');
+  const { freezer } = world.nodes;
+  freezer.events.length = 0;
+  freezer.onFrozen = () => {
+    if (freezer.events.length === 2) throw swarmError('FREEZE_OVERTIME', { limit: '2s' });
+  };
+  assert.match(await world.backUp(), /^failed: .*the freeze ended after 2s/);
+  assert.deepEqual(freezer.events.map(({ type }) => type).sort(), ['freeze', 'freeze', 'thaw', 'thaw']);
+  assert.deepEqual([countSets(world), listProblems(world)], [1, []]);
+  assert.match(world.record().status.given_up, /the freeze ended/);
+});
+
+test('a scheduled set is made only if the data or the stack has changed', async () => {
+  const world = await SetWorld.open(FREQUENT);
+  const countFreezes = () => world.nodes.requests('freeze-copy').length;
+  await world.cluster.settle(21 * MINUTE);
+  assert.match(await world.result(), /^succeeded: nothing has changed since the backup set \w+ in vault$/);
+  assert.deepEqual([countSets(world), countFreezes(), world.nodes.requests('backup-store').length], [1, 2, 3]);
+  assert.ok(world.cluster.clock.now() - parseTime(world.record().status.last_good_at) <= 5 * MINUTE);
+
+  await world.deploy({ stack_backup: FREQUENT, image: 'app:2' });
+  await world.cluster.settle(15 * MINUTE);
+  assert.deepEqual([countSets(world), countFreezes()], [2, 2]);
+
+  world.nodes.data.set(`${world.cluster.volume('shop_a').node_id}:shop_a`, 'later');
+  await world.cluster.settle(15 * MINUTE);
+  assert.deepEqual([countSets(world), countFreezes()], [3, 4]);
+  assert.deepEqual([world.nodes.good('c/shop_a').at(-1), world.nodes.good('c/shop_b').length], ['later', 3]);
+});
+
+test('a volume is frozen while the writers of a volume with "stop" are stopped, even if it seemed unchanged', async () => {
+  const world = await SetWorld.open({ method: 'freeze' });
+  const stack_backup = { target: 'vault', method: 'freeze' } as const;
+  const { labels } = world.cluster.view.services.byName('shop_a')!.spec;
+  const volumes = [{ source: 'shop_a', backup: { target: 'vault', method: 'stop' as const } }];
+  await world.cluster.deploy('shop_a', { labels, stack_backup, mounts: ['shop_a'], volumes });
+  await world.backUp();
+  const writers: number[] = [];
+  world.nodes.freezer.onFrozen = () => void writers.push(world.serving().length);
+  let refreshes = 0;
+  world.nodes.before = (name) => void (name === 'freeze-refresh' && ++refreshes === 2 && world.write('later'));
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.deepEqual([writers, world.nodes.good('c/shop_b').at(-1)], [[1], 'later']);
+});
