@@ -22,6 +22,10 @@ interface OldState {
   running?: string[];
   /** The node, the service, the volume, the epoch, and whether it is in use. */
   write_records?: string[];
+  /** The name, the id and, unless it is sealed, the value. */
+  variables?: string[];
+  /** The kind, the id and the name of what was removed with a stack. */
+  recoverable?: string[];
   timeline?: string[];
   usage?: { request: Partial<GetUsageRequest>; answer: string };
   files: Record<string, string>;
@@ -61,7 +65,7 @@ async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['obje
   };
 }
 
-for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7', '2c51e60d4']) {
+for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7', '33a02e38', '2c51e60d4']) {
   test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
     const { host, state } = await open(t, commit);
     const { api } = host.manager;
@@ -101,6 +105,24 @@ test('the state of a78100d7 keeps its standby in sync, and the leader takes up t
     [id, node_id, generation, standby?.phase, standby?.clone].join(' ').trim(),
   );
   assert.deepEqual(lines.sort(), state.volumes);
+});
+
+test('the state of 33a02e38 keeps its variables, and gives a removed stack its secret back', async (t) => {
+  const { host, state } = await open(t, '33a02e38');
+  const { api } = host.manager;
+  const { variables } = await api.listStackVariables({ stack: 'shop' }, localCall());
+  assert.deepEqual(
+    variables.map(({ name, secret_id, value }) => [name, secret_id, value].join(' ').trim()),
+    state.variables,
+  );
+
+  const { recoverable } = await api.listStackRevisions(whole('listStackRevisions', { stack: 'blog' }), localCall());
+  assert.deepEqual(
+    recoverable.map(({ kind, id, name }) => [kind, id, name].join(' ')),
+    state.recoverable,
+  );
+  await api.recoverObjects({ stack: 'blog', revision: 1 }, localCall());
+  assert.match(String((await objectsOf(host))['secrets']), /^\w+ blog_key$/);
 });
 
 test('the state of 2c51e60d4 keeps its tasks and copies, and its write records still guard older data', async (t) => {
