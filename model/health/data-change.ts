@@ -9,6 +9,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import type { Service, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
+import { isSchedulable } from '../node/schedulable.js';
 import { findLastTaskChange } from '../revision/service-history.js';
 import { isDesiredToRun } from '../task/state.js';
 import { volumeAllows } from '../volume/arbiter.js';
@@ -145,7 +146,7 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
  */
 function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, view: HealthContext['view']): string | undefined {
   const node = view.nodes.get(copy.node_id);
-  if (node?.status.state !== 'ready' || node.spec.availability !== 'active') return undefined;
+  if (!node || !isSchedulable(node)) return undefined;
   if (!volumeAllows(view, volume, 'choice of another copy')) return undefined;
   const host = formatNodeArgument(node, view.nodes);
   const ref = shellQuote(formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)));

@@ -14,6 +14,7 @@ import { formatForcedDrain } from '../convergence/drain-obstacles.js';
 import { listWritableFolders } from '../host-paths/binds.js';
 import { tracksHostPaths } from '../host-paths/entries.js';
 import { getNodeName } from '../node/name.js';
+import { isSchedulableOrSuspect } from '../node/schedulable.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { matchesConstraints, parseConstraint } from '../service/constraint.js';
 import { listVolumeNamesOnNode } from '../service/local-volumes.js';
@@ -136,7 +137,7 @@ async function listFolderWarnings(
   const writers = tasks.filter((task) => willBeReplaced(task) && listWritableFolders(task.spec).length > 0);
   if (writers.length === 0) return [];
   const nodes = (await collectItems((await access.cluster.listNodes({ filters: {} }, access.call)).nodes)).filter(
-    ({ id, spec, status }) => id !== from.id && spec.availability === 'active' && status.state === 'ready',
+    (node) => node.id !== from.id && isSchedulableOrSuspect(node),
   );
   return (await fetchServices(access)).flatMap(({ id, spec }) => {
     const serviceTasks = writers.filter(({ service_id }) => service_id === id);

@@ -9,6 +9,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { getFutureNodeId, involvesNode } from '../../../model/volume/activity.js';
@@ -127,7 +128,7 @@ export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: N
   const why = explainUnusableNode(node) ?? explainUnsupportedMethod(volume, node);
   if (why !== undefined) return why;
   if (node.id === volume.node_id) return explainRestartObstacle(view, volume);
-  if (node.spec.availability !== 'active') return `${name} takes no new tasks`;
+  if (!isSchedulable(node)) return `${name} takes no new tasks`;
   const owner = [...view.volumes.byName(volume.name)].find(
     (other) => other.id !== volume.id && involvesNode(other, node.id),
   );

@@ -293,6 +293,10 @@ test('move: a request that cannot succeed is refused with the reason, and stores
     [(world) => world.run('big', ['data'], { resources: { reservations: { memory_bytes: 2000 } } }), /big .*memory/],
     [({ store }) => store.setNode('h2', 'down'), /h2 cannot take it: it is down/],
     [(world) => world.setNode('h2', { spec: { availability: 'drain' } }), /its availability is drain/],
+    [
+      (world) => world.setNode('h2', { status: { state: 'ready', reason_code: 'busy', message: 'it is busy' } }),
+      /h2 cannot take it: it does not answer/,
+    ],
     [(world) => world.setNode('h2', { description: { feature_level: 1 } }), /h2 .* older version/],
     [(world) => world.setNode('h1', { description: { feature_level: 1 } }), /h1 runs an older version/],
     [({ store }) => store.setNode('h1', 'down'), /its data is on h1, which is down/],

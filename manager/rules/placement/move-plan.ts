@@ -6,6 +6,7 @@ import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { getPublishedPorts } from '../../../model/network/needs.js';
+import { explainUnschedulable, isSchedulable } from '../../../model/node/schedulable.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { getVolumeActivity, getFutureNodeId } from '../../../model/volume/activity.js';
@@ -193,8 +194,7 @@ function evaluateNode(
   const info = buildNodeInfoWithout(view, node, []);
   for (const { task } of listIncomingSlots(view, node.id, volumesInOtherMoves, volumes)) reserveResources(info, task);
   const load = info.activeTasks;
-  if (node.status.state !== 'ready') return { refusals: ['it is down'], load };
-  if (node.spec.availability !== 'active') return { refusals: [`its availability is ${node.spec.availability}`], load };
+  if (!isSchedulable(node)) return { refusals: [explainUnschedulable(node)], load };
   if (isTooOld(node)) return { refusals: ['it runs an older version of swarm-ts'], load };
   const refusals = volumes.flatMap(({ name }) =>
     [...view.volumes.byName(name)]

@@ -5,6 +5,7 @@ import { hasDefault } from '../../../model/defaults.js';
 import { HOSTNAMES_LEVEL, PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
 import { needsAddresses, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
+import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
@@ -154,7 +155,7 @@ export function hasAvailableNode(service: Service, view: StoreView): boolean {
  * considered.
  */
 export function acceptsServiceTasks(node: Node, service: Service): boolean {
-  return node.status.state === 'ready' && node.spec.availability === 'active' && fitsPlacement(node, service);
+  return isSchedulableOrSuspect(node) && fitsPlacement(node, service);
 }
 
 /** Whether the task's node no longer meets the placement constraints. */

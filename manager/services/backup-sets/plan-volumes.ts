@@ -6,6 +6,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { looksClustered } from '../../../model/disruption/members.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
@@ -25,9 +26,6 @@ export interface RestoredVolumePlacement {
   record: Volume;
   nodeId: string;
 }
-
-export const isSchedulable = (node: Node): boolean =>
-  node.status.state === 'ready' && node.spec.availability === 'active';
 
 /**
  * A pod is a service with the sidecars that join its network namespace (their `network_owner`). It has the name of that

@@ -10,6 +10,7 @@ import { formatDockerBytes } from '../../../lib/human.js';
 import { listHostBinds, isUserPath } from '../../../model/host-paths/binds.js';
 import { getImageUploadCommand } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { validateStackSize } from '../../../model/revision/stack-size.js';
 import { matchesConstraints, parseConstraint } from '../../../model/service/constraint.js';
@@ -35,7 +36,7 @@ import type { BindKinds } from './copy-binds.js';
 import { toCopyManifest } from './copy.js';
 import { listResetSteps } from './folders.js';
 import { RestoreObjectPlan, type RestoreStep } from './plan-objects.js';
-import { placeRestoredVolumes, isSchedulable, type RestoredVolumePlacement } from './plan-volumes.js';
+import { placeRestoredVolumes, type RestoredVolumePlacement } from './plan-volumes.js';
 
 /** `stack` is the stack to write. If it differs from the set's stack, the restore creates an isolated copy. */
 export type StackRestoreOptions = { stack: string } & Pick<StackOperation, 'allow_egress' | 'drop_constraints'>;

@@ -14,6 +14,7 @@
 import type { Cancel } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { runInSlices } from '../../../lib/slices.js';
+import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
@@ -83,11 +84,9 @@ function isAnyMoving(view: StoreView): boolean {
 
 const isMoving = (task: Task): boolean => task.relocation !== null && isDesiredToRun(task);
 
-const isSchedulable = ({ status, spec }: Node): boolean => status.state === 'ready' && spec.availability === 'active';
-
 function isArrival(event: EventOf<'node'>): boolean {
-  if (event.action === 'remove' || !isSchedulable(event.object)) return false;
-  return event.action === 'create' || !isSchedulable(event.old) || hasGainedImage(event.old, event.object);
+  if (event.action === 'remove' || !isSchedulableOrSuspect(event.object)) return false;
+  return event.action === 'create' || !isSchedulableOrSuspect(event.old) || hasGainedImage(event.old, event.object);
 }
 
 /**

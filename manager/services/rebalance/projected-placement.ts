@@ -1,6 +1,7 @@
 import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
@@ -99,7 +100,7 @@ export class ProjectedPlacement {
   }
   #isSchedulable(nodeId: string): boolean {
     const node = this.nodes.get(nodeId)?.node;
-    return node?.status.state === 'ready' && node.spec.availability === 'active';
+    return node !== undefined && isSchedulable(node);
   }
   #getNodeInfo(nodeId: string): NodeInfo {
     return must(this.nodes.get(nodeId), `node ${nodeId}`);

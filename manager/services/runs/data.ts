@@ -6,6 +6,7 @@
  * authoritative copy, and an outdated copy is `stale`.
  */
 import { swarmError } from '../../../lib/errors.js';
+import { isSchedulable } from '../../../model/node/schedulable.js';
 import { isJobService } from '../../../model/service/job-runs.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { formatTaskName } from '../../../model/task/name.js';
@@ -74,7 +75,7 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
   const stale = records.find(({ copies }) => copies.some((copy) => copy.node_id === node_id && copy.state === 'stale'));
   if (stale && !localRecords.some((volume) => volume.name === stale.name))
     throw createError(`the copy of ${stale.name} on node ${formatNodeName(view, node_id)} is stale`);
-  if (!isSchedulable(node_id, view))
+  if (!takesTasks(node_id, view))
     throw createError(`it is on node ${formatNodeName(view, node_id)}, which takes no tasks at present`);
   const volume_marks = Object.fromEntries(
     localRecords.flatMap((volume) => (volume.mark ? [[volume.name, volume.mark]] : [])),
@@ -82,21 +83,21 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
   return { slot: mountingTask.slot, node_id, expected_volumes, volume_marks };
 }
 
-function isSchedulable(nodeId: string, view: StoreView): boolean {
+function takesTasks(nodeId: string, view: StoreView): boolean {
   const node = view.nodes.get(nodeId);
-  return node?.status.state === 'ready' && node.spec.availability === 'active';
+  return node !== undefined && isSchedulable(node);
 }
 
 /**
- * Of each slot's last task with a container, returns the one in the lowest slot, preferring nodes that are ready and
- * active. Skips tasks that an update has created before their turn (`prepared_ahead`). `tasks` must be sorted oldest
+ * Of each slot's last task with a container, returns the one in the lowest slot, preferring nodes that take
+ * tasks. Skips tasks that an update has created before their turn (`prepared_ahead`). `tasks` must be sorted oldest
  * first.
  */
 function findReferenceTask(tasks: readonly Task[], view: StoreView): Task | undefined {
   const placed = tasks.filter(({ status, prepared_ahead }) => status.container_status?.container_id && !prepared_ahead);
   const last = new Map(placed.map((task) => [formatTaskName(task), task]));
   const bySlot = [...last.values()].sort((a, b) => a.slot - b.slot);
-  return bySlot.find(({ node_id }) => isSchedulable(node_id, view)) ?? bySlot[0];
+  return bySlot.find(({ node_id }) => takesTasks(node_id, view)) ?? bySlot[0];
 }
 
 /** Returns the names of the services and runs that may write to a mount of the run, now or after a restart. */

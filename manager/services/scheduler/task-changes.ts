@@ -6,6 +6,7 @@ import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
+import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getJobSize, getServiceMode } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -121,7 +122,7 @@ function* predictForNodes(
     if (node.spec.availability === 'drain' || !fitsPlacement(node, service)) continue;
     if (node.status.state === 'down' && isJob) continue;
     byNode.delete(node.id);
-    if (node.spec.availability !== 'active' || node.status.state !== 'ready') continue;
+    if (!isSchedulableOrSuspect(node)) continue;
     const live = tasks.filter(isLive);
     if (live.some((task) => !isOld(task))) continue;
     if (live.length === 0 && !isJob && getSlotState(tasks, service, now) !== 'empty') continue;

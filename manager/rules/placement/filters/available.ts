@@ -4,6 +4,7 @@
  * responding, but is not yet considered down.
  */
 import { isAwayForReboot } from '../../../../model/node/reboot.js';
+import { isSchedulable } from '../../../../model/node/schedulable.js';
 import { isSuspect } from '../../../../model/node/suspicion.js';
 import type { Availability } from '../../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
@@ -12,7 +13,7 @@ import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from
 const createAvailabilityRequirement = (...accepted: Availability[]): PlacementRequirement => ({
   key: accepted.join(),
   dependsOnNodeOnly: true,
-  fits: ({ node }) => node.status.state === 'ready' && accepted.includes(node.spec.availability) && !isSuspect(node),
+  fits: ({ node }) => isSchedulable(node, accepted),
   listRejections: ({ node }: NodeInfo) => {
     const reasons: string[] = [];
     const { state, message } = node.status;
