@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
-import { silentLog } from '../lib/log.js';
-import { SeededRandom } from '../lib/random.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Task } from '../proto/types.js';
 import { Agent } from './agent.js';
+import { buildAgentOptions } from './testing/builders.js';
 import type { AgentTunnels } from './tunnels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
@@ -32,25 +31,24 @@ async function setUp(t: TestContext) {
     const done = () => Promise.resolve(undefined);
     const volumeWork = { check: done, mark: done, removeLeftovers: done, ...work };
     const transport = new FakeTransport();
-    const agent = new Agent({
-      probes: probes.probes,
-      nodeId,
-      transport,
-      managers: () => managers,
-      ownPort: () => 2377,
-      engine,
-      stateDir,
-      tasksDir: join(stateDir, 'run'),
-      allowed: ['devices'],
-      apiAt: '0.0.0.0:2376',
-      commands: host,
-      meter: new FakeMeter(clock),
-      tunnels: () => ({ volumeWork, open: () => undefined, close: () => undefined }),
-      dataPath: () => Promise.resolve({ ...at, announced: at.address, local: at.address }),
-      clock,
-      random: new SeededRandom(1),
-      log: silentLog,
-    });
+    const agent = new Agent(
+      buildAgentOptions({
+        probes: probes.probes,
+        nodeId,
+        transport,
+        managers: () => managers,
+        ownPort: () => 2377,
+        engine,
+        stateDir,
+        allowed: ['devices'],
+        apiAt: '0.0.0.0:2376',
+        commands: host,
+        meter: new FakeMeter(clock),
+        tunnels: () => ({ volumeWork, open: () => undefined, close: () => undefined }),
+        dataPath: () => Promise.resolve({ ...at, announced: at.address, local: at.address }),
+        clock,
+      }),
+    );
     await agent.start();
     await clock.advance(0);
     return { agent, transport };

@@ -113,7 +113,7 @@ export class Agent {
   sendDescription(): void {
     if (!this.#engine.isUp) return;
     const { allowed, apiAt = '', pageAt = '', listeners, bootId, owner } = this.#options;
-    const { tlsInfo, notice = '', faults: ownerFaults = [] } = owner?.describe() ?? {};
+    const { tlsInfo, notice, faults: ownerFaults = [] } = owner.describe();
     const faults = [
       ...this.#engine.faults,
       ...this.#networks.controller.faults,

@@ -6,10 +6,10 @@ import { SeededRandom } from '../lib/random.js';
 import { isTerminal } from '../model/task/state.js';
 import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
+import { createTestWorker } from './testing/builders.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, testPreparer } from './testing/agent.js';
-import { TaskWorker } from './worker.js';
-import { FakeProbes } from './testing/probes.js';
+import type { TaskWorker } from './worker.js';
 
 /**
  * Runs one slot on one node. Its manager replaces each task that has ended, while a user changes the containers at
@@ -40,9 +40,7 @@ async function slotUnderHands(seed: number) {
       remove: (id: string) => void recorded.delete(id),
     };
     const parts = { engine, ...testPreparer(engine), clock, random: new SeededRandom(seed), log: silentLog, state };
-    const next = new TaskWorker({ probes: new FakeProbes().probes, ...parts, onStatus, onForgotten: () => undefined }, [
-      ...recorded.values(),
-    ]);
+    const next = createTestWorker({ ...parts, onStatus }, [...recorded.values()]);
     worker = next;
     await engine.watchEvents(
       {},

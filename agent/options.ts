@@ -1,4 +1,7 @@
-/** The dependencies and settings of an agent. "Undefined:" in a comment says what happens if the option is left out. */
+/**
+ * The dependencies and settings of an agent. A dependency that some agents lack is still a required key, so that none
+ * is left out by mistake. "Undefined:" in its comment says what happens without it.
+ */
 import type { Clock } from '../lib/clock.js';
 import type { DiskSpace } from '../lib/disk.js';
 import type { Log } from '../lib/log.js';
@@ -35,9 +38,9 @@ export interface AgentOptions {
   databases?: DatabaseFactory;
   /**
    * Returns the storage for the journal that records which services have written to which host directories:
-   * `createJournalFile(…)`. `engineFolder` is the engine's data root. Undefined: the journal is kept only in memory.
+   * `createJournalFile(…)`. `engineFolder` is the engine's data root.
    */
-  journalStorage?: (engineFolder: string) => JournalStorage;
+  journalStorage: (engineFolder: string) => JournalStorage;
   /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there unless it is already on a tmpfs. */
   tasksDir: string;
   /** Default: the files in `tasksDir`. */
@@ -55,24 +58,24 @@ export interface AgentOptions {
   /** The privileges beyond a plain container that the administrator allows tasks (`swarmd --allow`). */
   allowed: readonly string[];
   /** Returns the requirements for being a node that this host fails to meet. */
-  findShortcomings?: FindShortcomings | undefined;
+  findShortcomings: FindShortcomings | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
-  disk?: (folder: string) => DiskSpace;
+  disk: ((folder: string) => DiskSpace) | undefined;
   /** Reads the resource usage of the host and its containers. Undefined: the node takes no usage samples. */
-  meter?: UsageMeter | undefined;
+  meter: UsageMeter | undefined;
   /** Where the node stores the logs of its tasks. Undefined: it stores none. */
-  logHost?: LogHost | undefined;
+  logHost: LogHost | undefined;
   /** Default: a name server that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
   /**
    * Sends a packet that tests the overlay network path to another node. Undefined: the node does not test these network
    * paths.
    */
-  sendProbe?: NetworksOptions['sendProbe'];
+  sendProbe: NetworksOptions['sendProbe'];
   /**
    * Sends a TCP SYN packet, with which the node resets connections to tasks that are gone. Undefined: it resets none.
    */
-  sendSyn?: NetworksOptions['sendSyn'];
+  sendSyn: NetworksOptions['sendSyn'];
   /** Runs the system's programs that configure networks. */
   commands: CommandRunner;
   /**
@@ -92,12 +95,9 @@ export interface AgentOptions {
    * Creates this node's end of the tunnels through which managers send it requests: `createNodeTunnelsFactory(…)`.
    * Undefined: the managers' tunnel requests are ignored.
    */
-  tunnels?: CreateTunnels | undefined;
+  tunnels: CreateTunnels | undefined;
   /** Creates the reverse proxy that serves HTTP routes. Undefined: the node serves no routes. */
-  proxy?: CreateProxy | undefined;
-  /**
-   * The part of the daemon that has started the agent. It receives the managers' updates about this node. Undefined:
-   * the agent runs alone.
-   */
-  owner?: AgentOwner;
+  proxy: CreateProxy | undefined;
+  /** The part of the daemon that has started the agent. It receives the managers' updates about this node. */
+  owner: AgentOwner;
 }

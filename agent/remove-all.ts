@@ -14,7 +14,8 @@ import { stopAndRemoveContainer } from './worker.js';
  */
 export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
   const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isTaskContainer);
-  const removals = await Promise.allSettled(containers.map(({ id }) => stopAndRemoveContainer(engine, id)));
+  const hooks = { logs: undefined, keptVolumes: undefined };
+  const removals = await Promise.allSettled(containers.map(({ id }) => stopAndRemoveContainer(engine, id, hooks)));
   for (const [i, removal] of removals.entries()) {
     if (removal.status === 'fulfilled') continue;
     if (!hasCode(removal.reason, 'ENGINE_REFUSED')) throw removal.reason;

@@ -9,7 +9,6 @@ import { EngineClient } from '../engine/client.js';
 import { SimClock } from '../lib/clock.js';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
-import { SeededRandom } from '../lib/random.js';
 import type { ContainerSpecInput } from '../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ReadyCheckInput } from '../proto/gen/swarm/v1/ReadyCheck.js';
 import { makeSecret } from '../proto/objects.js';
@@ -21,8 +20,9 @@ import { runArchiveCommand, runHook } from './backups/task-commands.js';
 import { toContainerDetails } from './engine/docker-inspect.js';
 import { createHostProbes } from './ready/probes.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from './testing/agent.js';
+import { createTestWorker } from './testing/builders.js';
 import { FakeEngine, type ImageBehaviour } from './testing/fake-engine.js';
-import { TaskWorker } from './worker.js';
+import type { TaskWorker } from './worker.js';
 
 /* Follows a sealed value from the assignment into each text that comes back from the engine or the container. */
 
@@ -66,17 +66,15 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
   const write = (...entry: unknown[]): void => void logged.push(entry);
   const statuses = new StatusLog();
   const startWorker = async (): Promise<TaskWorker> => {
-    const worker = new TaskWorker(
+    const worker = createTestWorker(
       {
         ...testPreparer(engine),
         engine,
         probes: createHostProbes({ addr }, clock),
         state: { put: (task) => void recorded.set(task.id, task), remove: (id) => void recorded.delete(id) },
         clock,
-        random: new SeededRandom(1),
         log: { ...silentLog, debug: write, info: write, warn: write },
         onStatus: statuses.add,
-        onForgotten: () => undefined,
       },
       [...recorded.values()],
     );

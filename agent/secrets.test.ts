@@ -6,14 +6,11 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { SimClock } from '../lib/clock.js';
-import { silentLog } from '../lib/log.js';
-import { SeededRandom } from '../lib/random.js';
 import type { Task } from '../proto/types.js';
 import { TaskFolder } from './dependencies/folder.js';
+import { createTestWorker } from './testing/builders.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, secretMessage, StatusLog, testPreparer } from './testing/agent.js';
-import { TaskWorker } from './worker.js';
-import { FakeProbes } from './testing/probes.js';
 
 /*
  * Follows secrets from the assignment to the container and to their removal, with an engine in memory and files on a
@@ -42,15 +39,11 @@ async function setUp(t: TestContext) {
     };
     const rest = {
       clock,
-      random: new SeededRandom(1),
-      log: silentLog,
       onStatus: statuses.add,
-      onForgotten: () => undefined,
     };
-    const worker = new TaskWorker(
-      { probes: new FakeProbes().probes, engine, ...testPreparer(engine, { path }), state, ...rest },
-      [...recorded.values()],
-    );
+    const worker = createTestWorker({ engine, ...testPreparer(engine, { path }), state, ...rest }, [
+      ...recorded.values(),
+    ]);
     worker.handleEngineUp(await engine.listContainers({}));
     return { worker, statuses };
   };

@@ -26,7 +26,7 @@ export interface SessionConsumers {
   /** Opens the connections through which a manager reaches this node's containers and volumes. */
   tunnels: AgentTunnels | undefined;
   /** The part of the daemon that runs the agent. */
-  owner: AgentOwner | undefined;
+  owner: AgentOwner;
 }
 
 /** Takes a function, since some consumers also send through the session, and are therefore created after it. */
@@ -44,7 +44,7 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
       logPublisher.cancelAll();
       withdrawal.handleSessionEnded();
       samples.handleSessionEnded();
-      owner?.onSessionEnded();
+      owner.onSessionEnded();
     },
     onAssignments(assignments, reply) {
       const { networkSession, tunnels, worker } = getConsumers();
@@ -59,10 +59,10 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
     onCopied(reason) {
       const { worker, owner } = getConsumers();
       worker.shutDownAll();
-      owner?.onCopied(reason);
+      owner.onCopied(reason);
     },
     onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) =>
-      getConsumers().owner?.onUpdate({
+      getConsumers().owner.onUpdate({
         addr,
         mayRead: may_read,
         managers: addrs,

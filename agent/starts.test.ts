@@ -8,9 +8,8 @@ import { SeededRandom } from '../lib/random.js';
 import type { TaskInput } from '../proto/gen/swarm/v1/Task.js';
 import { StatusReporter } from './reporter.js';
 import { assignedTask, makeAssignments, testPreparer } from './testing/agent.js';
+import { createTestWorker } from './testing/builders.js';
 import { FakeEngine } from './testing/fake-engine.js';
-import { FakeProbes } from './testing/probes.js';
-import { TaskWorker } from './worker.js';
 
 async function createNode(cores = 2) {
   const clock = new SimClock();
@@ -25,9 +24,9 @@ async function createNode(cores = 2) {
     received.push(...updates.map(({ task_id, status }) => `${task_id} ${String(status?.state)}`));
     clock.after(1, () => reporter.handleAck(Number(sequence)));
   });
-  const worker = new TaskWorker(
+  const worker = createTestWorker(
     {
-      ...{ engine, clock, ...testPreparer(engine), probes: new FakeProbes().probes },
+      ...{ engine, clock, ...testPreparer(engine) },
       ...{ random: new SeededRandom(1), log: silentLog, state: { put: () => undefined, remove: () => undefined } },
       countCores: () => cores,
       onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),

@@ -8,13 +8,12 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
-import { SeededRandom } from '../lib/random.js';
 import { Agent } from './agent.js';
+import { buildAgentOptions } from './testing/builders.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import type { EngineStop, EngineUnit } from './engine/unit.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
-import { FakeProbes } from './testing/probes.js';
 
 /** A node with a session, and with two running tasks: `web` has an endpoint, and `alone` has none. */
 async function node(t: TestContext, { confirms = true, liveRestore = false } = {}) {
@@ -33,17 +32,16 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
   engine.facts.liveRestore = liveRestore;
   const transport = new FakeTransport();
   const address = '192.0.2.1';
-  const agent = new Agent({
-    probes: new FakeProbes().probes,
-    ...{ nodeId: 'n1', transport, engine, stateDir, clock, allowed: [], log: silentLog },
-    managers: () => ['m1'],
-    ownPort: () => undefined,
-    tasksDir: join(stateDir, 'run'),
-    commands: new FakeHost(engine),
-    dataPath: () =>
-      Promise.resolve({ address, announced: address, local: address, isStandIn: false, isOfInterface: false }),
-    random: new SeededRandom(1),
-  });
+  const agent = new Agent(
+    buildAgentOptions({
+      ...{ nodeId: 'n1', transport, engine, stateDir, clock, allowed: [], log: silentLog },
+      managers: () => ['m1'],
+      ownPort: () => undefined,
+      commands: new FakeHost(engine),
+      dataPath: () =>
+        Promise.resolve({ address, announced: address, local: address, isStandIn: false, isOfInterface: false }),
+    }),
+  );
   await agent.start();
   await clock.advance(0);
 

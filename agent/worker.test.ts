@@ -4,17 +4,14 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { START_PERIOD_ADVICE } from '../model/task/never-healthy.js';
-import { silentLog } from '../lib/log.js';
-import { SeededRandom } from '../lib/random.js';
 import { assertEvery } from '../lib/testing/every.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { MountInput } from '../proto/gen/swarm/v1/Mount.js';
 import type { Task } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
+import { createTestWorker } from './testing/builders.js';
 import { FakeEngine, type ImageBehaviour } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from './testing/agent.js';
-import { TaskWorker } from './worker.js';
-import { FakeProbes } from './testing/probes.js';
 
 const UNHEALTHY = 'dockerexec: unhealthy container';
 
@@ -29,17 +26,13 @@ function node(images: Record<string, ImageBehaviour> = { app: {} }) {
   const recorded = new Map<string, Task>();
   const begin = async (options: { engineUp: boolean } = { engineUp: true }) => {
     const statuses = new StatusLog();
-    const worker = new TaskWorker(
+    const worker = createTestWorker(
       {
-        probes: new FakeProbes().probes,
         engine,
         ...testPreparer(engine),
         clock,
-        random: new SeededRandom(1),
-        log: silentLog,
         state: { put: (task) => void recorded.set(task.id, task), remove: (id) => void recorded.delete(id) },
         onStatus: statuses.add,
-        onForgotten: () => undefined,
       },
       [...recorded.values()],
     );

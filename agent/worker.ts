@@ -24,7 +24,7 @@ import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import type { WriteJournal } from './directories/write-journal.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
-import type { RuntimeMonitor } from './engine/runtime-monitor.js';
+import type { RuntimeStatus } from './engine/runtime-monitor.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
 import type { TaskLogs } from './kept-logs/kept-logs.js';
@@ -42,11 +42,10 @@ import type { RunningTask } from './usage/sampler.js';
 
 export interface TaskWorkerOptions extends RemovalHooks {
   engine: Engine;
-  runtime?: RuntimeMonitor;
+  runtime: RuntimeStatus;
   /** Returns the number of CPU cores of the engine's host. Called only after `handleEngineUp`. */
-  countCores?: () => number;
-  /** Pulls images. Defaults to `engine`. */
-  puller?: ImagePuller;
+  countCores: () => number;
+  puller: ImagePuller;
   /** Secrets and configs that managers have sent. `preparer` reads them when it prepares a task's container. */
   store: DependencyStore;
   preparer: TaskPreparer;
@@ -55,16 +54,16 @@ export interface TaskWorkerOptions extends RemovalHooks {
   random: Random;
   log: Log;
   state: Pick<AgentState, 'put' | 'remove'>;
-  logs?: TaskLogs | undefined;
+  logs: TaskLogs | undefined;
   /** Records which services have run on this node with which writable directories. */
-  journal?: WriteJournal;
+  journal: WriteJournal;
   /**
    * Called with each status for the manager. Only the latest status of each task matters. Its report may be delayed by
    * `delay`.
    */
   onStatus: (taskId: string, status: TaskStatus, delay: Millis) => void;
   /** Called when a starting task has to wait for something, so that no new status will soon replace its last status. */
-  onWaiting?: (taskId: string) => void;
+  onWaiting: (taskId: string) => void;
   /** Called when no further status of a task is needed. */
   onForgotten: (taskId: string) => void;
 }
@@ -108,7 +107,7 @@ export class TaskWorker {
   /** `tasks` are the tasks that were saved before a restart. They continue from there, with or without a manager. */
   constructor(options: TaskWorkerOptions, tasks: readonly Task[]) {
     this.#options = options;
-    this.#images = new ImageCoordinator(options.puller ?? options.engine, options.clock);
+    this.#images = new ImageCoordinator(options.puller, options.clock);
     this.#checkLimiter = new ConcurrencyLimiter(limits.quick_checks_concurrent_max, options.clock);
     this.#startLimiter = new ConcurrencyLimiter(limits.task_starts_concurrent_max, options.clock, options.countCores);
     for (const task of tasks) {
@@ -290,7 +289,7 @@ export class TaskWorker {
       this.#report(entry, chooseReportDelay(entry.task, status, wasStarting && this.#startLimiter.isBusy));
     };
     const onWaiting = (): void => {
-      if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting?.(entry.task.id);
+      if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting(entry.task.id);
     };
     const backoff = new Backoff({ ...RETRY_BACKOFF, random });
     const findBlockingContainer = (candidate: Task): string => this.#findBlockingContainer(candidate);
@@ -334,10 +333,7 @@ export class TaskWorker {
    */
   #findBlockingContainer(task: Task): string {
     for (const other of this.#listRunners()) {
-      if (
-        other.isLingering &&
-        mustAwaitTask(task, other.task, other.status.state, this.#options.journal?.records ?? [])
-      )
+      if (other.isLingering && mustAwaitTask(task, other.task, other.status.state, this.#options.journal.records))
         return formatContainerName(other.task);
     }
     return '';
@@ -368,7 +364,7 @@ export class TaskWorker {
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function stopAndRemoveContainer(engine: Engine, id: string, hooks: RemovalHooks = {}): Promise<void> {
+export async function stopAndRemoveContainer(engine: Engine, id: string, hooks: RemovalHooks): Promise<void> {
   try {
     await engine.stopContainer(id);
   } catch (error) {

@@ -1,8 +1,6 @@
-import type { RouteResponseStats } from '../model/usage/requests.js';
 import { FeatureLevelLoop } from './cluster/features/level-loop.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
-import type { CanaryRequestStats } from './rules/tasks/plan.js';
 import { GrantRemover } from './services/cleanup/grant-remover.js';
 import { NetworkRemover } from './services/cleanup/network-remover.js';
 import { PayloadRemover } from './services/cleanup/payload-remover.js';
@@ -20,9 +18,7 @@ import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
-/** Without request statistics, the loops would accept every canary and release that is healthy. */
-type CoreLoopOptions = OrchestratorOptions &
-  DeployerOptions & { requestStats: CanaryRequestStats & RouteResponseStats };
+export type CoreLoopOptions = OrchestratorOptions & DeployerOptions;
 
 /**
  * Creates the leader's core reconciliation loops, those that need only the cluster store, in the order in which they

@@ -25,7 +25,7 @@ import type { LeaderLoop } from './store/types.js';
 export interface VolumeLoopOptions extends ManagersBackupOptions, StandbyObserverOptions {
   callNode: CallNode;
   /** Gets a service's image onto a node, from its registry or from another node. */
-  pullOrCopy?: PullOrCopy;
+  pullOrCopy: PullOrCopy;
   /** Opens a connection to a node. */
   dial: TaskContainerAccess['dial'];
 }

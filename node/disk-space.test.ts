@@ -11,7 +11,14 @@ function setUp(t: TestContext) {
   const disk = { free: 50e9 };
   let changes = 0;
   const onChange = (): void => void changes++;
-  const room = new DiskSpaceMonitor({ folder: '/state', freeBytes: () => disk.free, clock, log: silentLog, onChange });
+  const room = new DiskSpaceMonitor({
+    folder: '/state',
+    freeBytes: () => disk.free,
+    clock,
+    log: silentLog,
+    onChange,
+    listDiskFillers: () => [],
+  });
   room.start();
   t.after(() => room.stop());
   const changesSince = (): number => {

@@ -31,7 +31,7 @@ interface DiskSpaceOptions {
   folder: string;
   freeBytes: (folder: string) => number;
   /** Returns the largest known consumers of space on that disk. */
-  listDiskFillers?: () => readonly DiskFiller[];
+  listDiskFillers: () => readonly DiskFiller[];
   clock: Clock;
   log: Log;
   /** Called when `notice` changes, or when there is enough space again. */
@@ -68,7 +68,7 @@ export class DiskSpaceMonitor {
    * other remedies need a running manager.
    */
   get diskFullError(): SwarmError {
-    const largestConsumers = this.#options.listDiskFillers?.().slice(0, 3) ?? [];
+    const largestConsumers = this.#options.listDiskFillers().slice(0, 3);
     const logs = largestConsumers.filter(({ kind }) => kind === 'task_log').slice(0, 1);
     const sentences = largestConsumers.length > 0 ? [`The largest parts: ${describeFillers(largestConsumers)}`] : [];
     return this.#createError(

@@ -29,7 +29,14 @@ const TIMERS: Record<string, (clock: Clock, call: () => void) => { start(): void
       call();
       return 0;
     };
-    return new DiskSpaceMonitor({ folder: '/state', freeBytes, clock, log, onChange: nothing });
+    return new DiskSpaceMonitor({
+      folder: '/state',
+      freeBytes,
+      clock,
+      log,
+      onChange: nothing,
+      listDiskFillers: () => [],
+    });
   },
 };
 

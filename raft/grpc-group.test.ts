@@ -11,6 +11,7 @@ import { SystemRandom } from '../lib/random.js';
 import { RaftNode } from './node.js';
 import { LevelStorage } from './storage-level.js';
 import { testCipher } from './testing/cipher.js';
+import { throwUncaught } from './testing/fatal.js';
 import { clock, GrpcWorld, type GrpcMember } from './testing/grpc-world.js';
 import { Journal } from './testing/journal.js';
 
@@ -55,6 +56,7 @@ class Trio {
     const grpc = await this.#world.start(id);
     const journal = new Watched();
     const node = await RaftNode.open({
+      onFatal: throwUncaught,
       id,
       storage: new LevelStorage(join(this.#dir, id), { cipher: testCipher() }),
       stateMachine: journal,

@@ -12,6 +12,7 @@ import { SeededRandom } from '../lib/random.js';
 import { RaftNode } from './node.js';
 import { LevelStorage } from './storage-level.js';
 import { testCipher } from './testing/cipher.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 
 const writer = fileURLToPath(new URL('testing/writer.js', import.meta.url));
@@ -39,7 +40,12 @@ test('raft: killed with SIGKILL during writes and compaction, four times: all ac
     acknowledged.push(...(await writeAndKill(dir, round === 0 ? 'bootstrap' : 'again', enough)));
     const journal = new Journal();
     const rest = { stateMachine: journal, clock: new SimClock(), random: new SeededRandom(1), log: silentLog };
-    const node = await RaftNode.open({ id: 'a', storage: new LevelStorage(dir, { cipher: testCipher() }), ...rest });
+    const node = await RaftNode.open({
+      onFatal: throwUncaught,
+      id: 'a',
+      storage: new LevelStorage(dir, { cipher: testCipher() }),
+      ...rest,
+    });
     await node.close();
     const there = new Set(journal.lines);
     assert.deepEqual(

@@ -7,6 +7,7 @@ import { SeededRandom } from '../lib/random.js';
 import { RaftNode } from './node.js';
 import type { StorageWrite } from './storage.js';
 import { MemoryStorage } from './storage-memory.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 import { MemoryNetwork } from './transport-memory.js';
 
@@ -36,6 +37,7 @@ test('node: entries that are committed and stored are applied and answered durin
   const nodes = await Promise.all(
     ids.map((id, i) =>
       RaftNode.open({
+        onFatal: throwUncaught,
         id,
         storage: must(disks[i], id),
         stateMachine: must(journals[i], id),

@@ -9,6 +9,7 @@ import type { RaftSnapshot } from './messages.js';
 import { RaftNode } from './node.js';
 import { MemoryStorage } from './storage-memory.js';
 import type { StorageWrite } from './storage.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 import { MemoryNetwork } from './transport-memory.js';
 
@@ -59,6 +60,7 @@ class Trio {
     const journal = new Journal();
     const storage = known?.storage ?? new StallingStorage();
     const node = await RaftNode.open({
+      onFatal: throwUncaught,
       id,
       storage,
       stateMachine: journal,

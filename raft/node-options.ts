@@ -41,7 +41,7 @@ export interface RaftNodeOptions<Result> {
    */
   readonly trustClocks?: boolean;
   /** Called once when the member cannot continue. The process should exit. */
-  readonly onFatal?: (error: Error) => void;
+  readonly onFatal: (error: Error) => void;
   /**
    * Number of entries after which the log is compacted. A function is called for each check. Default, also for 0:
    * limits.raft_snapshot_entries.

@@ -9,11 +9,13 @@ import type { RaftNodeOptions } from './node-options.js';
 import { RaftNode } from './node.js';
 import type { StorageWrite } from './storage.js';
 import { MemoryStorage } from './storage-memory.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 import { MemoryNetwork } from './transport-memory.js';
 
 const open = (over: Partial<RaftNodeOptions<number>>): Promise<RaftNode<number>> =>
   RaftNode.open({
+    onFatal: throwUncaught,
     ...{ id: 'a', storage: new MemoryStorage(), stateMachine: new Journal() },
     ...{ clock: new SimClock(), random: new SeededRandom(1), log: silentLog, ...over },
   });

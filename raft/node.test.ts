@@ -11,6 +11,7 @@ import { RaftNode } from './node.js';
 import type { StateMachine } from './state-machine.js';
 import { MemoryStorage } from './storage-memory.js';
 import type { StorageWrite } from './storage.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 import { MemoryNetwork } from './transport-memory.js';
 
@@ -36,6 +37,7 @@ function options(over: Partial<RaftNodeOptions<number>> = {}): RaftNodeOptions<n
   const storage = new MemoryStorage();
   return {
     id: 'a',
+    onFatal: throwUncaught,
     storage,
     stateMachine,
     clock: new SimClock(),

@@ -454,7 +454,7 @@ export class RaftNode<Result> {
     this.#options.log.fatal({ err: error }, 'raft cannot continue');
     const wasOpened = !this.#opening;
     this.#halt(error);
-    if (wasOpened) this.#options.onFatal?.(error); // otherwise `open` rejects with it
+    if (wasOpened) this.#options.onFatal(error); // otherwise `open` rejects with it
   }
 
   #halt(reason: Error): void {

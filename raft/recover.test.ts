@@ -15,6 +15,7 @@ import { LevelStorage } from './storage-level.js';
 import { MemoryStorage } from './storage-memory.js';
 import type { RaftStorage } from './storage.js';
 import { testCipher } from './testing/cipher.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 
 const levelIn = (dir: string): LevelStorage => new LevelStorage(dir, { cipher: testCipher() });
@@ -43,7 +44,7 @@ async function memoryWith(stored: StoredRaftState): Promise<MemoryStorage> {
 async function open(storage: RaftStorage): Promise<{ node: RaftNode<number>; journal: Journal }> {
   const journal = new Journal();
   const rest = { stateMachine: journal, clock: new SimClock(), random: new SeededRandom(1), log: silentLog };
-  return { node: await RaftNode.open({ id: 'a', storage, ...rest }), journal };
+  return { node: await RaftNode.open({ onFatal: throwUncaught, id: 'a', storage, ...rest }), journal };
 }
 
 test('raft recover: 5.4.1: entries that may be uncommitted are kept, and the new ones follow them', () => {

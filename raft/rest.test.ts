@@ -8,6 +8,7 @@ import { SeededRandom } from '../lib/random.js';
 import type { PeerMessage } from './messages.js';
 import { RaftNode } from './node.js';
 import { MemoryStorage } from './storage-memory.js';
+import { throwUncaught } from './testing/fatal.js';
 import { Journal } from './testing/journal.js';
 import { MemoryNetwork } from './transport-memory.js';
 
@@ -33,6 +34,7 @@ async function resting(t: TestContext, seed = 1) {
   for (const id of IDS) {
     const transport = network.transport(id);
     const node = await RaftNode.open({
+      onFatal: throwUncaught,
       id,
       bootstrap: IDS,
       storage: new MemoryStorage(),

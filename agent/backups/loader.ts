@@ -86,7 +86,15 @@ async function createTaskPreparer(deps: BackupDeps, { secrets, configs }: Restor
   const configsById = new Map(configs.map(({ config, data }) => [config.id, withData(config, data)]));
   const store = { secret: (id: string) => secretsById.get(id), config: (id: string) => configsById.get(id) };
   const info = await engine.info();
-  return new TaskPreparer({ nodeId, allowed, info: () => info, store, folder, projectMounts });
+  return new TaskPreparer({
+    ...{ nodeId, allowed, info: () => info, store, folder, projectMounts },
+    // A loader has no networks, and writes only to a new staging volume.
+    networks: undefined,
+    volumes: undefined,
+    driverOptions: () => undefined,
+    chownClone: undefined,
+    checkDirectories: () => Promise.resolve(),
+  });
 }
 
 async function createLoaderContainer(

@@ -56,8 +56,8 @@ export class WriteJournal {
   }
 
   /** Call this whenever the engine has come up, and before any task starts. Never rejects. */
-  async open(storage: JournalStorage | undefined): Promise<void> {
-    const isFirst = storage !== undefined && !this.#storage;
+  async open(storage: JournalStorage): Promise<void> {
+    const isFirst = !this.#storage;
     if (isFirst) await this.#load(storage);
     this.#storage = storage;
     // Containers have run on without a daemon, and may be gone by now.

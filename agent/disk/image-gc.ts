@@ -24,7 +24,7 @@ const UNPACKED_SIZE_FACTOR = 4;
 export interface ImageGarbageCollectorOptions {
   engine: Pick<Engine, 'listUntaggedImages' | 'removeImage' | 'pullImage'>;
   /** Returns the space on the disk that contains a folder. If undefined, no images are removed. */
-  disk?: (folder: string) => DiskSpace;
+  disk: ((folder: string) => DiskSpace) | undefined;
   /** Whether a task of this node uses the image. The task's container may not exist yet. */
   isNeeded: (digest: string) => boolean;
   clock: Clock;

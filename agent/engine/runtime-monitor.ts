@@ -47,6 +47,9 @@ export interface RuntimeMonitorOptions {
   onChange: () => void;
 }
 
+/** The part of the monitor that tasks use. */
+export type RuntimeStatus = Pick<RuntimeMonitor, 'hasBeenResponsiveFor' | 'trackStart'>;
+
 /** A timeout that stays expired until it is cleared. */
 class Deadline {
   isExpired = false;

@@ -29,6 +29,8 @@ function watched(t: TestContext) {
     onUp: () => news.push(isReady ? 'up' : 'up too soon'),
     onDown: () => news.push('down'),
     onEvent: () => undefined,
+    onStopping: () => Promise.resolve(),
+    runtime: { watch: () => () => undefined },
     onInfo: (info: EngineInfo) => news.push(`${info.cpus} cpus`),
   };
   void watchEngine({ engine, nodeId: 'n1', clock: stalling, backoff, log: silentLog, ...tell }, signal);

@@ -25,9 +25,9 @@ export interface EngineWatchOptions {
   backoff: Backoff;
   log: Log;
   /** Checks that containerd responds. It runs while the engine is up. */
-  runtime?: Pick<RuntimeMonitor, 'watch'>;
+  runtime: Pick<RuntimeMonitor, 'watch'>;
   /** Runs before `onUp`. If it throws, the engine counts as down. */
-  beforeUp?: (info: EngineInfo) => Promise<void>;
+  beforeUp: (info: EngineInfo) => Promise<void>;
   onUp: (info: EngineInfo, containers: readonly ContainerSummary[]) => void;
   /** Called when the engine's info changes while the engine is up. */
   onInfo: (info: EngineInfo) => void;
@@ -36,7 +36,7 @@ export interface EngineWatchOptions {
    * Called when the host's init system is about to stop the engine's systemd unit (`engine.unit`). The engine is
    * stopped only after the returned promise has resolved. Then `onDown` is called.
    */
-  onStopping?: (stop: EngineStop) => Promise<void>;
+  onStopping: (stop: EngineStop) => Promise<void>;
   /** Called when the engine becomes unreachable. `onUp` is called when it is back. */
   onDown: () => void;
 }
@@ -80,16 +80,16 @@ async function runSubscription(options: EngineWatchOptions, signal: AbortSignal)
   try {
     cancels.push(await engine.watchEvents(labels, onEvent, finish));
     const beforeStop = async (stop: EngineStop): Promise<void> => {
-      await options.onStopping?.(stop);
+      await options.onStopping(stop);
       finish(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail: 'it is being stopped' }));
     };
     if (engine.unit) cancels.push(await engine.unit.delayStop(beforeStop));
     const [info, containers] = await Promise.all([engine.info(), engine.listContainers(labels)]);
-    await options.beforeUp?.(info);
+    await options.beforeUp(info);
     if (signal.aborted) return signal.reason;
     backoff.reset();
     log.info({ engine: engine.addr, version: info.version, containers: containers.length }, 'the engine answers');
-    if (options.runtime) cancels.push(options.runtime.watch());
+    cancels.push(options.runtime.watch());
     onUp(info, containers);
     cancels.push(watchPings(options, finish), watchInfo(options, info));
     const reason = await finished;

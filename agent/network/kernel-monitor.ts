@@ -53,7 +53,7 @@ export interface KernelMonitorOptions {
   /** Called when rules of ours may be gone, often many times for one change. */
   onRulesLost: () => void;
   /** Called when an IPv4 route was added or deleted. */
-  onRoute?: () => void;
+  onRoute: () => void;
 }
 
 export class KernelMonitor {
@@ -101,7 +101,7 @@ export class KernelMonitor {
       const kind = monitor.classify(line);
       this.#hasChanged ||= kind !== 'nothing';
       if (kind === 'loss') onRulesLost();
-      if (/^\[ROUTE\](Deleted )?\d+\./.test(line)) onRoute?.();
+      if (/^\[ROUTE\](Deleted )?\d+\./.test(line)) onRoute();
     };
     while (commands.follow && !signal.aborted) {
       const monitorProcess = new AbortController();

@@ -12,7 +12,7 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { ContainerDetails } from '../engine/engine.js';
-import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
+import type { RuntimeStatus } from '../engine/runtime-monitor.js';
 import {
   applyProbeResult,
   restoreReadiness,
@@ -51,7 +51,7 @@ export interface ContainerProbes {
 
 export interface ReadinessCheckerDeps {
   probes: ContainerProbes;
-  runtime?: RuntimeMonitor | undefined;
+  runtime: RuntimeStatus;
   clock: Clock;
 }
 
@@ -137,7 +137,7 @@ export class ReadinessChecker {
   /** A check command that failed because the container runtime stalled must not take the task out of service. */
   async #hasRuntimeStalled(since: Millis): Promise<boolean> {
     const { runtime, clock } = this.#deps;
-    return runtime !== undefined && !(await runtime.hasBeenResponsiveFor(clock.monotonic() - since));
+    return !(await runtime.hasBeenResponsiveFor(clock.monotonic() - since));
   }
 }
 

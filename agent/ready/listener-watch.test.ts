@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { SimClock } from '../../lib/clock.js';
 import { makeTask } from '../../proto/objects.js';
 import type { ContainerDetails } from '../engine/engine.js';
+import { RESPONSIVE_RUNTIME } from '../testing/builders.js';
 import { FakeProbes } from '../testing/probes.js';
 import { ListenerWatcher } from './listener-watch.js';
 
@@ -11,7 +12,7 @@ function watch(health: ContainerDetails['health'] = 'none', reports_listener = t
   const [clock, fake, task] = [new SimClock(), new FakeProbes(), makeTask({ reports_listener })];
   fake.listeners = () => [{ host: '127.0.0.11', port: 40_000 }];
   const reported: string[] = [];
-  const deps = { clock, probes: fake.probes };
+  const deps = { runtime: RESPONSIVE_RUNTIME, clock, probes: fake.probes };
   const watcher: ListenerWatcher = new ListenerWatcher(deps, task.status, () => reported.push(watcher.status));
   watcher.start(task, { health, pid: 1 } as ContainerDetails);
   return { clock, fake, watcher, reported };

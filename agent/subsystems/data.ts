@@ -44,7 +44,7 @@ export class DataSubsystem {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.error({ err: getErrorMessage(error) }, 'cannot make the engine ready for tasks');
     }
-    await this.journal.open(this.#options.journalStorage?.(rootDir));
+    await this.journal.open(this.#options.journalStorage(rootDir));
   }
 
   /** Throws if the task would get older data, or if a server that the managers do not know uses its directory. */

@@ -17,7 +17,7 @@ import { formatContainerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import type { ContainerDetails, Engine } from '../engine/engine.js';
-import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
+import type { RuntimeStatus } from '../engine/runtime-monitor.js';
 import type { ContainerProbes } from '../ready/checker.js';
 import { waitForBacklog } from './connection-backlog.js';
 import {
@@ -43,7 +43,7 @@ const HEALTH_POLL_PERIOD: Millis = 5_000;
 export interface TaskEffectDeps extends RemovalHooks {
   engine: Engine;
   probes: ContainerProbes;
-  runtime?: RuntimeMonitor | undefined;
+  runtime: RuntimeStatus;
   preparer: TaskPreparer;
   images: ImageCoordinator;
   /** Limits the number of concurrent calls to the engine. */
@@ -146,7 +146,7 @@ export class TaskEffectExecutor {
   async #verifyHealth(container: ContainerDetails): Promise<ContainerDetails> {
     const { runtime, clock } = this.#deps;
     this.#cancelHealthPoll?.();
-    if (!runtime || container.health !== 'unhealthy' || !this.#runner.shouldRun()) return container;
+    if (container.health !== 'unhealthy' || !this.#runner.shouldRun()) return container;
     const now = clock.now();
     if (await runtime.hasBeenResponsiveFor(now - (container.checkedAt ?? now))) return container;
     this.#cancelHealthPoll = clock.after(HEALTH_POLL_PERIOD, () => this.#runner.inspectAgain());
@@ -209,7 +209,7 @@ export class TaskEffectExecutor {
     const start = async (): Promise<void> => {
       if (!runner.shouldRun()) return; // it may have been cancelled while queued
       const started = engine.startContainer(id);
-      await (runtime?.trackStart(runner.task().spec, started) ?? started);
+      await runtime.trackStart(runner.task().spec, started);
     };
     await limiter.run(start, { urgent: true });
     runner.applyEvent({ is: 'outdated' });

@@ -6,9 +6,8 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { Task } from '../../proto/types.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from '../testing/agent.js';
+import { createTestWorker } from '../testing/builders.js';
 import { FakeEngine } from '../testing/fake-engine.js';
-import { FakeProbes } from '../testing/probes.js';
-import { TaskWorker } from '../worker.js';
 
 const GRACE_MS = 10_000;
 const vpn = assignedTask('vpn', { service_id: 's1', service_name: 'vpn' });
@@ -28,10 +27,7 @@ function node() {
   const begin = async () => {
     const state = { put: (task: Task) => void recorded.set(task.id, task), remove: () => undefined };
     const parts = { engine, clock, state, random: new SeededRandom(1), log: silentLog, ...testPreparer(engine) };
-    const worker = new TaskWorker(
-      { ...parts, probes: new FakeProbes().probes, onStatus: statuses.add, onForgotten: () => undefined },
-      [...recorded.values()],
-    );
+    const worker = createTestWorker({ ...parts, onStatus: statuses.add }, [...recorded.values()]);
     await engine.watchEvents(
       {},
       (event) => worker.handleEngineEvent(event),

@@ -42,23 +42,23 @@ export interface TaskPreparerOptions {
   store: Pick<DependencyStore, 'secret' | 'config'>;
   /** Keeps each task's secrets and configs as files in memory. */
   folder: TaskFileStore;
-  networks?: TaskNetworks;
+  networks: TaskNetworks | undefined;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
   /**
    * Checks and writes volume marks. A mark is a random id that tells the authoritative copy of a volume from other
    * volumes of the same name.
    */
-  volumes?: Pick<VolumeGuard, 'check' | 'mark'> | undefined;
+  volumes: Pick<VolumeGuard, 'check' | 'mark'> | undefined;
   /** Returns the component that applies the driver options of the task's volumes. */
-  driverOptions?: () => TaskMountResolver | undefined;
-  projectMounts?: TaskProjectMounts | undefined;
-  chownClone?: ChownClone | undefined;
+  driverOptions: () => TaskMountResolver | undefined;
+  projectMounts: TaskProjectMounts | undefined;
+  chownClone: ChownClone | undefined;
   /**
    * Throws if the task must not start on the directories that hold its data: they are in use, or their data is
    * outdated.
    */
-  checkDirectories?: (task: Task) => Promise<void>;
+  checkDirectories: (task: Task) => Promise<void>;
 }
 
 /** The part of the node's networks that tasks use (agent/network/network-controller.ts). */
@@ -118,7 +118,7 @@ export class TaskPreparer {
     const networking =
       task.spec.network_owner === '' ? await this.#prepareNetworks(task) : createSharedNetworking(owner?.knownId);
     await this.#checkVolumes(task, container_spec);
-    const drivers = this.#options.driverOptions?.();
+    const drivers = this.#options.driverOptions();
     const projectMounts = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
     files.push(...(projectMounts?.files ?? []));
     const mounts = [];
@@ -171,9 +171,9 @@ export class TaskPreparer {
     const expanded = this.#expandSpec(task);
     await this.#checkConfined(task); // again, now that the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
-    await this.#options.checkDirectories?.(task);
+    await this.#options.checkDirectories(task);
     await this.markVolumes(task); // the agent may have stopped right after it created the container
-    for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
+    for (const mount of expanded.mounts) await this.#options.driverOptions()?.beforeStart(mount, task.id);
     const resolvConf = await this.#buildResolvConf(task, expanded, owner);
     if ((resolvConf || needsTaskFiles(expanded)) && !(await folder.has(task.id)))
       await this.#writeTaskFiles(task, expanded, resolvConf);
@@ -210,7 +210,7 @@ export class TaskPreparer {
   }
   /** Returns the task's named volumes as they exist in the engine. */
   async inspectVolumes(task: Task): Promise<InspectedVolume[]> {
-    const drivers = this.#options.driverOptions?.();
+    const drivers = this.#options.driverOptions();
     const { mounts } = task.spec.container_spec;
     if (!drivers || !mounts.some(isNamedVolume)) return [];
     const volumes: InspectedVolume[] = [];

@@ -5,12 +5,12 @@ import type { VolumeRetainer } from '../volumes/retained-volumes.js';
 
 export interface RemovalHooks {
   /** Copies the container's remaining log lines to the node's log archive. */
-  logs?: Pick<TaskLogs, 'flushBeforeRemoval'> | undefined;
+  logs: Pick<TaskLogs, 'flushBeforeRemoval'> | undefined;
   /**
    * Decides whether the container's anonymous volumes are kept or removed with it. `withRetention` passes that decision
    * to the given function, as the options for the removal.
    */
-  keptVolumes?: Pick<VolumeRetainer, 'withRetention'> | undefined;
+  keptVolumes: Pick<VolumeRetainer, 'withRetention'> | undefined;
 }
 
 export async function removeTaskContainer(

@@ -47,7 +47,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called whenever the task has no next step. */
-  onWaiting?: () => void;
+  onWaiting: () => void;
   /**
    * Returns the name of a container that must exit before this task's container starts, or "". The result may change
    * after any runner's `onFreed`.
@@ -57,7 +57,7 @@ export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
   onFreed: () => void;
   pods: PodCoordinator;
   /** Records which services have run on this node with a writable volume or host folder. */
-  journal?: WriteJournal | undefined;
+  journal: WriteJournal;
 }
 
 /** What is known about a task when its runner starts. */
@@ -92,7 +92,7 @@ export class TaskRunner implements PodTask {
   readonly #retries: RetryTracker;
   readonly #checks: TaskChecks;
   readonly #writeWatcher: VolumeWriteWatcher;
-  readonly #writes: WriteRecorder | undefined;
+  readonly #writes: WriteRecorder;
   readonly #oomKills: OomKillTracker;
   readonly #done: Promise<void>;
   #task: Task;
@@ -119,7 +119,7 @@ export class TaskRunner implements PodTask {
       () => this.#wakeup.wake(),
     );
     this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
-    this.#writes = deps.journal && new WriteRecorder(deps.journal, deps.clock, task);
+    this.#writes = new WriteRecorder(deps.journal, deps.clock, task);
     this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
     if (containerId !== undefined) this.#oomKills.markEventsMissed();
     this.#task = task;
@@ -129,7 +129,7 @@ export class TaskRunner implements PodTask {
     this.#stepState = { cause: '', note: '', hasFiles: mayHaveFiles(task), blockingContainer: '' };
     this.#needsResend = isAwaited;
     this.#done = this.#run().then(() => {
-      this.#writes?.halt();
+      this.#writes.halt();
       return this.#stopChecks();
     });
   }
@@ -273,10 +273,10 @@ export class TaskRunner implements PodTask {
         this.#status = { ...this.#status, warning };
       },
       onDriverVolumes: (driver_volumes) => this.#amendStatus({ driver_volumes }),
-      recordStart: async () => this.#writes?.beforeStart(),
+      recordStart: () => this.#writes.beforeStart(),
       checkForWrites: async () => {
         await this.#writeWatcher.check(this.#task);
-        await this.#writes?.end(this.#status);
+        await this.#writes.end(this.#status);
       },
       onReleased: () => {
         this.#stepState.hasFiles = false;
@@ -304,7 +304,7 @@ export class TaskRunner implements PodTask {
       if (step.do === 'wait' || (step.do === 'stop' && pods.hasRunningMembers(this))) {
         this.#deps.backoff.reset();
         this.#retries.clearError();
-        this.#deps.onWaiting?.();
+        this.#deps.onWaiting();
         await this.#wakeup.next;
       } else if (step.do === 'report') this.#report(step);
       else if (step.do === 'withdraw')
@@ -327,8 +327,8 @@ export class TaskRunner implements PodTask {
     }
   }
   #updateJournal(): void {
-    if (this.container?.state === 'running' && this.mayBeRunning) this.#writes?.observe(this.#status);
-    else if (this.#isEndedOrStopping && !this.mayBeRunning) void this.#writes?.end(this.#status);
+    if (this.container?.state === 'running' && this.mayBeRunning) this.#writes.observe(this.#status);
+    else if (this.#isEndedOrStopping && !this.mayBeRunning) void this.#writes.end(this.#status);
   }
   async #stopChecks(): Promise<void> {
     this.#writeWatcher.stop();

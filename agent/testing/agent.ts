@@ -10,6 +10,7 @@ import type { Secret, Task, TaskState, TaskStatus } from '../../proto/types.js';
 import { TaskFolder } from '../dependencies/folder.js';
 import { DependencyStore } from '../dependencies/store.js';
 import type { Tmpfs } from '../dependencies/tmpfs.js';
+import { NO_VOLUMES } from './builders.js';
 import type { FakeEngine } from './fake-engine.js';
 import { TaskPreparer, type TaskPreparerOptions } from '../task/prepare.js';
 import type { ManagerLink, LogSink, SessionEvents, AgentTransport } from '../transport.js';
@@ -38,7 +39,7 @@ export function testPreparer(
     Pick<TaskPreparerOptions, 'allowed' | 'networks' | 'dockerApi' | 'driverOptions'>
   > = {},
 ) {
-  const { path = '/nonexistent', allowed = [], networks, dockerApi, driverOptions } = options;
+  const { path = '/nonexistent', allowed = [], networks, dockerApi, driverOptions = () => undefined } = options;
   const store = new DependencyStore();
   const folder = new TaskFolder({ path, tmpfs: plainFolder });
   const preparer = new TaskPreparer({
@@ -48,8 +49,9 @@ export function testPreparer(
     store,
     folder,
     dockerApi,
-    ...(networks && { networks }),
-    ...(driverOptions && { driverOptions }),
+    networks,
+    ...NO_VOLUMES,
+    driverOptions,
   });
   return { store, folder, preparer };
 }

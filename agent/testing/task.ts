@@ -4,6 +4,7 @@ import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
+import { buildRunnerDoubles } from './builders.js';
 import { FakeEngine, type ImageBehaviour } from './fake-engine.js';
 import { assignedTask, StatusLog, testPreparer } from './agent.js';
 import { FakeProbes } from './probes.js';
@@ -32,6 +33,7 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     clock,
     backoff,
     log: silentLog,
+    ...buildRunnerDoubles(clock),
     ...ALONE,
   };
   const run = (more: TaskInput = {}, isConfirmed = true, containerId?: string) => {

@@ -12,6 +12,7 @@ import { createTlsDialer } from '../../proto/rpc/transport.js';
 import { KeyRing, generateDataKey } from '../../raft/key-ring.js';
 import { RaftNode } from '../../raft/node.js';
 import { LevelStorage } from '../../raft/storage-level.js';
+import { throwUncaught } from '../../raft/testing/fatal.js';
 import { GrpcRaftTransport } from '../../raft/transport-grpc.js';
 import { KV, Maintenance, type KvHandlers, type MaintenanceHandlers } from './kv.js';
 import { encodePut, Table } from './table.js';
@@ -45,6 +46,7 @@ const transport = new GrpcRaftTransport({
 });
 server.addService(Raft.service, transport.handlers);
 const node = await RaftNode.open({
+  onFatal: throwUncaught,
   id,
   storage: new LevelStorage(dir, { cipher: new KeyRing([generateDataKey()], () => Promise.resolve()) }),
   stateMachine: new Table(),

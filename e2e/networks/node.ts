@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { buildRunnerDoubles, NO_VOLUMES } from '../../agent/testing/builders.js';
 import { Backoff } from '../../lib/backoff.js';
 import { SystemClock } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
@@ -109,6 +110,7 @@ const preparer = new TaskPreparer({
   store: new DependencyStore(),
   folder,
   networks,
+  ...NO_VOLUMES,
 });
 const probes = createHostProbes(engine, clock);
 const shared = {
@@ -137,6 +139,7 @@ function run(input: TaskInput): Promise<void> {
       new TaskRunner(
         {
           ...shared,
+          ...buildRunnerDoubles(clock),
           backoff,
           onStatus,
           findBlockingContainer: () => '',

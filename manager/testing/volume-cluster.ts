@@ -17,6 +17,7 @@ import { Orchestrator } from '../services/orchestrator/orchestrator.js';
 import { TaskReaper } from '../services/orchestrator/task-reaper.js';
 import { Scheduler } from '../services/scheduler/scheduler.js';
 import type { StoreChange } from '../store/types.js';
+import { NO_TRAFFIC } from './unused-dependencies.js';
 import { VolumeStore } from './volumes.js';
 
 export interface SpecOverrides extends ServiceSpecInput {
@@ -94,7 +95,8 @@ export class VolumeCluster extends VolumeStore {
         );
       return { nodeId, found: new Map(names.filter(has).map((name) => [name, finding])) };
     };
-    for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, Scheduler]) new Loop(this.options).start();
+    for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, Scheduler])
+      new Loop({ ...this.options, ...NO_TRAFFIC }).start();
     new VolumeSurveyor({ ...this.options, surveyNode, onSkipped: () => undefined }).start();
   }
 

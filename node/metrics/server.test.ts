@@ -8,6 +8,8 @@ import { silentLog } from '../../lib/log.js';
 import { freePort } from '../../lib/testing/free-port.js';
 import { MetricsServer } from './server.js';
 
+const onOutcome = (): void => undefined;
+
 test('metrics server: keeps listening if a connection cannot be accepted', async () => {
   const at = { host: '127.0.0.1', port: await freePort() };
   const clock = new SimClock();
@@ -17,7 +19,7 @@ test('metrics server: keeps listening if a connection cannot be accepted', async
   const events = new EventEmitter();
   const served = once(events, 'served');
   const log = { ...silentLog, info: () => events.emit('served') };
-  const metricsServer = new MetricsServer({ at, render: () => Promise.resolve(''), clock, log });
+  const metricsServer = new MetricsServer({ at, render: () => Promise.resolve(''), clock, log, onOutcome });
   await served;
   const ask = async () => (await fetch(`http://127.0.0.1:${at.port}/metrics`)).status;
   assert.equal(await ask(), 200);
@@ -35,7 +37,7 @@ test('metrics server: a scrape that fails is answered with 500, and the next one
   const log = { ...silentLog, info: () => events.emit('served') };
   let scrapes = 0;
   const text = (): Promise<string> => (scrapes++ === 0 ? Promise.reject(new Error('broken')) : Promise.resolve(''));
-  const metricsServer = new MetricsServer({ at, render: text, clock: new SimClock(), log });
+  const metricsServer = new MetricsServer({ at, render: text, clock: new SimClock(), log, onOutcome });
   await served;
   const ask = async () => (await fetch(`http://127.0.0.1:${at.port}/metrics`)).status;
   assert.deepEqual([await ask(), await ask()], [500, 200]);
@@ -51,7 +53,7 @@ test('metrics server: waits until its address is free, answers only /metrics, an
   const log = { ...silentLog, warn: () => events.emit('refused'), info: () => events.emit('served') };
   const refused = once(events, 'refused');
   const served = once(events, 'served');
-  const metricsServer = new MetricsServer({ at, render: () => Promise.resolve('m 1\n'), clock, log });
+  const metricsServer = new MetricsServer({ at, render: () => Promise.resolve('m 1\n'), clock, log, onOutcome });
   await refused;
   await new Promise((resolve) => other.close(resolve));
   await clock.advance(5_000);

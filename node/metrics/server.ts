@@ -16,7 +16,7 @@ export interface MetricsServerOptions {
   at: HostPort;
   render: () => Promise<string>;
   /** Called after each attempt to listen, with its error or "". */
-  onOutcome?: (err: string) => void;
+  onOutcome: (err: string) => void;
   clock: Clock;
   log: Log;
 }
@@ -46,12 +46,12 @@ export class MetricsServer {
     const listen = (): void => void (this.#server.listening || this.#server.listen(at.port, at.host));
     this.#server.on('listening', () => {
       log.info({ addr: formatAddr(at) }, 'metrics are served');
-      onOutcome?.('');
+      onOutcome('');
     });
     this.#server.on('error', ({ message }) => {
       if (message !== this.#lastError) log.warn({ addr: formatAddr(at), reason: message }, 'metrics are not served');
       this.#lastError = message;
-      if (!this.#server.listening) onOutcome?.(message);
+      if (!this.#server.listening) onOutcome(message);
       this.#cancel = clock.after(LISTEN_RETRY_DELAY, listen);
     });
     listen();

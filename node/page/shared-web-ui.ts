@@ -31,7 +31,7 @@ export interface SharedWebUiOptions extends Pick<SwarmdOptions, 'socketPath' | '
   names: () => readonly string[];
   createNoManagerError: () => SwarmError;
   /** Called after each attempt to listen, with its error or "". */
-  onOutcome?: (err: string) => void;
+  onOutcome: (err: string) => void;
 }
 
 export class SharedWebUi {
@@ -122,7 +122,7 @@ export class SharedWebUi {
       log.info({ addr: formatAddr(settings.at) }, 'the web UI is served');
     }
     this.#lastError = '';
-    this.#options.onOutcome?.('');
+    this.#options.onOutcome('');
   }
 
   #reportFailure(reason: string): void {
@@ -131,7 +131,7 @@ export class SharedWebUi {
       : 'the web UI is not served';
     if (reason !== this.#lastError) this.#options.log.warn({ reason }, message);
     this.#lastError = reason;
-    this.#options.onOutcome?.(`${message}: ${reason}`);
+    this.#options.onOutcome(`${message}: ${reason}`);
   }
 }
 

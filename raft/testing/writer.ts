@@ -7,12 +7,14 @@ import { SystemRandom } from '../../lib/random.js';
 import { RaftNode } from '../node.js';
 import { LevelStorage } from '../storage-level.js';
 import { testCipher } from './cipher.js';
+import { throwUncaught } from './fatal.js';
 import { Journal } from './journal.js';
 
 const IN_FLIGHT = 8;
 const [dir, begin] = process.argv.slice(2);
 
 const node = await RaftNode.open({
+  onFatal: throwUncaught,
   id: 'a',
   storage: new LevelStorage(must(dir, 'the directory'), { cipher: testCipher() }),
   stateMachine: new Journal(),

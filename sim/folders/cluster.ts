@@ -30,6 +30,7 @@ import { RevisionRecorder } from '../../manager/services/revisions/recorder.js';
 import { Scheduler } from '../../manager/services/scheduler/scheduler.js';
 import type { LeaderLoop } from '../../manager/store/types.js';
 import { apiWith } from '../../manager/testing/api.js';
+import { NO_PULLS, NO_TRAFFIC } from '../../manager/testing/unused-dependencies.js';
 import { VolumeStore } from '../../manager/testing/volumes.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import type { MovedSeed } from '../../model/project/calls.js';
@@ -73,11 +74,11 @@ export class FolderCluster extends VolumeStore {
       return 1;
     };
     const callNode = this.#call as CallNode;
-    const options = { ...this.options, callNode };
+    const options = { ...this.options, ...NO_PULLS, ...NO_TRAFFIC, callNode };
     const ask: SurveyNodeFunction = (nodeId, question, signal) => surveyNode(options, nodeId, question, signal);
     const procedures = {
       restore: createRestoreProcedure(options),
-      move: createMoveProcedure(callNode),
+      move: createMoveProcedure(callNode, options.pullOrCopy),
       'set backup': createSetBackupProcedure(callNode),
       'set restore': createSetRestoreProcedure(options),
     };

@@ -14,6 +14,7 @@ import type { RaftLogEntry } from '../../../raft/messages.js';
 import { RaftNode } from '../../../raft/node.js';
 import { LevelStorage } from '../../../raft/storage-level.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
+import { throwUncaught } from '../../../raft/testing/fatal.js';
 import { createCluster } from '../../access/ca/cluster.js';
 import { MemoryStore } from '../../store/memory-store.js';
 import { encodeTransaction } from '../../store/transaction.js';
@@ -66,7 +67,7 @@ async function started(
 ): Promise<{ store: MemoryStore; group: string; members: unknown }> {
   const store = new MemoryStore({ clock });
   const rest = { stateMachine: store, clock, random: new SeededRandom(2), log: silentLog };
-  const raft = await RaftNode.open({ id: 'm1', storage: storageIn(offline), ...rest });
+  const raft = await RaftNode.open({ onFatal: throwUncaught, id: 'm1', storage: storageIn(offline), ...rest });
   const { group } = raft;
   const { membership } = raft.status();
   await raft.close();

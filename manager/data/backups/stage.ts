@@ -33,7 +33,7 @@ export interface StageOptions {
   callNode: CallNode;
   random: Random;
   /** Gets a task's image onto a node, from a registry or from another node. */
-  pullOrCopy?: PullOrCopy;
+  pullOrCopy: PullOrCopy;
 }
 
 export interface StagedBackup extends FoundBackup, ReplayCompleteness {
@@ -80,7 +80,7 @@ export function stageBackupInPool(
       const loader = loaderOf?.({ view, now: clock.now(), newId: () => generateId(random) }, volume, restore);
       const staging = formatStagingVolumeName(volume.name, operation);
       operationRun.report({ step });
-      if (loader) await pullOrCopy?.(loader.task, restore.node_id, signal);
+      if (loader) await pullOrCopy(loader.task, restore.node_id, signal);
       const request = {
         repository,
         backup,

@@ -23,9 +23,9 @@ import { listStandbyTasks } from './service.js';
 
 export interface StandbyObserverOptions extends LoopOptions {
   /** Provides the latest resource measurements of the nodes. */
-  samples?: Pick<HealthSamples, 'getHostSample'>;
+  samples: Pick<HealthSamples, 'getHostSample'>;
   /** Reads the log of a task. */
-  logReader?: { read(task: Task, query: typeof LOG_QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
+  logReader: { read(task: Task, query: typeof LOG_QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
 }
 const LOG_QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
@@ -68,7 +68,7 @@ export class StandbyObserver {
     if (examination?.history) this.history = examination.history;
     this.#dataBytes = examination?.dataBytes || this.#dataBytes;
     const freeBytes = (nodeId: string): number => {
-      const disk = this.#options.samples?.getHostSample(nodeId)?.engine_disk;
+      const disk = this.#options.samples.getHostSample(nodeId)?.engine_disk;
       return disk ? disk.total - disk.used : Infinity;
     };
     const neededBytes = this.#dataBytes * limits.standby_room_factor;
@@ -132,7 +132,7 @@ export class StandbyObserver {
    */
   async #readLogError(task: Task, stopping: AbortSignal): Promise<string> {
     const { logReader, clock, store, log } = this.#options;
-    if (!logReader || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
+    if (areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
     const createTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
     try {
       const parts = await runWithTimeout(

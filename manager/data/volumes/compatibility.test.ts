@@ -5,6 +5,7 @@ import test from 'node:test';
 import { listDoubtKinds } from '../../../model/volume/doubts.js';
 import { Orchestrator } from '../../services/orchestrator/orchestrator.js';
 import { Scheduler } from '../../services/scheduler/scheduler.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
@@ -18,7 +19,7 @@ test('records from before marks: true copies get one, and no task or copy change
   const disks = new VolumeDisks(world);
   for (const copy of ['h1:data', 'h2:data', 'h1:cache', 'h3:cache', 'h1:files', 'h2:files']) disks.make(copy);
   const tasks = [...world.view.tasks.values()];
-  for (const Loop of [Orchestrator, VolumeTracker, Scheduler]) new Loop(world.options).start();
+  for (const Loop of [Orchestrator, VolumeTracker, Scheduler]) new Loop({ ...world.options, ...NO_TRAFFIC }).start();
   disks.start();
   await world.clock.advance(600_000);
 

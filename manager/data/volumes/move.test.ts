@@ -10,6 +10,7 @@ import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { NO_PULLS } from '../../testing/unused-dependencies.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { moveVolume } from './move-requests.js';
 import { createMoveProcedure } from './move.js';
@@ -35,7 +36,10 @@ class World {
 
   private constructor(store: VolumeStore) {
     this.store = store;
-    this.loop = new VolumeOperationLoop({ ...store.options, procedures: { move: createMoveProcedure(this.#call) } });
+    this.loop = new VolumeOperationLoop({
+      ...store.options,
+      procedures: { move: createMoveProcedure(this.#call, NO_PULLS.pullOrCopy) },
+    });
     this.loop.start();
   }
   static async open(volumes = ['data'], template: TaskSpecInput = {}): Promise<World> {

@@ -30,7 +30,7 @@ import { withNodeContext, VolumeTransfer, type AdoptionResult } from './transfer
  */
 const PAUSE_SAFETY_FACTOR = 4;
 
-export const createMoveProcedure = (callNode: CallNode, pullOrCopy?: PullOrCopy): VolumeProcedure => ({
+export const createMoveProcedure = (callNode: CallNode, pullOrCopy: PullOrCopy): VolumeProcedure => ({
   run: (run) => new VolumeMove(run, callNode, pullOrCopy).execute(),
   cleanUp: async (run, signal) => {
     await Promise.all(run.volumes.map((volume) => new VolumeTransfer(volume, run, callNode).close(signal)));
@@ -45,7 +45,7 @@ class VolumeMove {
   readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
   /** Gets a task's image onto a node, from a registry or from another node. */
-  readonly #pullOrCopy: PullOrCopy | undefined;
+  readonly #pullOrCopy: PullOrCopy;
   readonly #transfers: VolumeTransfer[];
   /**
    * Keeps the move from stopping a member of a clustered database, such as etcd, while another member is unavailable.
@@ -56,7 +56,7 @@ class VolumeMove {
   /** The images that the new node has. */
   readonly #images = new Set<string>();
 
-  constructor(run: VolumeOperationRun, callNode: CallNode, pullOrCopy: PullOrCopy | undefined) {
+  constructor(run: VolumeOperationRun, callNode: CallNode, pullOrCopy: PullOrCopy) {
     this.#pullOrCopy = pullOrCopy;
     this.#run = run;
     this.#callNode = callNode;
@@ -159,7 +159,7 @@ class VolumeMove {
       this.#run.report({ step: `getting the image of ${task.service_name} on ${this.#nodeName}` });
       const request = { image: spec.image, login: selectRegistryLogin(spec.image, spec), neverPull: spec.never_pull };
       const { signal } = this.#run;
-      if (!(await this.#pullOrCopy?.(task, this.#nodeId, signal)))
+      if (!(await this.#pullOrCopy(task, this.#nodeId, signal)))
         await withNodeContext(this.#nodeName, this.#callNode(this.#nodeId, 'image-prepare', request, { signal }));
       this.#images.add(spec.image);
     }

@@ -189,7 +189,7 @@ function ensureSchedulable(
   warnings: string[],
 ): Service {
   const { name, mode, task_template: task } = service.spec;
-  const nodes = [...view.nodes.values()].filter(isSchedulable);
+  const nodes = [...view.nodes.values()].filter((node) => isSchedulable(node));
   const isMet = (constraints: string[]): boolean =>
     nodes.some((node) => matchesConstraints(constraints.map(parseConstraint), node));
   if (!task.placement || nodes.some((node) => fitsPlacement(node, service))) return service;

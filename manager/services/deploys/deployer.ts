@@ -40,15 +40,11 @@ const hasFinishedUpdate = (service: Service): boolean =>
   service.update_status?.reason_code === 'completed' || isUpdateOnlyMonitoring(service);
 
 export interface DeployerOptions extends LoopOptions {
-  /** The request and error counts of the services' routes. Without them, a release is judged by its tasks alone. */
-  requestStats?: RouteResponseStats | undefined;
-  /**
-   * Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next periodic reports
-   * (samples).
-   */
-  askProxies?: QueryProxies | undefined;
-  /** Without this, a deploy that converts folders does not begin. */
-  callNode?: CallNode | undefined;
+  /** The request and error counts of the services' routes. */
+  requestStats: RouteResponseStats;
+  /** Queries the proxies for their latest counts, which spares a deploy the wait for the nodes' next reports. */
+  askProxies: QueryProxies;
+  callNode: CallNode;
 }
 
 export class Deployer extends KeyedLoop<DeployerOptions> {
@@ -97,10 +93,9 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   }
 
   #startConversion(revision: StackRevision): void {
-    const { callNode } = this.options;
     const key = `folders of ${revision.stack}`;
-    if (!callNode || this.jobs.has(key)) return;
-    const converter = new FolderConverter({ ...this.options, callNode, jobs: this.jobs }, revision);
+    if (this.jobs.has(key)) return;
+    const converter = new FolderConverter({ ...this.options, jobs: this.jobs }, revision);
     this.jobs.start(
       key,
       () => converter.run(),
@@ -110,7 +105,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
 
   #queryProxies(stack: string, observer: DeployObserver, serviceIds: string[]): void {
     const { askProxies, log } = this.options;
-    if (!askProxies || this.#latestCounts.has(observer) || this.jobs.has(stack)) return;
+    if (this.#latestCounts.has(observer) || this.jobs.has(stack)) return;
     this.#latestCounts.set(observer, undefined);
     this.jobs.start(stack, async () => {
       try {

@@ -14,6 +14,7 @@ import { computeAlertTimes } from '../../../model/health/times.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { ServiceApi } from '../requests/services.js';
 import { simulateChanges } from '../scheduler/preview.js';
@@ -82,7 +83,7 @@ async function setUp(t: TestContext, images: Record<string, ImageFinding>) {
 
   const options = { store, clock, random, log: silentLog, onFatal: assert.ifError };
   const distributor = new ImageDistributor({ ...options, engines });
-  const loops = [new Orchestrator(options), new Scheduler(options), distributor];
+  const loops = [new Orchestrator({ ...options, ...NO_TRAFFIC }), new Scheduler(options), distributor];
   for (const loop of loops) loop.start();
   t.after(() => Promise.all(loops.map((loop) => loop.stop())));
 

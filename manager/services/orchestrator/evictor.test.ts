@@ -7,6 +7,7 @@ import type { ResourcesInput } from '../../../proto/gen/swarm/v1/Resources.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { World } from '../../testing/orchestrator.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { Evictor, findTasksToEvict } from './evictor.js';
 import { Orchestrator, DEBOUNCE_MS } from './orchestrator.js';
 
@@ -80,7 +81,7 @@ test('a node that becomes smaller loses a task, which is replaced on another one
     throw error;
   };
   const options = { store: w.store, clock: w.clock, random: new SeededRandom(3), log: silentLog, onFatal };
-  const loops = [new Orchestrator(options), new Evictor(options)];
+  const loops = [new Orchestrator({ ...options, ...NO_TRAFFIC }), new Evictor(options)];
   const resources = { reservations: { memory_bytes: 60 } };
   await w.addNode('n1', { description: { resources: { memory_bytes: 120 } } });
   await w.addService('web', { mode: { replicated: { replicas: 2 } }, task_template: { resources } });

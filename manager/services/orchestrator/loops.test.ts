@@ -12,6 +12,7 @@ import { makeCluster } from '../../../proto/objects.js';
 import { Allocator } from '../../routes/allocator/allocator.js';
 import { World } from '../../testing/orchestrator.js';
 import { bytesOf } from '../../testing/store.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { Orchestrator, DEBOUNCE_MS } from './orchestrator.js';
 import { TaskReaper } from './task-reaper.js';
 
@@ -25,7 +26,7 @@ function loopsOf(w: World, seed = 9) {
       throw error;
     },
   };
-  return [new Orchestrator(options), new Allocator(options), new TaskReaper(options)];
+  return [new Orchestrator({ ...options, ...NO_TRAFFIC }), new Allocator(options), new TaskReaper(options)];
 }
 
 /** Creates a cluster with running loops. */

@@ -23,7 +23,7 @@ import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { listTmpfsPeers } from '../../rules/placement/tmpfs-group.js';
-import type { ReconcileContext, ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { CanaryRequestStats, ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -45,7 +45,7 @@ const CONCURRENT_SERVICES = 64;
  */
 const HEALTH_FIELDS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
-export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'requestStats'>;
+export type OrchestratorOptions = LoopOptions & { requestStats: CanaryRequestStats };
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';

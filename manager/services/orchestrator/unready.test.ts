@@ -9,6 +9,7 @@ import type { UpdateConfigInput } from '../../../proto/gen/swarm/v1/UpdateConfig
 import type { Task, TaskStatus } from '../../../proto/types.js';
 import { isServing } from '../../cluster/sessions/networks/records.js';
 import { World } from '../../testing/orchestrator.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { images, state } from '../../testing/update.js';
 import { Orchestrator } from './orchestrator.js';
 
@@ -29,7 +30,7 @@ async function cluster(t: TestContext, replicas: number, update: UpdateConfigInp
   await w.addService('web', { mode: { replicated: { replicas } }, update_config, ...version('v1') });
   await w.settle();
   const { store, clock, random } = w;
-  const loop = new Orchestrator({ store, clock, random, log: silentLog, onFatal: assert.ifError });
+  const loop = new Orchestrator({ ...NO_TRAFFIC, store, clock, random, log: silentLog, onFatal: assert.ifError });
   loop.start();
   t.after(() => loop.stop());
   const live = async (seconds: number): Promise<void> => {

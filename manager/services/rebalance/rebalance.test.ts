@@ -8,6 +8,7 @@ import { SeededRandom } from '../../../lib/random.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { Task } from '../../../proto/types.js';
 import { World } from '../../testing/orchestrator.js';
+import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { RebalanceOnJoin } from './on-join.js';
 import { requestTaskMoves, rebalance } from './rebalance.js';
@@ -75,7 +76,7 @@ async function live(w: World, body: (pass: (ms: number) => Promise<void>) => Pro
       throw error;
     },
   };
-  const loops = [new Orchestrator(options), new RebalanceOnJoin(options)];
+  const loops = [new Orchestrator({ ...options, ...NO_TRAFFIC }), new RebalanceOnJoin(options)];
   for (const loop of loops) loop.start();
   await body(async (ms) => {
     for (let passed = 0; passed < ms; passed += 500) {

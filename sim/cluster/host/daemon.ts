@@ -149,6 +149,8 @@ export class Daemon {
         directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
       }),
       probes: host.checks.probes,
+      ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },
+      ...{ proxy: undefined, sendProbe: undefined, sendSyn: undefined },
       meter: steadyMeter(host.engine, process.clock),
       nameServer: {
         update: (records) => void (this.records = records),

@@ -10,6 +10,7 @@ import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePol
 import { makeBackupTarget, makeNode, makeService } from '../../../../proto/objects.js';
 import type { Task } from '../../../../proto/types.js';
 import type { LeaderLoop } from '../../../store/types.js';
+import { NO_MONITORING, NO_PULLS } from '../../../testing/unused-dependencies.js';
 import { VolumeStore } from '../../../testing/volumes.js';
 import { createVolumeLoops } from '../../../volume-loops.js';
 import { VolumeTracker } from '../../volumes/tracker.js';
@@ -40,7 +41,10 @@ export class BackupWorld {
     this.targets = new BackupTargetApi(options);
     const localManager = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
     const dial = (): Promise<never> => Promise.reject(new Error('no test dials'));
-    this.#loops = [new VolumeTracker(options), ...createVolumeLoops({ ...options, localManager, dial })];
+    this.#loops = [
+      new VolumeTracker(options),
+      ...createVolumeLoops({ ...options, ...NO_PULLS, ...NO_MONITORING, localManager, dial }),
+    ];
     cluster.store.watch(({ events }) => {
       for (const event of events)
         if (event.kind === 'volume' && event.action === 'update' && event.object.hold && !event.old.hold) this.holds++;

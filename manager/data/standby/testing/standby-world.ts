@@ -16,6 +16,7 @@ import type { Volume } from '../../../../proto/types.js';
 import { RebootLoop } from '../../../services/reboots/reboot-loop.js';
 import { servePlanReboot } from '../../../services/reboots/requests.js';
 import type { StoreChange } from '../../../store/types.js';
+import { NO_PULLS } from '../../../testing/unused-dependencies.js';
 import { VolumeCluster } from '../../../testing/volume-cluster.js';
 import { createBackupProcedure } from '../../backups/backup.js';
 import { LossRestorer } from '../../backups/loss-restorer.js';
@@ -67,7 +68,7 @@ export class StandbyWorld {
       'volume-mark': ({ mark }) => ({ mark }),
       'standby-promote': () => ({ setAside: '' }),
     };
-    const options = { ...cluster.options, callNode: this.nodes.call };
+    const options = { ...cluster.options, ...NO_PULLS, callNode: this.nodes.call };
     this.volumes = new VolumeApi(options);
     this.backups = new BackupApi(options);
     const procedures = { backup: createBackupProcedure(options.callNode), restore: createRestoreProcedure(options) };

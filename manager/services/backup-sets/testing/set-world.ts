@@ -18,6 +18,7 @@ import { FakeNodes } from '../../../data/backups/testing/fake-nodes.js';
 import { VolumeOperationLoop } from '../../../data/volumes/operations.js';
 import { Allocator } from '../../../routes/allocator/allocator.js';
 import type { LeaderLoop } from '../../../store/types.js';
+import { NO_PULLS, NO_TRAFFIC } from '../../../testing/unused-dependencies.js';
 import { VolumeCluster, type SpecOverrides } from '../../../testing/volume-cluster.js';
 import { Deployer } from '../../deploys/deployer.js';
 import { StackApi } from '../../deploys/stack-requests.js';
@@ -59,13 +60,13 @@ export class SetWorld {
     const procedures = {
       backup: createBackupProcedure(options.callNode),
       'set backup': createSetBackupProcedure(options.callNode),
-      'set restore': createSetRestoreProcedure(options),
+      'set restore': createSetRestoreProcedure({ ...options, ...NO_PULLS }),
     };
     this.api = new BackupSetApi(options);
     this.#loops = [
       new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop(options),
-      new Deployer(options),
+      new Deployer({ ...options, ...NO_TRAFFIC }),
       new Allocator(options),
     ];
     for (const loop of this.#loops) loop.start();
