@@ -9,6 +9,7 @@ import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
 import type { WarningRuleAccess } from '../../model/warnings/proposal.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
+import { warnAboutSeparatedVolumes } from '../../model/warnings/separated-volumes.js';
 import { fetchVolumeContext } from '../../model/warnings/volume-context.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
@@ -80,6 +81,7 @@ export async function predictPlanImpact(
       ...olderData.map((text) => `${text}. That takes --accept-older-data`),
       ...listPlanWarnings(plan, existing),
       ...warnAboutUnprunedRenames(kept, deployed),
+      ...warnAboutSeparatedVolumes(kept, deployed),
       ...warnings.map(({ text }) => text),
       ...backups.warnings,
     ],

@@ -102,11 +102,15 @@ export function checkDisplacements(history: History): Violation[] {
   );
 }
 
-/** In the end, the containers that mount one volume see the same files. */
-export function checkSharedVolumes({ runs, recovery }: History): Violation[] {
-  const mounts = runs.flatMap(({ end, service, mounts }) =>
-    end === undefined ? mounts.map((mount) => ({ ...mount, service })) : [],
-  );
+/** In the end, the containers that mount one volume see the same files, unless a deploy has said which does not. */
+export function checkSharedVolumes({ runs, recovery, commands }: History): Violation[] {
+  const isAnnounced = (service: string, source: string): boolean =>
+    commands.some((command) =>
+      getOutput(command).includes(`${service}: it is not in the file, so it keeps the volume ${source}`),
+    );
+  const mounts = runs
+    .flatMap(({ end, service, mounts }) => (end === undefined ? mounts.map((mount) => ({ ...mount, service })) : []))
+    .filter(({ service, source }) => !isAnnounced(service, source));
   return [...groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
     const directories = [...new Set(users.map(({ directory }) => directory))];
     const services = [...new Set(users.map(({ service }) => service))];
