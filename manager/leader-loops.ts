@@ -2,11 +2,9 @@
 import type { BufferList } from '../lib/pieces.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { RootRotationLoop } from './access/ca/root-rotation.js';
-import type { CallNode } from './access/tunnels/node-calls.js';
 import type { AgentServices } from './agent-services.js';
 import { OtherSwarmDetector } from './cluster/dispatcher/other-swarm-detector.js';
 import { MembersLoop } from './cluster/members/members-loop.js';
-import type { FilesetReplicator } from './data/filesets/fileset-replicator.js';
 import { HostPathSurveyor } from './data/host-paths/surveyor.js';
 import { createCoreLoops } from './core-loops.js';
 import type { ManagerFoundation } from './foundation.js';
@@ -20,6 +18,7 @@ import { AlertDeliveryLoop } from './monitoring/channels/deliverer.js';
 import { createChannelSender } from './monitoring/channels/send.js';
 import { LastLinesLoop } from './monitoring/timeline/last-lines.js';
 import { NewLeaderLoop } from './monitoring/timeline/new-leader.js';
+import type { NodeAccess } from './node-access.js';
 import type { ManagerOptions } from './options.js';
 import { createAcmeConnector } from './routes/certificates/acme/connect.js';
 import { CertificateLoop } from './routes/certificates/certificate-loop.js';
@@ -36,13 +35,10 @@ import { createProxyQuery } from './services/deploys/proxies.js';
 import { ImageCleaner } from './services/images/cleaner.js';
 import { ImageDistributor } from './services/images/distributor.js';
 import { createImageEngines } from './services/images/engines.js';
-import type { ImageComponents } from './services/images/image-components.js';
 import { RevisionImageCopier } from './services/images/revision-copier.js';
-import type { PullEngines } from './services/pulls/engines.js';
 import { ProxyImageRelay } from './services/pulls/proxy-relay.js';
 import { PullRecorder } from './services/pulls/recorder.js';
 import { PullRelay } from './services/pulls/relay.js';
-import type { ImageSources } from './services/pulls/sources.js';
 import { SpareImageKeeper } from './services/pulls/spares.js';
 import { SystemImageKeeper } from './services/pulls/system-images.js';
 import type { LeaderLoop } from './store/types.js';
@@ -56,13 +52,7 @@ interface LeaderLoopDependencies {
   /** Options for loops, with a cluster store that accepts writes only while `term` is current. */
   asLeader: LoopOptions;
   term: LeaderTerm;
-  /** Makes a remote call to a node's agent. */
-  callNode: CallNode;
-  images: ImageComponents;
-  /** Pulls images on nodes, and copies them from other nodes if the registry fails. */
-  pulls: { engines: PullEngines; sources: ImageSources };
-  /** Replicates to the other managers the local files that users upload with a deploy. */
-  filesets: FilesetReplicator;
+  nodes: NodeAccess;
   /** Knows when this manager last had a leader, and so when an outage of the cluster began. */
   leaderContact: LeaderContactTracker;
   /** Tracks for how long the leader has seen each health problem. */
@@ -87,19 +77,8 @@ interface LeaderLoopDependencies {
  */
 export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderLoopDependencies): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const {
-    foundation,
-    agents,
-    asLeader,
-    term,
-    callNode,
-    images,
-    pulls,
-    filesets,
-    leaderContact,
-    problemTracker,
-    backup,
-  } = dependencies;
+  const { foundation, agents, nodes, asLeader, term, leaderContact, problemTracker, backup } = dependencies;
+  const { callNode, images, pulls, filesets } = nodes;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, logReader } = agents;
   const { nodeId } = transport.identity.current;

@@ -12,6 +12,7 @@ import type { BufferList } from '../lib/pieces.js';
 import type { SignInService } from '../model/access/sign-ins.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
+import type { NodeCaHandlers } from '../proto/gen/swarm/v1/NodeCa.js';
 import {
   Control,
   Filesets as FilesetService,
@@ -26,8 +27,6 @@ import { getTrustedRootsPem } from './access/ca/cluster.js';
 import { createNodeCaHandlers, renewOwnCertificate } from './access/ca/node-ca.js';
 import { WebUiCertificateIssuer } from './access/roles/web-ui-certificates.js';
 import { ClusterSignInStore } from './access/roles/stored-sign-ins.js';
-import { createNodeCaller } from './access/tunnels/node-calls.js';
-import { TransferPacer } from './access/tunnels/pacer.js';
 import { serveAgents, type AgentServices } from './agent-services.js';
 import { AutolockReconciler } from './cluster/members/autolock.js';
 import { createMembershipHandlers } from './cluster/members/join-service.js';
@@ -40,10 +39,9 @@ import { computeReconnectWindow } from './cluster/sessions/timing.js';
 import { createClusterApi } from './control/api.js';
 import { createControlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
-import { withPasswordGuard } from './data/backups/password-guard.js';
-import { FilesetReplicator } from './data/filesets/fileset-replicator.js';
 import { openFoundation, type ManagerFoundation } from './foundation.js';
 import { createLeaderLoops } from './leader-loops.js';
+import type { LoopOptions } from './loops/keyed-loop.js';
 import { LeaderLoopRunner, LeaderTerm, POST_ELECTION_DELAY } from './loops/leadership.js';
 import { withProposalTiming, type ManagerMetricsSource } from './metrics/metrics-source.js';
 import { LeaderContactTracker } from './monitoring/alerts/leader-contact.js';
@@ -56,13 +54,10 @@ import { createTimelineCopyHandlers } from './monitoring/timeline/peers.js';
 import type { UsageHistory } from './monitoring/usage/history/history.js';
 import { createUsageCopyHandlers } from './monitoring/usage/history/peers.js';
 import type { RecentUsage } from './monitoring/usage/recent-usage.js';
+import { createNodeAccess, type NodeAccess } from './node-access.js';
 import type { ManagerOptions, ManagerRaftStatus } from './options.js';
 import { checkStateReadable } from './rules/objects/levels.js';
-import { ImageComponents } from './services/images/image-components.js';
 import { LayerUploads } from './services/images/uploads.js';
-import { createPullEngines } from './services/pulls/engines.js';
-import { withResticImage } from './services/pulls/restic-image.js';
-import { ImageSources } from './services/pulls/sources.js';
 import { createRetryingProposer } from './store/proposer.js';
 
 /** The grace period for calls in progress when the manager stops. */
@@ -101,9 +96,7 @@ export class Manager {
   readonly #noLeaderAlert: NoLeaderAlerter;
   /** Records when this manager last had a leader, so that a new leader can report how long the cluster had none. */
   readonly #leaderContactTracker: LeaderContactTracker;
-  readonly #images: ImageComponents;
-  /** Replicates the files that deploys have uploaded among the managers. */
-  readonly #filesets: FilesetReplicator;
+  readonly #nodes: NodeAccess;
   readonly #logs: LogBroker;
   readonly #leaderLink: LeaderLink;
   #stopWatchingCluster: Cancel = () => undefined;
@@ -135,28 +128,13 @@ export class Manager {
   }
 
   private constructor(options: ManagerOptions, foundation: ManagerFoundation) {
-    const { transport: dialer, disk, keys, registry, clock, random, log, onFatal } = options;
-    const { raft, raftTransport, storage, store, server, timeline, usage, barrier, leaderAddr } = foundation;
+    const { transport: dialer, disk, keys, clock, random, log, onFatal } = options;
+    const { raft, storage, store, usage, barrier } = foundation;
     const { identity } = dialer;
-    const { view } = store;
     const term = new LeaderTerm();
-    // After an election, the loops wait for pending writes, and for the previous leader's agents to reconnect, since
-    // the loops' first pass would slow down the agents' handshakes. A single manager needs no delay, since it is the
-    // leader from its start.
-    const startDelay = (): Millis =>
-      raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(view) : 0;
-    const leaderLoopOptions = {
-      store: store.asLeader(() => term.assertCurrent()),
-      clock,
-      random,
-      log,
-      onFatal,
-      startDelay,
-    };
-    const agents = serveAgents(options, foundation, leaderLoopOptions);
-    const { dispatcher, recentUse, networkDiagnostics, dial, logReader, auditEvents } = agents;
-    const pacer = new TransferPacer(clock);
-    const baseCallNode = options.callNode ?? createNodeCaller({ dial, view, clock, pacer });
+    const asLeader = buildLeaderLoopOptions(options, foundation, term);
+    const agents = serveAgents(options, foundation, asLeader);
+    const { dispatcher, recentUse, logReader } = agents;
     const leaderContact = new LeaderContactTracker({
       openDb: (onLost) => disk.history('contact', onLost),
       group: raft,
@@ -164,70 +142,31 @@ export class Manager {
       onFatal,
     });
     const problemTracker = new ProblemTracker();
-    const backup = (): Promise<BufferList> => this.backup();
-    const { nodeId } = identity.current;
-    const nodeAccess = { dial, callNode: baseCallNode, pacer };
-    const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
-    // `layerSupply` moves image layers between nodes and this manager's on-disk cache. `engines` uses it to copy an
-    // image that one node's container engine has pulled to another node.
-    const layerSupply = images.cache.layerSupply;
-    const engines = createPullEngines(layerSupply, (load) => auditEvents.recordImageLoad(load));
-    const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
-    // `callNode` sends a request to a node's agent. `withPasswordGuard` refuses a request that would send a worker the
-    // password which protects the backups of the managers' state. `withResticImage` puts the node's own name for the
-    // image of restic (the backup tool) into requests. A simulation supplies `options.callNode` and skips that step,
-    // since it has no connections to nodes through which images could be inspected.
-    const callNode = withPasswordGuard(store, options.callNode ?? withResticImage(pulls.sources, baseCallNode));
-    const filesets = new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
-    const loopDependencies = {
-      foundation,
-      agents,
-      asLeader: leaderLoopOptions,
-      term,
-      callNode,
-      images,
-      pulls,
-      filesets,
-      leaderContact,
-      problemTracker,
-      backup,
-    };
-    const loops = createLeaderLoops(options, loopDependencies);
-    this.#images = images;
-    this.#filesets = filesets;
-    this.#leaderContactTracker = leaderContact;
+    const nodes = createNodeAccess(options, foundation, agents);
+    const loops = createLeaderLoops(options, {
+      ...{ foundation, agents, nodes, asLeader, term, leaderContact, problemTracker },
+      backup: () => this.backup(),
+    });
     this.#options = options;
     this.#foundation = foundation;
     this.#agents = agents;
+    this.#nodes = nodes;
+    this.#leaderContactTracker = leaderContact;
     this.#leadership = new LeaderLoopRunner(loops, term, onFatal);
     this.#autolock = new AutolockReconciler({ store, keys, reseal: () => storage.reseal(), log, onFatal });
-    const queryManager = createOutageQuery(view, dialer);
     this.#noLeaderAlert = new NoLeaderAlerter({
-      ...leaderLoopOptions,
+      ...asLeader,
       store,
       send: createChannelSender(clock),
       group: raft,
-      queryManager,
+      queryManager: createOutageQuery(store.view, dialer),
     });
-    this.#logs = new LogBroker({ store, clock, logReader, callNode });
+    this.#logs = new LogBroker({ store, clock, logReader, callNode: nodes.callNode });
     this.#leaderLink = new LeaderLink(dialer);
     raft.onLeader(() => this.#leaderLink.disconnect());
 
     const ca = { identity, store, clock, random, log, barrier };
-    this.api = createClusterApi({
-      ...{ ...ca, registry: images.registry, dialer, dial, callNode, auditEvents, leaderAddr, networkDiagnostics },
-      logs: this.#logs,
-      // `holders` checks the access of users (the holders of a certificate or sign-in) who are limited to some stacks.
-      uploads: new LayerUploads({ layerSupply, holders: () => this.api.holders, clock, random }),
-      filesets: () => this.#filesets,
-      leaderLink: this.#leaderLink,
-      timeline: timeline.createStreamHandler(barrier),
-      getUsage: usage.getUsage,
-      group: raft,
-      samples: recentUse,
-      findSince: problemTracker.findSince,
-      wasExplained: problemTracker.wasExplained,
-    });
+    this.api = this.#createApi(problemTracker);
     this.control = createControlHandlers(this.api);
     this.signIns = new ClusterSignInStore(ca);
     this.pageCertificates = new WebUiCertificateIssuer(ca);
@@ -235,18 +174,41 @@ export class Manager {
     this.recentUse = recentUse;
     this.usage = usage;
     this.metricsSource = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
+    this.#addRpcServices(asLeader, createNodeCaHandlers(ca, recentUse.clocks));
+  }
 
+  #createApi({ findSince, wasExplained }: ProblemTracker): ClusterApi {
+    const { transport: dialer, clock, random, log } = this.#options;
+    const { raft, store, timeline, usage, barrier, leaderAddr } = this.#foundation;
+    const { recentUse, networkDiagnostics, dial, auditEvents } = this.#agents;
+    const { callNode, images, filesets } = this.#nodes;
+    const { layerSupply } = images.cache;
+    return createClusterApi({
+      ...{ identity: dialer.identity, store, clock, random, log, barrier, dialer, leaderAddr },
+      ...{ dial, callNode, auditEvents, networkDiagnostics, findSince, wasExplained },
+      registry: images.registry,
+      logs: this.#logs,
+      uploads: new LayerUploads({ layerSupply, holders: () => this.api.holders, clock, random }),
+      filesets: () => filesets,
+      leaderLink: this.#leaderLink,
+      timeline: timeline.createStreamHandler(barrier),
+      getUsage: usage.getUsage,
+      group: raft,
+      samples: recentUse,
+    });
+  }
+
+  #addRpcServices(asLeader: LoopOptions, nodeCa: NodeCaHandlers): void {
+    const { transport: dialer } = this.#options;
+    const { raft, raftTransport, server, timeline, usage } = this.#foundation;
     const closeConnections = (nodeId: string): void => raftTransport.disconnect(nodeId);
+    const membership = createMembershipHandlers({ ...asLeader, group: raft, dialer, closeConnections });
     server.addService(Control.service, this.control);
-    // `recentUse.clocks` tracks the nodes' wall clocks. The CA's handlers record there the times that nodes report.
-    server.addService(NodeCa.service, createNodeCaHandlers(ca, recentUse.clocks));
-    server.addService(
-      Membership.service,
-      createMembershipHandlers({ ...leaderLoopOptions, group: raft, dialer, closeConnections }),
-    );
+    server.addService(NodeCa.service, nodeCa);
+    server.addService(Membership.service, membership);
     server.addService(TimelineCopies.service, createTimelineCopyHandlers(timeline));
     server.addService(UsageCopies.service, createUsageCopyHandlers(usage));
-    server.addService(FilesetService.service, this.#filesets.handlers);
+    server.addService(FilesetService.service, this.#nodes.filesets.handlers);
     server.addService(Outages.service, createOutageHandlers(this.#noLeaderAlert));
     server.addService(Raft.service, raftTransport.handlers);
   }
@@ -294,8 +256,8 @@ export class Manager {
     await this.#transferLeadership();
     await this.#leadership.stop();
     this.#logs.close();
-    await this.#images.stop();
-    await this.#filesets.stop();
+    await this.#nodes.images.stop();
+    await this.#nodes.filesets.stop();
     this.#agents.close();
     await raftTransport.close();
     await server.close({ graceMs: CLOSE_GRACE_MS });
@@ -315,8 +277,8 @@ export class Manager {
     this.#autolock.start();
     this.#noLeaderAlert.start();
     this.#leaderContactTracker.start();
-    this.#images.start();
-    this.#filesets.start();
+    this.#nodes.images.start();
+    this.#nodes.filesets.start();
     void this.usage.catchUp();
     this.#watchCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));
@@ -361,4 +323,18 @@ export class Manager {
       this.#options.log.warn({ to, reason: getErrorMessage(error) }, 'the leadership was not handed over');
     }
   }
+}
+
+/** The store of the result accepts writes only while `term` is current. */
+function buildLeaderLoopOptions(
+  { clock, random, log, onFatal }: ManagerOptions,
+  { raft, store }: ManagerFoundation,
+  term: LeaderTerm,
+): LoopOptions {
+  // After an election, the loops wait for pending writes, and for the previous leader's agents to reconnect, since
+  // the loops' first pass would slow down the agents' handshakes. A single manager needs no delay, since it is the
+  // leader from its start.
+  const startDelay = (): Millis =>
+    raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(store.view) : 0;
+  return { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
 }
