@@ -62,12 +62,12 @@ export class ProxyConfigApplier {
   }
 
   /**
-   * Applies the changes that need no reload. Returns whether more may be pending. Older workers are told to pass their
-   * requests to the serving worker. Throws if the serving worker fails.
+   * Applies the changes that need no reload. Older workers are told to pass their requests to the serving worker.
+   * Throws if the serving worker fails.
    */
-  async apply(): Promise<boolean> {
+  async apply(): Promise<{ mayHaveMore: boolean }> {
     const { serving } = this.#workers;
-    if (!serving) return false;
+    if (!serving) return { mayHaveMore: false };
     const changedCount = await this.#installer.installBatch(serving.certificates);
     if (changedCount > 0) this.#desired = undefined;
     const certificates = await serving.certificates.getInstalled();
@@ -79,7 +79,7 @@ export class ProxyConfigApplier {
       await this.#writeFiles(serving.setup, setup, certificates);
     }
     if (!this.#needsReload(serving)) this.#reloadFailure = undefined;
-    return changedCount > 0;
+    return { mayHaveMore: changedCount > 0 };
   }
 
   /** When a reload is due, by the monotonic clock. Undefined if no reload is needed. */

@@ -172,14 +172,15 @@ export class WorkerController implements HaproxyControl {
   }
 
   async #reconcile(): Promise<NextRun> {
-    const { records, clock, onReconciled } = this.#options;
-    let delay: Millis | undefined = POLL_INTERVAL;
+    const { records, onReconciled } = this.#options;
+    let isUnwanted = false;
+    let mayHaveMore = false;
     try {
       await this.#requestLog.reconcile();
       await this.#refreshWorkers();
       // If no proxy is desired, the workers keep their configuration until they exit.
-      if (!records.proxy) delay = undefined;
-      else if (await this.#configApplier.apply()) delay = 0;
+      isUnwanted = !records.proxy;
+      if (!isUnwanted) ({ mayHaveMore } = await this.#configApplier.apply());
       this.#failure = '';
     } catch (error) {
       // A proxy that has just exited is not reported as a failure.
@@ -193,7 +194,13 @@ export class WorkerController implements HaproxyControl {
     );
     this.#busyServiceIds = await this.#findBusyServices();
     onReconciled();
-    if (delay === undefined) return 'idle';
+    if (isUnwanted) return 'idle';
+    return this.#scheduleNextPass(mayHaveMore ? 0 : POLL_INTERVAL);
+  }
+
+  /** Shortens `delay` if a reload or a drain is due earlier, and queues a reload that is due now. */
+  #scheduleNextPass(delay: Millis): Millis {
+    const { records, clock } = this.#options;
     const untilReload = (this.#configApplier.reloadAt ?? Infinity) - clock.monotonic();
     // A draining task may take minutes, and nobody waits for it.
     const isStopAwaited = this.listOpenRequests().task_ids.some((id) => !records.stopping.get(id)?.is_draining);

@@ -56,5 +56,9 @@ export const forEachNode = (
   app: App,
   nodes: readonly NodeTarget[],
   action: (node: NodeTarget) => Promise<void>,
-): Promise<ExitCode> =>
-  runForEach(app, nodes, action, ({ name }, error) => (hasCode(error, 'NODE_TOO_OLD') ? '' : `node ${name}: `));
+): Promise<ExitCode> => runForEach(app, nodes, action, formatErrorPrefix);
+
+function formatErrorPrefix({ name }: NodeTarget, error: unknown): string {
+  const namesNode = hasCode(error, 'NODE_TOO_OLD');
+  return namesNode ? '' : `node ${name}: `;
+}

@@ -35,7 +35,8 @@ export function findRollbackSuggestion(
   const scope = findRollbackScope(service);
   const earlier = findRevisionBeforeTaskChange(view.serviceRevisions.byService(subject.id));
   if (!scope || !earlier) return null;
-  if (!scope.stack) return { ...scope, revision: earlier.number };
+  const isServiceRollback = scope.stack === '';
+  if (isServiceRollback) return { stack: '', service: service.spec.name, revision: earlier.number };
   // Suggests nothing if the revision that the stack would return to has the service's current task template. That
   // happens after later deploys, and the rollback would then not replace the failing tasks.
   const target = findRollbackTarget(history);

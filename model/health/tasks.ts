@@ -150,7 +150,10 @@ export function findFailedJob({ service, slots }: ServiceHealth): HealthFinding 
     const ended = tasks.filter((task) => hasExitedOnItsOwn(task) && (isOfCurrentRun(task) || spec.schedule !== ''));
     const failures = ended.slice(ended.findLastIndex((task) => !hasFailed(task)) + 1);
     const last = failures.at(-1);
-    if (!last || !(isOfCurrentRun(last) || tasks.some(isOfCurrentRun) || last.slot === 1)) return [];
+    if (!last) return [];
+    // Every run has the first slot. Another slot without a task of the current run may have been scaled away.
+    const isSlotInUse = last.slot === 1 || tasks.some(isOfCurrentRun);
+    if (!isSlotInUse) return [];
     const isRetried =
       isOfCurrentRun(last) && tasks.some((task) => isDesiredToRun(task) && !isTerminal(task.status.state));
     const hasFailedBefore = failures.length >= CRASH_LOOP_MIN || !failures.every(isOfCurrentRun);

@@ -1,8 +1,7 @@
 /**
- * The procedure that moves a volume to another node. It copies the files to a staging volume in passes while the tasks
- * run, then stops the tasks (a "hold") for a last pass. The new node "adopts" the staging volume by renaming it into
- * place, which makes it the "true copy" that tasks use, and the old copy becomes stale (replaced). Each copy is
- * recognized by its `mark`, an id stored beside its files. docs/internals/volumes.md has the reasons for each step.
+ * The procedure that moves a volume to another node. It copies the files to a staging volume while the tasks run, stops
+ * the tasks for a last pass, and renames the staging volume into place. docs/internals/volumes.md has the reasons for
+ * each step.
  */
 import { millisToNanos, nanosToMillis, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -200,10 +199,7 @@ class VolumeMove {
     const since = formatRfc3339(this.#run.clock.now());
     return withCopy(volume, { node_id: this.#nodeId, since, mark: this.#run.mark, ...markStale(since) });
   }
-  /**
-   * Removes the record that `#withStaleCopy` has added. If the new node already had a volume of this name, the adoption
-   * has renamed that volume ("set aside"), and it counts as stale only if it was stale before this move.
-   */
+  /** Removes the record that `#withStaleCopy` has added, which has this move's mark. */
   #withoutStaleCopy(volume: Volume): Volume {
     return { ...volume, copies: volume.copies.filter(({ mark }) => mark !== this.#run.mark) };
   }

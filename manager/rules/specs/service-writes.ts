@@ -163,8 +163,10 @@ function buildWrites(
   origin: ChangeOrigin,
 ): StoreChange[] {
   const auto_update_status = computeAutoUpdateStatus(stored, change.spec);
-  const { run_skipped = stored.run_skipped && !shouldRunAgain(change.spec, stored.spec) } = change;
-  const spec = stored.run_skipped && !run_skipped ? withForcedRerun(change.spec, stored.spec) : change.spec;
+  const staysSkipped = stored.run_skipped && !shouldRunAgain(change.spec, stored.spec);
+  const run_skipped = change.run_skipped ?? staysSkipped;
+  const runsAgain = stored.run_skipped && !run_skipped;
+  const spec = runsAgain ? withForcedRerun(change.spec, stored.spec) : change.spec;
   /** The service's HTTP routes from before a deploy. They are forgotten when its routes change again. */
   const former_routes = isSameMessage(spec.routes, stored.spec.routes) ? stored.former_routes : null;
   const next = makeService({
@@ -175,7 +177,7 @@ function buildWrites(
     run_skipped,
     former_routes,
     ...CLEARED_VERSION_HISTORY,
-    reapplied: false,
+    reapplied: false, // only an update that changes nothing sets it
   });
   checkAgainstStored(storeAtTime.view, next);
   return buildRevisionedWrites(storeAtTime, stored, next, origin);

@@ -118,8 +118,7 @@ export function decideDeploy(
 
 /**
  * Decides the last phase of a deploy, in which all tasks run. `settled_at` is when that phase began. The deploy ends
- * when the HTTP responses of its routes are conclusive, or when the wait for them times out. The verdict is a fault,
- * null for none, or `open` if it is too early to tell.
+ * when the HTTP responses of its routes are conclusive, or when the wait for them times out.
  */
 function decideByHttpResponses(
   evidence: ReleaseEvidence,
@@ -130,12 +129,12 @@ function decideByHttpResponses(
   const { now } = evidence;
   const revision = { ...withBaseline, settled_at: withBaseline.settled_at || formatRfc3339(now) };
   const verdict = judgeFirstResponses(evidence, revision);
-  if (verdict === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
+  if (verdict.kind === 'undecided' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
     const hasChanged = withBaseline !== stored || stored.settled_at === '';
     const changes = hasChanged ? [writeRevision('update', revision)] : [];
     return { changes, recheckAt: now + RECHECK_INTERVAL, servicesToQuery: listServicesToQuery(evidence, revision) };
   }
-  const fault = verdict === 'open' ? null : verdict;
+  const fault = verdict.kind === 'faulty' ? verdict.fault : null;
   if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)
     return { changes: endDeploy(evidence, withBaseline, { state: 'failed', message: fault.text, fault }) };
   return { changes: endDeploy(evidence, withBaseline, { ...result, fault }) };

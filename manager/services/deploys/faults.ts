@@ -2,7 +2,7 @@
  * Decides whether a release (a deploy of a stack, stored as a revision) is faulty although all its tasks have started:
  * either its tasks crash, or its HTTP routes return more errors than before the deploy.
  *
- * The nodes report the routes' request and error counts in periodic samples (`answers`). The counts from before the
+ * The nodes report the routes' request and error counts in periodic samples. The counts from before the
  * deploy are the baseline. A revision's `settled_at` is the time at which all its tasks were running. Pure, apart from
  * reading those samples.
  */
@@ -45,7 +45,7 @@ import type { LatestRequestCounts } from './proxies.js';
 import { findStackService, listStackServices } from './stack.js';
 
 export interface ReleaseEvidence extends StoreMoment, ExternalCauses {
-  requestStats?: RouteResponseStats | undefined;
+  requestStats: RouteResponseStats;
   /**
    * The newest counts, which are in no sample yet. The leader queries the proxies for them, for the services of
    * `listServicesToQuery`.
@@ -78,7 +78,7 @@ const RESTART_GRACE_MS = 60_000;
 export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevision): StackRevision | undefined {
   const { requestStats } = evidence;
   const routed = listRoutedServices(evidence, revision);
-  if (!requestStats || routed.length === 0 || revision.answers_before.length > 0) return revision;
+  if (routed.length === 0 || revision.answers_before.length > 0) return revision;
   const createdAt = parseTime(revision.created_at);
   if (requestStats.getCompleteUntil() < createdAt) return undefined;
   // The baseline includes the time of the previous release only if that release was good: its errors must not excuse
@@ -95,28 +95,29 @@ export function withErrorBaseline(evidence: ReleaseEvidence, revision: StackRevi
   return answers_before.length > 0 ? { ...revision, answers_before } : revision;
 }
 
-/**
- * Judges the responses at the end of a deploy. Returns null if there is no fault, and 'open' (undecided) if later
- * samples may still show one. A service's verdict is 'doubtful' if its latest responses are bad, but more are needed to
- * decide.
- */
-export function judgeFirstResponses(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | 'open' | null {
+/** `undecided`: later samples may still show a fault. */
+export type FirstResponsesVerdict = { kind: 'healthy' | 'undecided' } | { kind: 'faulty'; fault: ReleaseFault };
+
+/** Judges the responses at the end of a deploy. */
+export function judgeFirstResponses(evidence: ReleaseEvidence, revision: StackRevision): FirstResponsesVerdict {
   const { requestStats } = evidence;
+  const routed = listRoutedServices(evidence, revision);
   const hasTraffic = ({ id }: Service): boolean =>
-    requestStats?.listPeriods(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
+    requestStats.listPeriods(id).some(({ stable, canary }) => stable.requests + canary.requests > 0);
   // The first requests may not be in a sample yet. Waiting for them is worthwhile only if their errors would cause a
   // rollback.
   const mayRollBack = (service: Service): boolean =>
     revision.rollback_on_failure && findBaseline(evidence, revision, service) !== undefined;
-  if (
-    !requestStats ||
-    !listRoutedServices(evidence, revision).some((service) => hasTraffic(service) || mayRollBack(service))
-  )
-    return null;
-  if (requestStats.getCompleteUntil() < parseTime(revision.settled_at))
-    return isHealthyByLatestCounts(evidence, revision) ? null : 'open';
+  if (!routed.some(hasTraffic) && !routed.some(mayRollBack)) return { kind: 'healthy' };
+
+  const areSamplesBehind = requestStats.getCompleteUntil() < parseTime(revision.settled_at);
+  if (areSamplesBehind) return { kind: isHealthyByLatestCounts(evidence, revision) ? 'healthy' : 'undecided' };
+
   const verdicts = judgeResponses(evidence, revision, ERROR_PERIODS_MIN.inDeploy);
-  return findWorstFault(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);
+  const fault = findWorstFault(evidence, verdicts);
+  if (fault) return { kind: 'faulty', fault };
+  const needsMoreResponses = verdicts.some(({ kind }) => kind === 'doubtful');
+  return { kind: needsMoreResponses ? 'undecided' : 'healthy' };
 }
 
 /**
@@ -140,7 +141,7 @@ export function listServicesToQuery(storeAndTime: StoreMoment, revision: StackRe
  */
 function isHealthyByLatestCounts(evidence: ReleaseEvidence, revision: StackRevision): boolean {
   const { requestStats, latest } = evidence;
-  if (!requestStats || requestStats.getCompleteUntil() < parseTime(revision.created_at)) return false;
+  if (requestStats.getCompleteUntil() < parseTime(revision.created_at)) return false;
   return listRoutedServices(evidence, revision).every((service) => {
     const tally = latest?.get(service.id);
     return tally !== undefined && !shouldWaitForMoreResponses(tally, findBaseline(evidence, revision, service));
@@ -161,7 +162,7 @@ export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision,
   const service = findStackService(view, revision.stack, fault.service);
   if (!service || now < parseTime(fault.at) + FAILURE_FREE_MS) return false;
   if (fault.kind === 'crashes') return !shouldHaveNoTasks(service) && isServiceStable(evidence, service);
-  const periods = requestStats?.listPeriods(service.id).filter(({ at }) => at > now - FAILURE_FREE_MS) ?? [];
+  const periods = requestStats.listPeriods(service.id).filter(({ at }) => at > now - FAILURE_FREE_MS);
   return areResponsesHealthy(periods, findBaseline(evidence, revision, service));
 }
 
@@ -183,7 +184,7 @@ type ServiceVerdict = ReleaseResponseVerdict & { service: string };
 
 function judgeResponses(evidence: ReleaseEvidence, revision: StackRevision, periodsMin: number): ServiceVerdict[] {
   const { view, requestStats, externalCauseAt = -Infinity, serviceMissingAt = -Infinity } = evidence;
-  if (!requestStats || hasExternalCause(view, revision)) return [];
+  if (hasExternalCause(view, revision)) return [];
   const since = Math.max(getLiveSince(revision), externalCauseAt, serviceMissingAt);
   return listRoutedServices(evidence, revision).map((service) => {
     const periods = requestStats.listPeriods(service.id);
@@ -265,24 +266,36 @@ function findWorstFault({ now }: StoreMoment, verdicts: readonly ServiceVerdict[
 }
 
 function findCrashFault(evidence: ReleaseEvidence, revision: StackRevision): ReleaseFault | undefined {
-  const [{ view, now, serviceMissingAt = -Infinity }, { stack, number, ended_at }] = [evidence, revision];
-  const since = Math.max(parseTime(ended_at), serviceMissingAt + RESTART_GRACE_MS);
-  for (const service of listStackServices(view, stack)) {
+  const { view, now } = evidence;
+  for (const service of listStackServices(view, revision.stack)) {
     const { id, spec } = service;
-    const isChanged = findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
+    const isChanged = findLastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === revision.number;
     if (!isChanged || isJob(spec) || shouldHaveNoTasks(service)) continue;
-    const tasks = [...view.tasks.byService(id)].filter((task) => hasCurrentContainerSpec(task, service));
-    const stops = tasks.some(hasCrashed) ? listStopsAfterRelease(evidence, revision, service) : [];
-    const isOwnFailure = (time: Millis): boolean =>
-      time > since && !stops.some((stop) => stop.service.id !== id && isDuringStop(time, stop));
-    for (const slot of groupBy(tasks, getSlotKey).values()) {
-      const failed = slot.filter((task) => hasCrashed(task) && isOwnFailure(parseTime(task.updated_at)));
-      const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
-      if (!last || now >= parseTime(last.updated_at) + FAILURE_FREE_MS) continue;
-      if (!(failed.length > 1 || last.crashes > 0 || isAbandoned(last, slot, now))) continue;
-      const text = `the tasks of service ${spec.name} fail: ${describeTaskFailure(last)}`;
-      return { kind: 'crashes', service: spec.name, text, at: formatRfc3339(now) };
-    }
+    const crashed = findLastingCrash(evidence, revision, service);
+    if (!crashed) continue;
+    const text = `the tasks of service ${spec.name} fail: ${describeTaskFailure(crashed)}`;
+    return { kind: 'crashes', service: spec.name, text, at: formatRfc3339(now) };
+  }
+  return undefined;
+}
+
+/** Returns a task that has crashed recently, in a slot that keeps crashing or has not been restarted. */
+function findLastingCrash(evidence: ReleaseEvidence, revision: StackRevision, service: Service): Task | undefined {
+  const { view, now, serviceMissingAt = -Infinity } = evidence;
+  const since = Math.max(parseTime(revision.ended_at), serviceMissingAt + RESTART_GRACE_MS);
+  const tasks = [...view.tasks.byService(service.id)].filter((task) => hasCurrentContainerSpec(task, service));
+  if (!tasks.some(hasCrashed)) return undefined;
+  const otherStops = listStopsAfterRelease(evidence, revision, service).filter(
+    (stop) => stop.service.id !== service.id,
+  );
+  const isOwnFailure = (time: Millis): boolean => time > since && !otherStops.some((stop) => isDuringStop(time, stop));
+  for (const slot of groupBy(tasks, getSlotKey).values()) {
+    const failed = slot.filter((task) => hasCrashed(task) && isOwnFailure(parseTime(task.updated_at)));
+    const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
+    if (!last) continue;
+    const isRecent = now < parseTime(last.updated_at) + FAILURE_FREE_MS;
+    const isRepeated = failed.length > 1 || last.crashes > 0;
+    if (isRecent && (isRepeated || isAbandoned(last, slot, now))) return last;
   }
   return undefined;
 }

@@ -18,9 +18,8 @@ import { createRollbackRevision } from './rollback.js';
 type History = readonly StackRevision[];
 
 /**
- * Returns the changes to store. `evidence` has the cluster's state and what is known about the release's failures.
- * `history` lists the stack's revisions, oldest first, and must have none in progress. If `again` is set, call this
- * again at that time. Does nothing until the cluster's feature level (version) supports recording faults.
+ * Returns the changes to store, and when to call this again. `history` lists the stack's revisions, oldest first, and
+ * must have none in progress.
  */
 export function watchRelease(
   evidence: ReleaseEvidence,
@@ -31,12 +30,13 @@ export function watchRelease(
   if (!last || getClusterLevel(view) < FAULTS_LEVEL) return { changes: [] };
   // If a user has changed the services since, their failures say nothing about the release.
   const isLive = last.state === 'succeeded' && findUserInterference(view, last) === undefined;
-  if (!isLive || !(last.fault || now < getWatchEnd(last))) return { changes: clearFormerLogins(history) };
+  if (!isLive) return { changes: clearFormerLogins(history) };
   if (last.fault) {
     const isRecovered = hasRecovered(evidence, last, last.fault);
     const changes = isRecovered ? [writeRevision('update', { ...last, fault: null })] : clearFormerLogins(history);
     return { changes, recheckAt: now + SAMPLE_INTERVAL };
   }
+  if (now >= getWatchEnd(last)) return { changes: clearFormerLogins(history) };
   const fault = findLaterFault(evidence, last);
   if (!fault) return { changes: clearFormerLogins(history.slice(0, -1)), recheckAt: now + SAMPLE_INTERVAL };
   const faultWrite = writeRevision('update', { ...last, fault, former_logins: {} });
