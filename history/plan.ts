@@ -5,7 +5,7 @@ import { FAULT_TYPES, type Fault, type Topology } from './backend.js';
 import { COMMANDS } from './operator/commands.js';
 import type { OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
-import { drawNamingTraits, drawProject } from './project/project.js';
+import { drawBackupMethod, drawNamingTraits, drawProject } from './project/project.js';
 
 /**
  * The operator draws a command when its turn has come, since that depends on what earlier commands have done. Each step
@@ -39,6 +39,8 @@ export interface PlanOptions {
 }
 
 const COMMAND_STEPS = 8;
+/** Tests rely on the plans of lower seeds. */
+const FIRST_FREEZING_SEED = 10_000;
 /** Some faults end before a node counts as down, and some after. */
 const DURATIONS = [2, 10, 25, 50, 50].map((seconds) => seconds * SECOND);
 
@@ -89,11 +91,13 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
     steps.splice(dice.int(steps.length + 1), 0, step);
   }
   const numbered = steps.map((step, index) => ({ ...step, number: index + 1 }));
+  // The traits have their own dice, so that they change no other draw of a seed.
+  const traitDice = new Dice(~seed >>> 0);
+  const named = drawNamingTraits(traitDice, project, edits.includes('renameService'));
   return {
     seed,
     topology,
-    // These have their own dice, so that they change no other draw of a seed.
-    project: drawNamingTraits(new Dice(~seed >>> 0), project, edits.includes('renameService')),
+    project: seed < FIRST_FREEZING_SEED ? named : drawBackupMethod(traitDice, named),
     edits,
     weights: Object.fromEntries(weights),
     steps: numbered.filter(({ number }) => kept?.includes(number) ?? true),

@@ -76,6 +76,8 @@ export interface Project {
   readonly services: readonly Service[];
   /** Where the file has `x-backup`. */
   readonly backup: 'none' | 'stack' | 'volumes';
+  /** If set, its backups have the method `freeze` in place of `stop`. */
+  readonly freezes?: 'on request' | 'every minute';
 }
 
 export const POSTGRES_TARGET = '/var/lib/postgresql/data';
@@ -191,6 +193,15 @@ export function drawProject(dice: Dice, topology: Topology): Project {
   const sites = [...drawn].flatMap((drawSite) => drawSite(dice, topology));
   const others = listAdditions(dice, sites).filter(() => dice.chance(150));
   return { services: [...sites, ...others.flat()], backup: dice.pick(['none', 'stack', 'stack', 'volumes'] as const) };
+}
+
+export function drawBackupMethod(dice: Dice, project: Project): Project {
+  const types: readonly StorageType[] = ['volume', 'fixed volume', 'project folder'];
+  const hasFiles = project.services.some(
+    ({ storage, hasStandby }) => storage && types.includes(storage.type) && !hasStandby,
+  );
+  if (project.backup === 'none' || !hasFiles || !dice.chance(500)) return project;
+  return { ...project, freezes: dice.pick(['on request', 'every minute'] as const) };
 }
 
 /** A renamed service gets another host name, as under Compose. So `mayRename` rules out a program that needs it. */

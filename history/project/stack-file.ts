@@ -12,8 +12,10 @@ export const LINK = 'current';
 const APP_PORT = 8080;
 const APP_CHECK = `wget -qO /dev/null http://127.0.0.1:${APP_PORT}/health`;
 const SITE_KEYS = ['notes', 'blog', 'board'];
-/** No run meets a scheduled backup. */
+/** No run meets a backup with this schedule. */
 const LEAP_DAY = '0 3 29 2 *';
+
+const getSchedule = ({ freezes }: Project): string => (freezes === 'every minute' ? '* * * * *' : LEAP_DAY);
 
 export interface RenderOptions extends Pick<Backend, 'images' | 'hasNfs'> {
   readonly stack: string;
@@ -60,9 +62,10 @@ function renderStorage(owner: Service, project: Project, options: RenderOptions)
   const parent = options.usesLinks ? LINK : 'data';
   const path = `${findFolder(storage)?.root ?? ''}/${parent}/${name}`;
   const bind = { source: key, volume: { driver_opts: { type: 'none', o: 'bind', device: path } } };
-  const method = owner.hasStandby ? 'postgres' : 'stop';
+  const method = owner.hasStandby ? 'postgres' : project.freezes ? 'freeze' : 'stop';
+  const schedule = method === 'freeze' ? getSchedule(project) : LEAP_DAY;
   const local = {
-    ...(project.backup === 'volumes' && { 'x-backup': { to: BACKUP_TARGET, method, schedule: LEAP_DAY } }),
+    ...(project.backup === 'volumes' && { 'x-backup': { to: BACKUP_TARGET, method, schedule } }),
     ...(owner.hasStandby && { 'x-standby': true }),
     ...(owner.program === 'redis' && { 'x-on-loss': 'empty' }),
   };
@@ -186,6 +189,7 @@ export function renderStackFile(project: Project, options: RenderOptions): strin
     };
   };
   const services = Object.fromEntries(project.services.map((service) => [service.name, renderService(service)]));
-  const backup = project.backup === 'stack' ? { to: BACKUP_TARGET, schedule: LEAP_DAY } : undefined;
+  const method = project.freezes && 'freeze';
+  const backup = project.backup === 'stack' ? { to: BACKUP_TARGET, method, schedule: getSchedule(project) } : undefined;
   return JSON.stringify({ 'x-backup': backup, services, volumes }, undefined, 2);
 }

@@ -7,6 +7,7 @@ import { isWithin } from '../../../model/host-paths/binds.js';
 import { openDirectory } from '../host/directories.js';
 import type { Content } from '../host/disk.js';
 import { listMounts } from '../host/engine.js';
+import type { Freezer } from '../host/freezer.js';
 import { dataOf } from '../postgres/programs.js';
 import type { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
@@ -28,21 +29,37 @@ function answer(request: SiteRequest, numbers: bigint, server?: RunningContainer
 export class App {
   readonly #routing: Routing;
   readonly #servers: Servers;
+  readonly #freezer: Freezer;
   readonly #around: Surroundings;
 
-  constructor(routing: Routing, servers: Servers, around: Surroundings) {
+  constructor(routing: Routing, { servers, freezer }: { servers: Servers; freezer: Freezer }, around: Surroundings) {
     this.#routing = routing;
     this.#servers = servers;
+    this.#freezer = freezer;
     this.#around = around;
   }
 
   handle(app: RunningContainer, request: SiteRequest): SiteResponse | Promise<SiteResponse> {
+    if (this.#isFrozen(app)) return this.#handleAfterThaw(app, request);
     const { DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS } = app.run.env;
     if (DEFECT === 'errors') return fail('this release answers with errors');
     if (API_HOST && !this.#routing.resolve(app, API_HOST)) return fail(`cannot connect to ${API_HOST}`);
     if (DATABASE_HOST) return this.#queryDatabase(app, DATABASE_HOST, request);
     if (STORE_HOSTS) return this.#queryStore(app, STORE_HOSTS.split(','), request);
     return answer(request, this.#useFiles(app, request).writes, app);
+  }
+
+  /** Whether the app or a server that it needs is frozen. */
+  #isFrozen(app: RunningContainer): boolean {
+    const { DATABASE_HOST, STORE_HOSTS } = app.run.env;
+    const names = (DATABASE_HOST ?? STORE_HOSTS)?.split(',') ?? [];
+    const needed = this.#freezer.isActive ? names.flatMap((name) => this.#routing.resolve(app, name) ?? []) : [];
+    return [app, ...needed].some(({ container }) => this.#freezer.isFrozen(container));
+  }
+
+  async #handleAfterThaw(app: RunningContainer, request: SiteRequest): Promise<SiteResponse> {
+    await sleep(this.#around.clock, POLL);
+    return app.run.end === undefined ? this.handle(app, request) : fail('the connection has ended');
   }
 
   #useFiles({ host, container, run }: RunningContainer, request: SiteRequest): Content {

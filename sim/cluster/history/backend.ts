@@ -67,7 +67,7 @@ class SimulatedBackend implements History.Backend {
     this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
     this.#containers = new Containers(around, (client, name) => this.#routing.resolve(client, name) !== undefined);
     this.#routing = new Routing(this.cluster, this.#containers, around);
-    this.#app = new App(this.#routing, this.calls.servers, around);
+    this.#app = new App(this.#routing, this.calls, around);
     this.#faults = new HostFaults(this.cluster, this.#containers);
     this.#membership = new Membership(this.cluster, around);
     this.#terminal = new Terminal(this.cluster, { ...around, trace: ignore });

@@ -8,6 +8,7 @@ import { recover } from '../postgres/recovery.js';
 import { programIn } from '../postgres/scripts.js';
 import type { Servers } from '../postgres/servers.js';
 import { contentOf } from './disk.js';
+import type { Freezer } from './freezer.js';
 import { checkAtRest, sourceOn, type CallContext, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import { BYTES, type Payload, type Vault } from './vault.js';
@@ -23,9 +24,10 @@ interface Parts {
   vault: Vault;
   archive: Archive;
   servers: Servers;
+  freezer: Freezer;
 }
 
-export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
+export const backupCalls = ({ clock, vault, archive, servers, freezer }: Parts) =>
   ({
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({ repositories: vault.repositories() }),
@@ -33,7 +35,7 @@ export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
     'backup-clock': () => ({ time: formatRfc3339(clock.now()) }),
     'backup-store': async (request, host, context) => {
       const began = clock.now();
-      const snapshot = vault.store(request, await read(servers, request, host, context), began);
+      const snapshot = vault.store(request, await read({ servers, freezer }, request, host, context), began);
       return { snapshot, bytes: BYTES, addedBytes: BYTES, warnings: [] };
     },
     'backup-confirm': ({ snapshot, suspect = false }) => ({ backup: vault.confirm(snapshot, suspect), warnings: [] }),
@@ -64,7 +66,7 @@ export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
   }) satisfies Partial<Handlers>;
 
 async function read(
-  servers: Servers,
+  { servers, freezer }: Pick<Parts, 'servers' | 'freezer'>,
   { source, onCue }: NodeCallRequest<'backup-store'>,
   host: Host,
   context: CallContext,
@@ -73,7 +75,8 @@ async function read(
   if (source.kind === 'files') {
     if (onCue) await context.download?.(CUE).then(() => uploadOf(context));
     if (source.atRest) checkAtRest(host, source.volume);
-    const content = contentOf(sourceOn(host, source.volume, source.mark));
+    const present = contentOf(sourceOn(host, source.volume, source.mark));
+    const content = source.frozenCopy ? freezer.read(host, source.volume, source.frozenCopy) : present;
     if (onCue) await context.download?.(CUE);
     return { content };
   }

@@ -15,6 +15,7 @@ import type { Surroundings } from '../surroundings.js';
 import { backupCalls } from './backup-calls.js';
 import { contentOf, findingOf, type Content, type Staged } from './disk.js';
 import { folderCalls } from './folder-calls.js';
+import { Freezer } from './freezer.js';
 import { checkAtRest, inUse, sourceOn, type CallContext, type DiskObserver, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import type { Machine } from './machine.js';
@@ -32,14 +33,11 @@ function refuseDeletion(): never {
   throw swarmError('USAGE', { why: 'a simulated target keeps its backups' });
 }
 
-function refuseFreeze(): never {
-  throw swarmError('FREEZE_UNSUPPORTED', { name: 'of a simulated node', why: 'it has no freezer' });
-}
-
 export class NodeCalls {
   readonly servers: Servers;
   readonly vault: Vault;
   readonly archive: Archive;
+  readonly freezer: Freezer;
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   readonly #handlers: Handlers;
@@ -52,10 +50,11 @@ export class NodeCalls {
     const servers = (this.servers = new Servers(cluster, around));
     const vault = (this.vault = new Vault(clock));
     const archive = (this.archive = new Archive(clock));
+    const freezer = (this.freezer = new Freezer(around));
     this.#handlers = {
       ...volumeCalls(around, observer),
       ...transferCalls([]),
-      ...backupCalls({ clock, vault, archive, servers }),
+      ...backupCalls({ clock, vault, archive, servers, freezer }),
       ...archive.calls,
       ...promotionCalls(servers, observer),
       'archive-command': (request, host) => runScript(servers, host, request),
@@ -67,9 +66,7 @@ export class NodeCalls {
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
       ...routeCalls,
-      'freeze-refresh': refuseFreeze,
-      'freeze-copy': refuseFreeze,
-      'freeze-clean': () => ({}),
+      ...freezer.calls,
     };
   }
 
