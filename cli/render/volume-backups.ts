@@ -78,6 +78,7 @@ function describeBackupState({ operation, in_use, policy, backup_status: status 
   if (operation) return `${operation.kind} runs`;
   if (!in_use) return 'unused';
   if (!policy.backup) return 'off';
+  if (status.given_up !== '') return 'round given up';
   return status.last_good_at === '' ? 'none yet' : 'ok';
 }
 

@@ -4,7 +4,9 @@
  * another copy becomes the true one, or its data is replaced. A backup is `suspect` if it was empty or had shrunk.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatDuration } from '../../lib/units.js';
 import { listVolumeBackupProblems } from '../../model/volume/backup-health.js';
+import { getLastFreeze } from '../../model/volume/methods/freeze.js';
 import { getOperationName } from '../../model/volume/operation-text.js';
 import type { NodeNameLookup } from '../../model/volume/refs.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
@@ -34,6 +36,7 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
     ` ${formatNode(node_id)}:	${state} since ${since}${name && `, set aside as ${name}`}`;
   const formatSection = (title: string, lines: string[]): string[] => (lines.length > 0 ? [`${title}:`, ...lines] : []);
   const dailyUpload = computeDailyUpload(backup);
+  const lastFreeze = getLastFreeze(volume);
   return joinLines([
     '',
     `ID:		${id}`,
@@ -49,10 +52,12 @@ export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: M
         ? [` Last Good:	${formatTimeAgo(backup.last_good_at, now)}, ${formatDockerBytes(backup.last_bytes)}`]
         : []),
       ...(dailyUpload === undefined ? [] : [` Upload:	${formatDockerBytes(dailyUpload)} a day`]),
+      ...(lastFreeze > 0 ? [` Last Freeze:	${formatDuration(lastFreeze)}`] : []),
       ...(backup.suspect
         ? [` Suspect:	${formatTimeAgo(backup.suspect.began_at, now)}, only ${formatDockerBytes(backup.suspect.bytes)}`]
         : []),
       ...(backup.failure ? [` Failure:	${backup.failure}`] : []),
+      ...(backup.given_up ? [` Given Up:	${backup.given_up}`] : []),
       ...(backup.checked_at
         ? [` Checked:	${formatTimeAgo(backup.checked_at, now)}: ${backup.damage || 'no damage'}`]
         : []),

@@ -16,7 +16,7 @@ export const freezeErrors = {
     'DEADLINE_EXCEEDED',
   ),
   FREEZE_MEMBER_OVERTIME: defineError(
-    'cannot copy the files within {limit}, and a longer freeze would start an election in {group}. Use the method "dump"',
+    'cannot copy within {limit}, and a longer freeze risks an election in {group}. Use the method "dump"',
     'DEADLINE_EXCEEDED',
   ),
   FREEZE_DISTURBED: defineError('the private copy of {name} is inconsistent: {why}', 'ABORTED'),

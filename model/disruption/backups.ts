@@ -49,14 +49,14 @@ export function findStoppingBackup(
   return backups.find(({ stopsAll }) => stopsAll) ?? backups[0];
 }
 
-/** The methods that need no stop. `same_dump` is one dump for all replicas. */
-export type BackupRemedy = 'dump' | 'same_dump' | 'live';
+/** The methods that need no stop. `same_dump` is one dump for all replicas. The advice offers `freeze` beside the others. */
+export type BackupRemedy = 'freeze' | 'dump' | 'same_dump' | 'live';
 
 /**
- * Returns undefined for the state of an unknown program, or of a cache: it may have no dump command, and `live` would
+ * Only `freeze` suits the state of an unknown program, or of a cache: it may have no dump command, and `live` would
  * damage an embedded database.
  */
-export function findBackupRemedy(spec: ServiceSpec, volume: string): BackupRemedy | undefined {
+export function findBackupRemedy(spec: ServiceSpec, volume: string): BackupRemedy {
   if (looksClustered(spec)) return 'same_dump';
   const { image, command, args, env, mounts } = spec.task_template.container_spec;
   const named = mounts.filter(({ source }) => source === volume);
@@ -65,7 +65,7 @@ export function findBackupRemedy(spec: ServiceSpec, volume: string): BackupRemed
   const server = recognizeServer({ image, env, words: [...command, ...args] });
   const hasServerData = (target: string): boolean =>
     server?.dataPaths.some((path) => isWithin(path, target) || isWithin(target, path)) ?? false;
-  if (targets.some(hasServerData)) return server?.kind.mayBeCache ? undefined : 'dump';
+  if (targets.some(hasServerData)) return server?.kind.mayBeCache ? 'freeze' : 'dump';
   if (targets.some(isDatabasePath)) return 'dump';
-  return targets.some(isStatePath) ? undefined : 'live';
+  return targets.some(isStatePath) ? 'freeze' : 'live';
 }

@@ -73,6 +73,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
 };
 
 const START_FIRST = 'the update order start-first';
+const FREEZE_ADVICE = 'The method freeze needs no stop, for about 1 GB of changing files that survive a power loss';
 const TAKE_DEFAULTS = '"swarm update --defaults latest"';
 
 /**
@@ -92,8 +93,9 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   more_members: () => 'To avoid that, run at least three members',
   quorum: () => 'To stop the servers of its replica set in turn, give them the same x-quorum',
   no_deadline: () => 'Without --deadline, it keeps running',
-  live: () => 'If it has only plain files and no database, the method live needs no stop',
-  dump: () => 'The method dump, with the commands dump and load, needs no stop',
+  freeze: () => FREEZE_ADVICE,
+  live: () => `${FREEZE_ADVICE}. For more, if it has only plain files and no database, use live`,
+  dump: () => `${FREEZE_ADVICE}. Otherwise use dump, with the commands dump and load`,
   same_dump: () => 'The method dump with "same_dump: true" needs no stop',
 };
 

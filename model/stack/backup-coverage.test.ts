@@ -20,7 +20,7 @@ const spec = (mounts: MountInput[], more: ServiceSpecInput = {}) =>
     ...more,
   });
 const told = (...input: Parameters<typeof listStackData>) =>
-  listStackData(...input).map(({ name, method, obstacle }) => `${name}: ${method ?? obstacle ?? 'none'}`);
+  listStackData(...input).map(({ name, policy, obstacle }) => `${name}: ${policy?.method ?? obstacle ?? 'none'}`);
 
 test('the key covers local volumes, and what it cannot cover has a reason', () => {
   const mounts = [

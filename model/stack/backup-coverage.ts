@@ -5,22 +5,24 @@
  */
 import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
+import type { BackupPolicy, Mount, ServiceSpec, Volume } from '../../proto/types.js';
 import { classifyStorage, findHostFolder } from '../directories/storage.js';
 import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { isCacheVolume } from '../volume/anonymous.js';
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
-import { ADD_STACK_BACKUP_ADVICE, getInheritedMethod, isCoveredByStackBackup } from './backup.js';
+import { ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, isCoveredByStackBackup } from './backup.js';
 
 /** A volume or folder that a stack writes to. */
 export interface StackDataLocation {
   stack: string;
   /** The name of a volume, or the path of a folder. */
   name: string;
+  /** The source of its mounts. */
+  source: string;
   /** Undefined if the data is not backed up. */
-  method?: string | undefined;
+  policy?: BackupPolicy | undefined;
   /** Why `x-backup` cannot cover the data. */
   obstacle?: 'host folder' | 'bind volume' | 'volume driver' | 'named by node or task';
 }
@@ -37,15 +39,15 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
       .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
       .map((mount) => ({ spec, mount })),
   );
-  const methods = new Map([
+  const policies = new Map([
     ...dataMounts.flatMap(({ spec, mount: { source } }) =>
       spec.stack_backup && isCoveredByStackBackup(spec, source)
-        ? [[source, getInheritedMethod(spec.stack_backup)] as const]
+        ? [[source, buildInheritedPolicy(spec.stack_backup, spec.name)] as const]
         : [],
     ),
     ...specs
       .flatMap((spec) => spec.volumes)
-      .flatMap(({ source, backup }) => (backup ? [[source, backup.method] as const] : [])),
+      .flatMap(({ source, backup }) => (backup ? [[source, backup] as const] : [])),
   ]);
   const locations = dataMounts.flatMap(({ spec, mount }): StackDataLocation[] => {
     const { labels, task_template: task, stack_backup } = spec;
@@ -54,10 +56,10 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
     if (stack === undefined || COPY_LABEL in labels || stack_backup?.excluded.includes(source)) return [];
     if (isReproducibleVolume({ spec: task }, spec, source) && !volumeRecords.has(source)) return [];
     const obstacle = findBackupObstacle(spec, mount, volumeRecords.get(source));
-    const method = obstacle ? undefined : methods.get(source);
-    if (method === undefined && isCacheVolume(spec, target)) return [];
+    const policy = obstacle ? undefined : policies.get(source);
+    if (policy === undefined && isCacheVolume(spec, target)) return [];
     const name = task.container_spec.project_mounts.find(({ volume }) => volume === source)?.path ?? source;
-    return [{ stack, name, method, ...(obstacle && { obstacle }) }];
+    return [{ stack, name, source, policy, ...(obstacle && { obstacle }) }];
   });
   const distinct = new Map(locations.map((data) => [`${data.stack} ${data.name}`, data]));
   return [...distinct].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, data]) => data);
@@ -97,7 +99,7 @@ const MAX_STACKS_SHOWN = 3;
 
 /** Returns a note about the data that is not backed up, if there is any. `maxNames` limits the names for each stack. */
 export function describeMissingBackups(all: readonly StackDataLocation[], maxNames?: number): string[] {
-  const unprotected = all.filter(({ method }) => method === undefined);
+  const unprotected = all.filter(({ policy }) => policy === undefined);
   if (unprotected.length === 0) return [];
   const formatLocation = ({ name, obstacle }: StackDataLocation): string => (obstacle ? `${name} (${obstacle})` : name);
   const stacks = [...groupBy(unprotected, ({ stack }) => stack)].map(

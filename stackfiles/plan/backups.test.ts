@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeService } from '../../proto/objects.js';
-import type { Service } from '../../proto/types.js';
+import { makeService, makeVolume } from '../../proto/objects.js';
+import type { Service, Volume } from '../../proto/types.js';
 import { convertProject } from '../convert/convert.js';
 import { loadFiles } from '../testing/files.js';
 import { describeBackupCoverage } from './backups.js';
@@ -14,7 +14,7 @@ services:
   web: {image: b, volumes: ["files:/f", "/srv/media:/m"]}
 volumes: {db: {}, files: {}}`;
 
-function planned(top: string, services: Service[] = [], stack = STACK) {
+function planned(top: string, services: Service[] = [], stack = STACK, volumes: Volume[] = []) {
   const wanted = convertProject(loadFiles({ 'a.yml': top + stack }).project, 'shop');
   const none = { networks: [], secrets: [], configs: [], tasks: [] };
   const input: PlanInput = {
@@ -28,7 +28,7 @@ function planned(top: string, services: Service[] = [], stack = STACK) {
   };
   const made = computePlan(input);
   return {
-    text: renderPlan(made, { services: new Map(), ...describeBackupCoverage(made, services, []) }),
+    text: renderPlan(made, { services: new Map(), ...describeBackupCoverage(made, services, volumes) }),
     services: made.operations.flatMap((one) =>
       one.kind === 'service' && one.spec ? makeService({ id: one.name, spec: one.spec }) : [],
     ),
@@ -54,6 +54,17 @@ test('a plan says once what the key covers and how it changes, and warns of the 
   const { text } = planned('x-backup: {to: vault, max_pause: 5s}', first.services);
   assert.equal(text.match(/x-backup\.max_pause: .*5s/g)?.length, 1, text);
   assert.match(text, /^~ service shop_web \(x-backup\)\n {4}restarts no task$/m);
+});
+
+test('the plan names the disk space and the pause of the method freeze, with figures once they are measured', () => {
+  const top = 'x-backup: {to: vault, method: freeze}';
+  assert.match(
+    planned(top).text,
+    /^Note: for the backups of shop_files, .* the data's size again on disk, .* for at most 2s$/m,
+  );
+  const volume = makeVolume({ name: 'shop_files', backup_status: { last_bytes: 2e8, last_freeze: 3e8 } });
+  assert.match(planned(top, [], STACK, [volume]).text, /takes 190\.7MiB on disk, .* for about 300ms, and at most 2s$/m);
+  assert.doesNotMatch(planned('x-backup: {to: vault}').text, /private copy/);
 });
 
 test('the plan says once what x-standby changes and costs', () => {

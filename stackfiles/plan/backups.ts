@@ -1,6 +1,9 @@
 /** Describes, for the plan of a deploy, which of the stack's data is backed up and which is not. Pure. */
+import { millisToNanos } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
-import { listStackData, describeMissingBackups } from '../../model/stack/backup-coverage.js';
+import { listStackData, describeMissingBackups, type StackDataLocation } from '../../model/stack/backup-coverage.js';
+import { describeFreezeForecast, getSharedMaxFreeze } from '../../model/volume/methods/freeze.js';
+import { getBackupMethod } from '../../model/volume/methods/table.js';
 import type { Service, Volume } from '../../proto/types.js';
 import type { DeployPlan } from './operations.js';
 
@@ -24,18 +27,33 @@ export function describeBackupCoverage(
   /** `Infinity` is the maximum number of names to list. */
   const missingBackupLines = describeMissingBackups(data, Infinity);
   const policy = plannedSpecs[0]?.stack_backup;
-  if (!policy) return { notes: missingBackupLines, warnings: [] };
-  /**
-   * A backup method is the way in which a volume is backed up, such as stopping its tasks or dumping its database. An
-   * item without a method has no backup.
-   */
-  const coveredByMethod = [...groupBy(data, ({ method }) => method)].flatMap(([method, items]) =>
+  const freezeNotes = describeFreezes(data, volumes);
+  if (!policy) return { notes: [...freezeNotes, ...missingBackupLines], warnings: [] };
+  const coveredByMethod = [...groupBy(data, (item) => item.policy?.method)].flatMap(([method, items]) =>
     method === undefined ? [] : `${items.map(({ name }) => name).join(', ')} by the method ${method}`,
   );
   /** "Project files" are the local files that a deploy has uploaded for bind mounts. */
   const coverage = [...coveredByMethod, 'services, secrets, configs, project files and built images'].join('; ');
   return {
-    notes: [`backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`],
+    notes: [`backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`, ...freezeNotes],
     warnings: missingBackupLines,
   };
+}
+
+/** Says what the method `freeze` costs, with the figures of the last backups if all of the data has one. */
+function describeFreezes(data: readonly StackDataLocation[], volumes: readonly Volume[]): string[] {
+  const frozen = data.filter(({ policy }) => getBackupMethod(policy ?? {}).freezesTasks);
+  if (frozen.length === 0) return [];
+  const records = volumes.filter(({ name }) => frozen.some(({ source }) => source === name));
+  // The size of a dump says little about that of the files.
+  const measured = records.filter(
+    ({ policy, backup_status }) => backup_status.last_bytes > 0 && !getBackupMethod(policy.backup ?? {}).runsInTask,
+  );
+  const isSizeKnown = frozen.every(({ source }) => measured.some(({ name }) => name === source));
+  const forecast = {
+    copy_bytes: isSizeKnown ? measured.reduce((sum, { backup_status }) => sum + backup_status.last_bytes, 0) : 0,
+    expected_pause: Math.max(0, ...records.map(({ backup_status }) => backup_status.last_freeze)),
+    max_pause: millisToNanos(getSharedMaxFreeze(frozen.flatMap(({ policy }) => policy ?? []))),
+  };
+  return [`for the backups of ${frozen.map(({ name }) => name).join(', ')}, ${describeFreezeForecast(forecast)}`];
 }

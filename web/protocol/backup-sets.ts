@@ -14,6 +14,10 @@ import type { DataOperationSummary } from './volumes.js';
 export interface ProtectedStack {
   name: string;
   policy: { target: string; schedule: string; nextAt: string; keep: string; testSchedule: string; excluded: string[] };
+  /** That of the volumes without their own. */
+  method: string;
+  /** Why the last round of the method `freeze` was given up, or "". */
+  givenUp: string;
   lastGood: { id: string; time: string; bytes: number } | null;
   /** The bytes that the backups of its volumes upload in a day. Null until that has been measured. */
   dailyUpload: number | null;

@@ -74,6 +74,10 @@ export interface VolumeDetail extends VolumeSummary {
   lastBackupBytes: number;
   /** In bytes. Null until it has been measured. */
   dailyUpload: number | null;
+  /** In milliseconds. 0 unless the method `freeze` has measured it. */
+  lastFreeze: number;
+  /** Why the last round of that method was given up, or "". */
+  givenUp: string;
   /** Set if the last backup is too small to count as good. */
   suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;

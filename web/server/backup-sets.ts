@@ -10,7 +10,7 @@ import { compareNaturally } from '../../lib/human.js';
 import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { listStackBackupProblems } from '../../model/stack/backup-health.js';
 import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
-import { getBackupSetRetention, findStackBackupPolicy } from '../../model/stack/backup.js';
+import { getBackupSetRetention, getInheritedMethod, findStackBackupPolicy } from '../../model/stack/backup.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
 import type { Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
@@ -97,6 +97,8 @@ function toProtectedStack(
       testSchedule: policy.test_schedule,
       excluded: [...new Set(services.flatMap(({ spec }) => spec.stack_backup?.excluded ?? []))],
     },
+    method: getInheritedMethod(policy),
+    givenUp: status.given_up,
     lastGood:
       status.last_good_at === ''
         ? null

@@ -4,7 +4,7 @@
  * a live query is repeated at the given intervals.
  */
 import * as v from 'valibot';
-import { formatRfc3339 } from '../../lib/clock.js';
+import { formatRfc3339, nanosToMillis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
 import { getNodeName } from '../../model/node/name.js';
@@ -12,6 +12,7 @@ import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { formatTaskName } from '../../model/task/name.js';
 import { isTerminal, isDesiredToRun } from '../../model/task/state.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../model/volume/binding.js';
+import { getLastFreeze } from '../../model/volume/methods/freeze.js';
 import { formatExactVolumeRef } from '../../model/volume/names.js';
 import {
   describeOperationProgress,
@@ -197,6 +198,8 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
     },
     lastBackupBytes: status.last_bytes,
     dailyUpload: computeDailyUpload(status) ?? null,
+    lastFreeze: nanosToMillis(getLastFreeze(volume)),
+    givenUp: status.given_up,
     suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },
     checkedAt: status.checked_at,
     testedAt: status.tested_at,

@@ -21,7 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 Stores a backup set: all volumes as of one moment, with the services, secrets, configs, project files and built images.
-The stack file needs x-backup at its top. Tasks that use volumes stop for some seconds, except those of PostgreSQL.
+The stack file needs x-backup at its top. By default, tasks with volumes stop for some seconds, except PostgreSQL's.
 If a volume has shrunk to less than a quarter, the set is stored as suspect. The exit code is then 1.
 
 Example:

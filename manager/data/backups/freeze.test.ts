@@ -121,7 +121,7 @@ test('freeze: a member of a quorum group gets a shorter limit, and other advice'
   const world = await open({ max_freeze: 5e9 });
   await updateService(world, { quorum: { group: 'etcd' } });
   exceedLimit(world);
-  assert.match(await world.backUp(), /^failed: .* within 750ms, .* election in etcd\. Use the method "dump"$/);
+  assert.match(await world.backUp(), /^failed: cannot copy within 750ms, .* election in etcd\. Use the method "dump"$/);
   assert.equal(world.nodes.requests('freeze-copy')[0]?.maxFreeze, 750);
 });
 

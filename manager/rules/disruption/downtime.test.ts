@@ -315,7 +315,7 @@ test('downtime of backups: it is named when the key is added or changed', async 
   const cluster = await deploy({});
   assert.match(
     forecastChange(cluster, { app: nightly }),
-    /^Downtime: app is down during each backup \(0 3 \* \* \*\): .*volume data.*the method live needs no stop$/,
+    /^Downtime: app is down during each backup \(0 3 \* \* \*\): .*volume data.*The method freeze needs no stop.* use live$/,
   );
   await cluster.deploy('app', nightly);
   assert.equal(forecastChange(cluster, { app: { ...nightly, labels: { a: 'b' } } }), '');
@@ -338,7 +338,7 @@ test('downtime of backups: a set stops all members together, and their own polic
 });
 
 test('downtime of backups: dump is advised for a database, and live only where no state is likely', () => {
-  const advise = (image: string, target: string): string | undefined => {
+  const advise = (image: string, target: string): string => {
     const container_spec = { image, mounts: [{ type: 'volume' as const, source: 'data', target }] };
     return findBackupRemedy(specOf('app', { task_template: { container_spec } }), 'data');
   };
@@ -346,8 +346,8 @@ test('downtime of backups: dump is advised for a database, and live only where n
   assert.equal(advise('mariadb:11', '/var/lib/mysql'), 'dump');
   assert.equal(advise('mariadb:11', '/exports'), 'live');
   assert.equal(advise('own/db', '/var/lib/postgresql/data'), 'dump');
-  assert.equal(advise('gitea/gitea', '/data'), undefined);
-  assert.equal(advise('redis', '/data'), undefined);
+  assert.equal(advise('gitea/gitea', '/data'), 'freeze');
+  assert.equal(advise('redis', '/data'), 'freeze');
 });
 
 test('downtime: an older manager names no sites', async () => {

@@ -2,12 +2,12 @@
  * The backup method `freeze`. The node keeps a private copy of the volume, and freezes the writers only to copy their
  * latest changes. The backup is crash-consistent: it has what a power loss at that moment would have left.
  */
-import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
 import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { formatDuration, formatMillis } from '../../../lib/units.js';
 import type { FreezeForecast } from '../../../proto/gen/swarm/v1/FreezeForecast.js';
-import type { BackupPolicy } from '../../../proto/types.js';
+import type { BackupPolicy, Volume } from '../../../proto/types.js';
 import type { BackupMethod } from './method.js';
 
 type FreezeSettings = Pick<BackupPolicy, 'max_freeze'>;
@@ -28,16 +28,18 @@ export function findFreezeProblem({ method, max_freeze, before, after }: BackupP
   return `"max_freeze" must be between ${formatMillis(min)} and ${formatMillis(max)}. For a longer pause, use the method "stop"`;
 }
 
+/** Returns 0 if none has been measured, or the volume has another method by now. */
+export const getLastFreeze = ({ policy, backup_status }: Volume): Nanos =>
+  policy.backup?.method === 'freeze' ? backup_status.last_freeze : 0;
+
 export function describeFreezeForecast({ copy_bytes, expected_pause, max_pause }: FreezeForecast): string {
-  const space = copy_bytes > 0 ? formatDockerBytes(copy_bytes) : "the volume's size again";
+  const space = copy_bytes > 0 ? formatDockerBytes(copy_bytes) : "the data's size again";
   const expected = expected_pause > 0 ? `about ${formatDuration(expected_pause)}, and ` : '';
-  return `backups need ${space} on disk for a private copy, and freeze the writers for ${expected}at most ${formatDuration(max_pause)}`;
+  return `a private copy takes ${space} on disk, and the writers are frozen for ${expected}at most ${formatDuration(max_pause)}`;
 }
 
 export const freezeMethod: BackupMethod = {
   summary: 'freezes the tasks for a moment, and suits data that survives a power loss',
   options: ['max_freeze'],
   freezesTasks: true,
-  describeEffects: (policy) =>
-    describeFreezeForecast({ copy_bytes: 0, expected_pause: 0, max_pause: millisToNanos(getMaxFreeze(policy)) }),
 };

@@ -55,7 +55,8 @@ const BackupActions = ({ name: stack, suspectAt }: ProtectedStack) => (
 /**
  * `policy.target` names the storage for the backups. A restore test restores a backup as a temporary copy of the stack.
  */
-function BackupPolicyDetails({ policy, lastGood, dailyUpload, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
+function BackupPolicyDetails(stack: ProtectedStack) {
+  const { policy, method, givenUp, lastGood, dailyUpload, suspectAt, testedAt, hasFailedTest } = stack;
   const lastGoodBackupSet = lastGood && (
     <>
       <RelativeTime time={lastGood.time} />, {formatSize(lastGood.bytes)}, <code>{lastGood.id}</code>
@@ -69,6 +70,8 @@ function BackupPolicyDetails({ policy, lastGood, dailyUpload, suspectAt, testedA
         ['Next', policy.nextAt && <RelativeTime time={policy.nextAt} />],
         ['Schedule', policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
         ['Target', policy.target],
+        ['Method', method],
+        ['Given up', givenUp],
         ['Upload', dailyUpload !== null && `${formatSize(dailyUpload)} a day`],
         ['Retention', policy.keep],
         ['Excluded', policy.excluded.join(', ')],

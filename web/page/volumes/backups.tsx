@@ -63,6 +63,8 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
             ['Method', policy && METHOD_DESCRIPTIONS[policy.method]],
+            ['Last freeze', volume.lastFreeze > 0 && `${volume.lastFreeze}\u00a0ms`],
+            ['Given up', volume.givenUp],
             ['Upload', dailyUpload !== null && `${formatSize(dailyUpload)} a day`],
             ['Retention', policy?.keep],
             ['Checked', checkedAt && <RelativeTime time={checkedAt} />],

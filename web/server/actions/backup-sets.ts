@@ -41,7 +41,7 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
           },
           {
             kind: 'replace',
-            text: 'stops the tasks that use its volumes for a short time, except those of PostgreSQL',
+            text: `${policy.method === 'freeze' ? 'freezes' : 'stops'} the tasks that use its volumes for a short time, except those of PostgreSQL`,
           },
         ],
       });
