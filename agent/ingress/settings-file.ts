@@ -106,6 +106,8 @@ const DEFAULTS = [
   `timeout tunnel ${limits.route_stream_idle_ms}ms`,
   // A client may be sending a request just when an old worker would close its idle connection.
   'option idle-close-on-response',
+  // The default from HAProxy 3.3 on would cut off clients that close only their sending side.
+  'no option abortonclose',
 ];
 
 /** A worker never waits for its ring buffer. If the buffer is full, lines are lost. */

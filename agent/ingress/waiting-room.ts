@@ -18,8 +18,8 @@ import { formatCommonSection, guardSectionsByVersion, guardByVersion, formatText
 /** The name of the backup server. */
 export const WAITING_ROOM = 'waiting_room';
 
-/** The first version of HAProxy with `http-request pause`. */
-const MIN_VERSION = '3.2';
+/** HAProxy has `http-request pause` from 3.2 on, but before 3.2.3 it rejects a condition after an expression there. */
+const MIN_VERSION = '3.2.3';
 const guardIfSupported = (lines: readonly string[]): string[] => guardByVersion(MIN_VERSION, lines);
 
 const PAUSE_STEP: Millis = 100;

@@ -9,7 +9,7 @@ import { connect, createServer } from 'node:net';
 const [, , folder = '', ...addresses] = process.argv;
 for (const host of addresses) {
   for (const port of [80, 443]) {
-    const server = createServer((client) => {
+    const server = createServer({ allowHalfOpen: true }, (client) => {
       const proxy = connect({ host, port, noDelay: true }).on('error', () => client.destroy());
       client
         .on('error', () => proxy.destroy())

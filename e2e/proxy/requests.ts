@@ -31,6 +31,17 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     },
   );
 
+  await t.test('a client that closes its sending side gets its response', async () => {
+    it.route('slow', ['slow.test:8080,tls=none']);
+    it.tasks('slow', 'a');
+    await it.tellUntil('http://slow.test/');
+    const socket = visitor.plain().end('GET / HTTP/1.1\r\nHost: slow.test\r\nX-Slow: a\r\n\r\n');
+    assert.match(await text(socket), /^HTTP\/1.1 200 /);
+    it.services.delete('slow');
+    it.tasks('slow');
+    await it.tell();
+  });
+
   await t.test('the longest path of the exact host wins, and an unknown name gets no other site', async () => {
     const portOf = async (host: string, path: string): Promise<number> =>
       (await visitor.seen(`https://shop.test${path}`, { headers: { host } })).port;
