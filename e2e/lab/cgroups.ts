@@ -99,11 +99,27 @@ export function createCgroups(lab: string, host: string): string[] {
 /** Microseconds. It is the kernel's default, and that of `docker run --cpus`. */
 const QUOTA_PERIOD = 100_000;
 
+function findCpuHierarchy(): Hierarchy {
+  const hierarchy = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpu'));
+  if (!hierarchy) throw new Error('this machine has no cgroup controller for the processor');
+  return hierarchy;
+}
+
+/** Moves a process of a host into a cgroup of its own, as systemd does for a unit with this `CPUWeight`. */
+export function setCpuWeight(lab: string, host: string, pid: number, cpuWeight: number): void {
+  const { mount, version } = findCpuHierarchy();
+  const hostCgroup = join(labCgroup(mount, lab), host);
+  const cgroup = join(hostCgroup, `unit-${pid}`);
+  if (version === 2) enableControllers(hostCgroup);
+  mkdirSync(cgroup);
+  weigh(cgroup, version, cpuWeight / WEIGHTS[2].one);
+  writeFileSync(join(cgroup, PROCS), String(pid));
+}
+
 /** Holds all processes of a host together to this part of one core. Undefined lifts the limit. */
 export function limitProcessor(lab: string, host: string, cores: number | undefined): void {
   const quota = cores === undefined ? undefined : Math.round(cores * QUOTA_PERIOD);
-  const hierarchy = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpu'));
-  if (!hierarchy) throw new Error('this machine has no cgroup controller for the processor');
+  const hierarchy = findCpuHierarchy();
   const cgroup = join(labCgroup(hierarchy.mount, lab), host);
   if (hierarchy.version === 2) writeFileSync(join(cgroup, 'cpu.max'), `${quota ?? 'max'} ${QUOTA_PERIOD}`);
   else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota ?? -1));
