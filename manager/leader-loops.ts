@@ -39,6 +39,7 @@ import { RevisionImageCopier } from './services/images/revision-copier.js';
 import { ProxyImageRelay } from './services/pulls/proxy-relay.js';
 import { PullRecorder } from './services/pulls/recorder.js';
 import { PullRelay } from './services/pulls/relay.js';
+import { SystemImageRenewer } from './services/pulls/renewer.js';
 import { SpareImageKeeper } from './services/pulls/spares.js';
 import { SystemImageKeeper } from './services/pulls/system-images.js';
 import type { LeaderLoop } from './store/types.js';
@@ -103,6 +104,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     new SpareImageKeeper({ ...asLeader, ...pulls, callNode }),
     new PullRelay({ ...asLeader, sources }),
     new SystemImageKeeper({ ...asLeader, ...pulls, registry: images.registry }),
+    new SystemImageRenewer({ ...asLeader, sources, registry: images.registry }),
     new ProxyImageRelay({ ...asLeader, sources }),
     new HostPathSurveyor({ ...asLeader, callNode }),
     ...createVolumeLoops({

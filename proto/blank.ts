@@ -13,6 +13,7 @@ import type { DnsConfig, DnsConfigInput } from './gen/swarm/v1/DnsConfig.js';
 import type { Driver, DriverInput } from './gen/swarm/v1/Driver.js';
 import type { EndpointSpec, EndpointSpecInput } from './gen/swarm/v1/EndpointSpec.js';
 import type { HealthConfig, HealthConfigInput } from './gen/swarm/v1/HealthConfig.js';
+import type { ImageRenewal, ImageRenewalInput } from './gen/swarm/v1/ImageRenewal.js';
 import type { Mount, MountInput } from './gen/swarm/v1/Mount.js';
 import type { Placement, PlacementInput } from './gen/swarm/v1/Placement.js';
 import type { Privileges, PrivilegesInput } from './gen/swarm/v1/Privileges.js';
@@ -25,6 +26,7 @@ import type { RestartPolicy, RestartPolicyInput } from './gen/swarm/v1/RestartPo
 import type { SeLinuxContext, SeLinuxContextInput } from './gen/swarm/v1/SeLinuxContext.js';
 import type { SecretReference, SecretReferenceInput } from './gen/swarm/v1/SecretReference.js';
 import type { StandbyStatus, StandbyStatusInput } from './gen/swarm/v1/StandbyStatus.js';
+import type { SystemImage, SystemImageInput } from './gen/swarm/v1/SystemImage.js';
 import type { TmpfsOptions, TmpfsOptionsInput } from './gen/swarm/v1/TmpfsOptions.js';
 import type { UpdateConfig, UpdateConfigInput } from './gen/swarm/v1/UpdateConfig.js';
 import type { VolumeOptions, VolumeOptionsInput } from './gen/swarm/v1/VolumeOptions.js';
@@ -53,6 +55,8 @@ export const makeHealthConfig = createMaker<HealthConfigInput, HealthConfig>('He
 export const makeMount = createMaker<MountInput, Mount>('Mount');
 export const makePlacement = createMaker<PlacementInput, Placement>('Placement');
 export const makePrivileges = createMaker<PrivilegesInput, Privileges>('Privileges');
+export const makeSystemImage = createMaker<SystemImageInput, SystemImage>('SystemImage');
+export const makeImageRenewal = createMaker<ImageRenewalInput, ImageRenewal>('ImageRenewal');
 export const makeProxySettings = createMaker<ProxySettingsInput, ProxySettings>('ProxySettings');
 export const makeRequirements = createMaker<ResourceRequirementsInput, ResourceRequirements>('ResourceRequirements');
 export const makeRaftConfig = createMaker<RaftConfigInput, RaftConfig>('RaftConfig');

@@ -17,6 +17,9 @@ export function parseWorkerPids(text: string): number[] {
 /** Parses `show info`. Its field `description` contains the digest of the settings file that the worker has loaded. */
 export const parseSettingsDigest = (text: string): string | undefined => /^description: (\S+)/im.exec(text)?.[1];
 
+/** Parses `show info`. Returns a version such as "3.2.22", without the suffix of its build. */
+export const parseVersion = (text: string): string => /^Version: (\d[\d.]{0,15})/m.exec(text)?.[1] ?? '';
+
 /** Parses `show info`. Returns whether the worker has closed its ports. */
 export const parseIsStopping = (text: string): boolean => /^Stopping: 1/m.test(text);
 

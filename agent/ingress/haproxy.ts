@@ -21,7 +21,7 @@ import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { ProxyContainerManager } from './container-manager.js';
 import { ProxyFolder } from './folder.js';
-import { removeProxyFolder, type ProxyHost } from './host.js';
+import { removeProxyFolder, type ProxyHost, type ProxyImage } from './host.js';
 import { findFirewallObstacle, PROXY_PORTS } from './obstacles.js';
 import type { LoadedProxy, ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
@@ -109,9 +109,10 @@ export class Haproxy implements LoadedProxy {
 
   /** Applies the current records. Waits a few seconds at most until HAProxy's worker processes use them. */
   async sync(): Promise<void> {
-    const { version, proxy } = this.#records;
-    if (this.#desiredImage !== proxy?.image) {
-      this.#desiredImage = proxy?.image;
+    const { version } = this.#records;
+    const image = this.#findDesiredImage()?.image;
+    if (this.#desiredImage !== image) {
+      this.#desiredImage = image;
       this.#containerError = '';
       this.#backoff.reset();
       this.#triggerContainerLoop();
@@ -156,6 +157,14 @@ export class Haproxy implements LoadedProxy {
     await resolvesWithin(this.#host.clock, WAIT_TIMEOUT, settled);
   }
 
+  /** Returns undefined if the node must run no proxy. */
+  #findDesiredImage(): ProxyImage | undefined {
+    const { proxy } = this.#records;
+    if (!proxy) return undefined;
+    const renewed = proxy.node_images[this.#host.nodeId];
+    return { image: renewed ?? proxy.image, pin: renewed ?? proxy.pinned_image };
+  }
+
   #triggerContainerLoop(): void {
     this.#pullAbort.abort();
     this.#containerLoop.wake();
@@ -163,14 +172,11 @@ export class Haproxy implements LoadedProxy {
 
   async #reconcileContainers(): Promise<NextRun> {
     const { signal: pulling } = (this.#pullAbort = new AbortController());
-    const { proxy } = this.#records;
+    const desired = this.#findDesiredImage();
     this.#watchdog.start();
     try {
-      if (!proxy) return await this.#removeAll();
-      await this.#containers.ensureServing(
-        { image: proxy.image, pin: proxy.pinned_image },
-        { pulling, stop: this.#stop.signal },
-      );
+      if (!desired) return await this.#removeAll();
+      await this.#containers.ensureServing(desired, { pulling, stop: this.#stop.signal });
       this.#watchdog.start();
       this.#containerError = '';
       this.#backoff.reset();
@@ -238,17 +244,19 @@ export class Haproxy implements LoadedProxy {
   }
 
   #computeStatus(): ProxyStatus | undefined {
-    const { proxy } = this.#records;
-    if (!proxy) return undefined;
+    const desired = this.#findDesiredImage();
+    if (!desired) return undefined;
+    const obstacle = this.#blockingFirewall;
     if (this.#hungContainers.size > 0)
-      return { state: 'failed', problem: HANG_PROBLEM, image: proxy.image, obstacle: this.#blockingFirewall };
-    const { isServing, problems } = this.#workerController;
+      return { state: 'failed', problem: HANG_PROBLEM, image: desired.image, version: '', obstacle };
+    const { isServing, version, problems } = this.#workerController;
     const messages = [this.#containerError, ...problems, ...this.#records.problems].filter((message) => message !== '');
     return {
       state: isServing ? 'serving' : this.#containerError === '' ? 'starting' : 'failed',
       problem: truncateToBytes(messages.join('; '), limits.status_text_bytes_max),
-      image: (isServing && this.#containers.image) || proxy.image,
-      obstacle: this.#blockingFirewall,
+      image: (isServing && this.#containers.image) || desired.image,
+      version,
+      obstacle,
     };
   }
 }

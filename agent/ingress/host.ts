@@ -32,8 +32,8 @@ export const PIN_LABEL = 'swarm-ts.proxy.pin';
 
 export interface ProxyImage {
   /**
-   * The image's name in the cluster's settings. A proxy container is replaced when this name changes, but not when only
-   * `pin` changes.
+   * The image's name in the cluster's settings or, after a renewal, its pin. A proxy container is replaced when this
+   * name changes, but not when only `pin` changes.
    */
   image: string;
   /** The image's reference by digest, which a node pulls if it lacks `image`. "" if the digest is not known yet. */

@@ -82,6 +82,10 @@ export class WorkerController implements HaproxyControl {
   get isServing(): boolean {
     return this.#workers.serving !== undefined;
   }
+  /** The version of HAProxy that serves, or "". */
+  get version(): string {
+    return this.#workers.serving?.version ?? '';
+  }
   /** Whether a worker process is being started. HAProxy's master process may not respond meanwhile. */
   get isLoading(): boolean {
     return this.#isStartingWorker;

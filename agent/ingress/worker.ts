@@ -18,6 +18,7 @@ import {
   parseCommandErrors,
   parseStats,
   parseStickTable,
+  parseVersion,
   type StatsRow,
 } from './command-output.js';
 import { diffSetups, formatServerPath, type SetupDiff } from './setup-diff.js';
@@ -50,6 +51,7 @@ export class HaproxyWorker {
   readonly #commandPrefix: string;
   readonly #clock: Clock;
   #settingsDigest = '';
+  #version = '';
   #setup: WorkerSetup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
   /** The servers that are being drained, by "backend/server". */
   readonly #closedServers = new Map<string, ClosedServer>();
@@ -88,6 +90,9 @@ export class HaproxyWorker {
   /** The digest of the settings file with which the worker has started. */
   get digest(): string {
     return this.#settingsDigest;
+  }
+  get version(): string {
+    return this.#version;
   }
   get setup(): WorkerSetup {
     return this.#setup;
@@ -265,6 +270,7 @@ export class HaproxyWorker {
     const info = await this.#send('show info');
     const digest = parseSettingsDigest(info);
     if (digest === undefined) throw swarmError('PROXY_SILENT', { detail: info.trim() });
+    this.#version = parseVersion(info);
     const rows = await this.#readStats('-1', BACKEND_ROWS + SERVER_ROWS);
     const http = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('http'))}`));
     const https = parseMap(await this.#send(`show map ${toContainerPath(getRouteMapFile('https'))}`));

@@ -100,11 +100,12 @@ export function renderNodePretty(node: Node): string {
 }
 
 /** Formats the state of the node's HTTP reverse proxy. */
-function formatProxy({ state, image, problem, obstacle }: ProxyStatus): string[] {
+function formatProxy({ state, image, version, problem, obstacle }: ProxyStatus): string[] {
   return [
     'Proxy:',
     ` State:			${capitalize(state)}`,
     ` Image:			${image}`,
+    ...(version ? [` Version:		HAProxy ${version}`] : []),
     ...(problem ? [` Problem:		${problem}`] : []),
     ...(obstacle ? [` Obstacle:		${obstacle.cause}. ${obstacle.advice}`] : []),
   ];

@@ -147,6 +147,9 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
   await t.test('no request fails through updates, a new port, reloads, a crash of swarmd and new images', async () => {
     const [first] = await it.containers();
     await it.shell(`docker tag ${DEFAULT_PROXY_IMAGE} proxy:next`);
+    const version = (await it.state()).status?.version ?? '';
+    assert.match(version, /^\d+\.\d+\.\d+$/);
+    const serving = { state: 'serving', version, problem: '', obstacle: null };
     const agent = keeping();
     const failures = await visitor.failuresDuring(URL, agent, async () => {
       for (const task of ['a', 'c', 'b'] as const) {
@@ -166,10 +169,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
         it.proxy = { ...it.proxy, image };
         await it.tell();
         await until(`${image} is reported`, async () => why.test(await it.problem()));
-        assert.deepEqual(
-          { ...(await it.state()).status, problem: '' },
-          { state: 'serving', image: DEFAULT_PROXY_IMAGE, problem: '', obstacle: null },
-        );
+        assert.deepEqual({ ...(await it.state()).status, problem: '' }, { ...serving, image: DEFAULT_PROXY_IMAGE });
       }
       assert.deepEqual(await it.containers(), [first]);
       it.proxy = { ...it.proxy, image: 'proxy:next' };
@@ -178,7 +178,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     });
     agent.destroy();
     assert.deepEqual(failures.slice(0, 5), []);
-    assert.deepEqual((await it.state()).status, { state: 'serving', image: 'proxy:next', problem: '', obstacle: null });
+    assert.deepEqual((await it.state()).status, { ...serving, image: 'proxy:next' });
   });
 
   await t.test('a thousand routes are served, and change without a reload', async () => {

@@ -60,6 +60,7 @@ import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type ImageRegistry } from '../services/images/digests.js';
 import { ImageInspector } from '../services/images/inspector.js';
+import { requestRenewals } from '../services/pulls/system-image-writes.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
 import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { createConfigApi, createSecretApi } from '../services/requests/payload-api.js';
@@ -206,6 +207,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     getCluster: (_, { caller }) =>
       findCallerRejection(store.view, caller, 'managers') ? redactClusterForWorker(settings.get()) : settings.get(),
     updateCluster: (request) => settings.update(request),
+    renewSystemImages: () => requestRenewals(store),
     getUnlockKey: () => settings.getUnlockKey(),
     issueApiCertificate: (request, { author }) => issueApiCertificate(options, request, author),
 

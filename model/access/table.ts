@@ -20,6 +20,7 @@ import type { ClusterMethod } from '../cluster-api.js';
 export const CLUSTER_CALL_ROLES = {
   getCluster: 'view',
   updateCluster: 'admin',
+  renewSystemImages: 'admin',
   getUnlockKey: 'admin',
   issueApiCertificate: 'admin',
 

@@ -245,6 +245,7 @@ export const FEATURES: readonly Feature[] = [
       ...['VolumeOperation.round', 'VolumeOperation.previous_set', 'Cluster.private_copy_nodes'],
     ],
   },
+  { name: 'renewals of system images', level: 22, indicators: ['SystemImage.checked_at', 'SystemImage.renewal'] },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */
@@ -401,6 +402,8 @@ export const DRAINING_LEVEL = 22;
 export const UNSET_ORDER_LEVEL = 20;
 /** From this level on, the images of HAProxy and restic are pinned, and a proxy can start from a copy of its image. */
 export const SYSTEM_IMAGES_LEVEL = 21;
+/** From this level on, the leader checks and renews those pins, and a node's proxy can get a new image ahead of others. */
+export const IMAGE_RENEWALS_LEVEL = 22;
 /** From this level on, a task records which member of a clustered data store its stop waits for. */
 export const QUORUM_LEVEL = 20;
 /**

@@ -29,6 +29,7 @@ import type { HealthContext } from './problem.js';
 import type { StackHealthInput } from './releases.js';
 import type { HealthScan } from './rules.js';
 import type { ServiceHealth } from './slots.js';
+import { describeRenewals } from './system-images.js';
 
 export function describeWorkInProgress({ services, stacks }: HealthScan, context: HealthContext): string[] {
   const { nodes, volumes, stackBackups } = context.view;
@@ -42,6 +43,7 @@ export function describeWorkInProgress({ services, stacks }: HealthScan, context
     ...[...nodes.values()].map((node) => describeNodeWork(node, context)),
     ...[...volumes.values()].map(describeVolumeWork),
     ...[...services.values()].map((service) => describeServiceWork(service, context)),
+    ...describeRenewals(context.view),
     stopped.length > 0 ? `stopped by a user: ${formatShortList(stopped.sort())}` : undefined,
     hostNamesInMaintenance.length > 0 ? `in maintenance: ${formatShortList(hostNamesInMaintenance)}` : undefined,
   ].filter((line) => line !== undefined);

@@ -29,6 +29,7 @@ import type { HealthContext, HealthSubject } from './problem.js';
 import { describeRestrictedProxies } from './proxies.js';
 import { runHealthRules, type HealthScan } from './rules.js';
 import { findSummaryStart, findProblemsEnd, buildSubjectLabels, summarizeProblems } from './summary.js';
+import { buildSystemImageNotes } from './system-images.js';
 import { summarizeTraffic, summarizeCanaryTrial } from './traffic.js';
 import { describeWorkInProgress } from './in-progress.js';
 
@@ -76,6 +77,7 @@ export function* buildHealthReport(
               readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
             }),
             ...buildLostImageNotes(context),
+            ...buildSystemImageNotes(view),
             ...buildEncryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...buildDegradationNotes([...view.nodes.values()]),
             ...describeRestrictedProxies([...view.nodes.values()]),

@@ -70,7 +70,7 @@ test('route warnings: programs at the ports of the proxies, on the nodes that wo
     return listProxyPortWarnings(change('', 'a:80'), { cluster, call });
   };
   assert.match((await warnings(NO_ROUTES)).join('\n'), /^port 80\/tcp is in use by nginx on true, so [^\n]*$/);
-  const status = { state: 'serving', problem: '', image: '', obstacle: null } as const;
+  const status = { state: 'serving', problem: '', image: '', version: '', obstacle: null } as const;
   const proxies = [{ node_id: '', node_name: '', addr: '', absence: '', status }];
   assert.deepEqual(await warnings({ ...NO_ROUTES, proxies }), []);
 });

@@ -54,6 +54,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   Control: {
     GetCluster: reads(READERS),
     UpdateCluster: updates(USERS),
+    RenewSystemImages: acts(USERS),
     GetUnlockKey: reads(USERS),
     IssueApiCertificate: acts(USERS),
     ListNodes: reads(READERS),

@@ -50,6 +50,7 @@ test('routes: a proxy with a problem is outdated, and that of a node that is dow
       state: 'serving',
       image: 'proxy',
       problem: node.id === 'h2' ? 'refused' : '',
+      version: '',
       obstacle: null,
     };
     const description = { ...node.description, feature_level: ROUTES_LEVEL, proxy };

@@ -206,6 +206,7 @@ const descriptionRule = fields<NodeDescription>({
       state: anything,
       problem: statusText,
       image: textUpTo(TEXT_BYTES_MAX),
+      version: textUpTo(TEXT_BYTES_MAX),
       obstacle: optional(fields<ProxyObstacle>({ cause: statusText, advice: statusText, may_be_intended: anything })),
     }),
   ),

@@ -15,7 +15,7 @@ const withProxy =
     ...node,
     description: {
       ...must(node.description, 'a description'),
-      proxy: { state, problem: '', image: '', obstacle: null },
+      proxy: { state, problem: '', image: '', version: '', obstacle: null },
     },
   });
 

@@ -64,7 +64,7 @@ export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteLis
 }
 
 /** The status of a proxy whose node has not reported one yet. */
-const STARTING = { state: 'starting', problem: '', image: '', obstacle: null } as const;
+const STARTING = { state: 'starting', problem: '', image: '', version: '', obstacle: null } as const;
 
 function buildProxyReport(node: Node): ProxyReport {
   const absence = explainMissingProxy(node);

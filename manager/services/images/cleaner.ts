@@ -43,7 +43,8 @@ export function listNeededBuiltImages(view: StoreView): string[] {
   for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(getImageName(spec));
   for (const { pulled_images } of view.services.values())
     for (const { name } of pulled_images) images.add(toImageCopyName(name));
-  for (const { pin } of view.cluster()?.system_images ?? []) images.add(toImageCopyName(pin));
+  for (const { pin, renewal, node_pins } of view.cluster()?.system_images ?? [])
+    for (const kept of [pin, renewal?.pin || pin, ...Object.values(node_pins)]) images.add(toImageCopyName(kept));
   return [...images].filter((image) => parseBuiltImageStack(image) !== undefined);
 }
 
@@ -62,6 +63,7 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
     service: (event) =>
       this.#handleSpecChange([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
     stack_revision: ({ object }) => this.#handleSpecChange(object.services),
+    cluster: () => (this.#needed = undefined),
     service_revision: ({ object }) => this.#handleSpecChange([object.spec]),
     task: ({ object }) => isBuilt(object.spec) && (this.#needed = undefined),
   };

@@ -8,6 +8,7 @@
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import { limits } from '../../../lib/limits.js';
 import { SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
+import { resolveSystemImage } from '../../../model/image/system-images.js';
 import { getProxyImage } from '../../../model/route/settings.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -43,7 +44,8 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
   #mayLackImage(node: Node): boolean {
     const proxy = node.description?.proxy;
     if (!proxy?.problem || node.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return false;
-    return proxy.state === 'failed' || proxy.image !== getProxyImage(this.options.store.view.cluster());
+    const cluster = this.options.store.view.cluster();
+    return proxy.state === 'failed' || proxy.image !== resolveSystemImage(cluster, getProxyImage(cluster));
   }
 
   protected async reconcile(nodeId: string): Promise<void> {

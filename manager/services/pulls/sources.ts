@@ -11,7 +11,7 @@ import { runWithTimeout } from '../../../lib/timeout.js';
 import { PULLS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
 import { toImageCopyName, findPullRecord } from '../../../model/image/pulled.js';
 import { getImageDigest } from '../../../model/image/reference.js';
-import { findSystemImage } from '../../../model/image/system-images.js';
+import { findSystemImage, resolveSystemImage } from '../../../model/image/system-images.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
@@ -64,12 +64,16 @@ function toRequestedImage(view: StoreView, { service_id, run, spec }: ServiceVer
   );
 }
 
-const toRequestedSystemImage = ({ pin, configs }: SystemImage): RequestedImage => ({
+type SystemImagePin = Pick<SystemImage, 'pin' | 'configs'>;
+
+const toRequestedSystemImage = ({ pin, configs }: SystemImagePin): RequestedImage => ({
   image: pin,
   login: '',
   configs,
   tagAs: toImageCopyName(pin),
 });
+
+export const isReadyManager = (node: Node): boolean => isTrustedManager(node) && node.status.state === 'ready';
 
 /**
  * Returns the reachable nodes (ready, and new enough to open `tunnels` to managers) that most likely have the image:
@@ -118,7 +122,7 @@ export class ImageSources {
 
   /** Returns the image as the node has it afterwards, or undefined if it could not be supplied. */
   async pullOrCopySystemImage(
-    pinned: SystemImage,
+    pinned: SystemImagePin,
     nodeId: string,
     signal: AbortSignal,
   ): Promise<ImageOnNode | undefined> {
@@ -139,10 +143,11 @@ export class ImageSources {
     const { store, engines } = this.#options;
     const node = store.view.nodes.get(nodeId);
     if (node?.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return undefined;
+    const name = resolveSystemImage(store.view.cluster(), image);
     const step = { step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal };
     const state = await this.#tryStep(step, async (timeoutSignal) => {
-      const imageOnNode = await engines.find(nodeId, image, timeoutSignal);
-      return imageOnNode ?? ((await engines.hasName(nodeId, image, timeoutSignal)) ? 'incomplete' : 'missing');
+      const imageOnNode = await engines.find(nodeId, name, timeoutSignal);
+      return imageOnNode ?? ((await engines.hasName(nodeId, name, timeoutSignal)) ? 'incomplete' : 'missing');
     });
     if (typeof state !== 'string') return state?.name;
 

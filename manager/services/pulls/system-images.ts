@@ -1,61 +1,41 @@
 /**
  * The leader's loop that pins the system images (HAProxy for HTTP routes, and restic for backups) to digests, and keeps
- * them on the managers, so that nodes can get them while the registry is down. The loop's keys are images, as the
- * settings name them.
+ * them on the managers, so that nodes can get them while the registry is down. Once a day, it checks whether their tags
+ * have moved. The loop's keys are images, as the settings name them.
  *
  * - Watches: routes, backup targets, the cluster's settings, and which managers are ready.
  * - Writes: `Cluster.system_images`. `pin` is the image with its digest, and `configs` are the digests of its OCI image
  *   configurations. These verify a copy of the image that comes from a worker.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
-import type { Millis } from '../../../lib/clock.js';
+import { DAY, formatRfc3339, isWithinLast, parseTime, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
-import { SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
-import { findSystemImage } from '../../../model/image/system-images.js';
+import { IMAGE_RENEWALS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
+import { getImageDigest } from '../../../model/image/reference.js';
+import { findSystemImage, listUsedSystemImages } from '../../../model/image/system-images.js';
 import { getProxyImage } from '../../../model/route/settings.js';
-import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
+import { makeSystemImage } from '../../../proto/blank.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
-import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import type { StoreView } from '../../store/kinds.js';
-import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import { isTrustedManager } from '../images/decide.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 import type { PullEngines } from './engines.js';
 import { computeLookupBackoff } from './recorder.js';
-import type { ImageSources } from './sources.js';
+import { isReadyManager, type ImageSources } from './sources.js';
+import { patchSystemImage, storeSystemImages } from './system-image-writes.js';
 
 /** How often to check that the managers still have an image. No event reports that somebody has pruned it. */
 const RECHECK_INTERVAL: Millis = 600_000;
+/** A registry may count each check of a tag against its limit of pulls. */
+const TAG_CHECK_INTERVAL: Millis = DAY;
 
 interface Options extends LoopOptions {
   registry: ImageRegistry;
   sources: ImageSources;
   engines: Pick<PullEngines, 'listConfigDigests'>;
-}
-
-const isReadyManager = (node: Node): boolean => isTrustedManager(node) && node.status.state === 'ready';
-
-function listNeededImages(view: StoreView): string[] {
-  const hasRoutes = [...view.services.values()].some(({ spec }) => spec.routes.length > 0);
-  const resticImages = Array.from(view.backupTargets.values(), ({ spec }) => spec.image || DEFAULT_RESTIC_IMAGE);
-  return hasRoutes ? [getProxyImage(view.cluster()), ...resticImages] : resticImages;
-}
-
-/**
- * Returns the write that stores the image in the cluster object. It also drops the images that no setting names any
- * more. An image that is merely unused is kept, since nodes have it under its pinned digest.
- */
-function storeImage(view: StoreView, stored: SystemImage): StoreChange[] {
-  const cluster = view.cluster();
-  if (!cluster) return [];
-  const configured = [getProxyImage(cluster), DEFAULT_RESTIC_IMAGE, ...listNeededImages(view)];
-  const others = cluster.system_images.filter(({ image }) => image !== stored.image && configured.includes(image));
-  return [{ action: 'update', kind: 'cluster', object: { ...cluster, system_images: [...others, stored] } }];
 }
 
 export class SystemImageKeeper extends KeyedLoop<Options> {
@@ -69,7 +49,12 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
     this.#enqueueNew();
   }
   protected readonly watches: StoreEventHandlers = {
-    cluster: () => this.#enqueueNew(),
+    cluster: (event) => {
+      this.#enqueueNew();
+      if (event.action !== 'update') return;
+      for (const { image, pin } of event.object.system_images)
+        if (pin !== findSystemImage(event.old, image)?.pin) this.enqueue(image);
+    },
     backup_target: () => this.#enqueueNew(),
     service: ({ object }) =>
       object.spec.routes.length > 0 && this.#enqueue(getProxyImage(this.options.store.view.cluster())),
@@ -77,7 +62,7 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
       isReadyManager(event.object) && !(event.action === 'update' && isReadyManager(event.old)) && this.enqueueAll(),
   };
   #enqueueNew(): void {
-    for (const image of listNeededImages(this.options.store.view)) this.#enqueue(image);
+    for (const image of listUsedSystemImages(this.options.store.view)) this.#enqueue(image);
   }
   #enqueue(image: string): void {
     if (this.#failures.has(image)) return;
@@ -87,10 +72,11 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
 
   protected async reconcile(image: string): Promise<void> {
     const { view } = this.options.store;
-    if (getClusterLevel(view) < SYSTEM_IMAGES_LEVEL || !listNeededImages(view).includes(image))
+    if (getClusterLevel(view) < SYSTEM_IMAGES_LEVEL || !listUsedSystemImages(view).includes(image))
       return void this.#failures.delete(image);
     const pinned = findSystemImage(view.cluster(), image);
     if (!pinned) return this.#pin(image);
+    if (this.#isTagCheckDue(pinned)) await this.#checkTag(pinned);
     if (await this.jobs.run((signal) => this.#keepOnManagers(pinned, signal))) {
       this.#failures.set(image, 0);
       return this.enqueueAfter(image, RECHECK_INTERVAL);
@@ -100,11 +86,35 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
   }
 
   async #pin(image: string): Promise<void> {
-    const resolved = await this.jobs.run((signal) => raceWithAbort(queryRegistry(this.options, image, ''), signal));
+    const { store, clock } = this.options;
+    const resolved = await this.#resolve(image);
     if (resolved.warning !== '')
       return this.enqueueAfter(image, computeLookupBackoff(this.#countFailure(image), resolved.reason));
-    await this.options.store.update((view) => storeImage(view, { image, pin: resolved.image, configs: [] }));
-    this.enqueue(image);
+    await store.update((view) => {
+      const checked_at = getClusterLevel(view) < IMAGE_RENEWALS_LEVEL ? '' : formatRfc3339(clock.now());
+      return storeSystemImages(view, [makeSystemImage({ image, pin: resolved.image, checked_at })]);
+    });
+  }
+
+  #isTagCheckDue({ image, checked_at }: SystemImage): boolean {
+    const { store, clock } = this.options;
+    if (getClusterLevel(store.view) < IMAGE_RENEWALS_LEVEL || getImageDigest(image) !== '') return false;
+    return !isWithinLast(TAG_CHECK_INTERVAL, parseTime(checked_at), clock.now());
+  }
+
+  /** A registry that does not answer is asked again the next day, and its last answer is kept. */
+  async #checkTag(pinned: SystemImage): Promise<void> {
+    const { store, clock } = this.options;
+    const { image: latest, warning } = await this.#resolve(pinned.image);
+    await patchSystemImage(store, pinned, {
+      checked_at: formatRfc3339(clock.now()),
+      ...(warning === '' && { newer_pin: latest === pinned.pin ? '' : latest }),
+    });
+  }
+
+  /** A dry run omits the platforms, and so uses none of Docker Hub's pulls. */
+  #resolve(image: string): ReturnType<typeof queryRegistry> {
+    return this.jobs.run((signal) => raceWithAbort(queryRegistry(this.options, image, '', { isDryRun: true }), signal));
   }
 
   /**
@@ -124,7 +134,7 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
         return [];
       });
       if (configs.length === 0) continue;
-      await store.update((view) => storeImage(view, { ...pinned, configs }));
+      await patchSystemImage(store, pinned, { configs });
     }
     return isOnAllManagers;
   }

@@ -5,7 +5,7 @@
  */
 import { millisToNanos } from '../../../../lib/clock.js';
 import { hasDefault } from '../../../../model/defaults.js';
-import { findSystemImage } from '../../../../model/image/system-images.js';
+import { findSystemImage, getNodeProxyImages, resolveSystemImage } from '../../../../model/image/system-images.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getServiceDrainTimeout, isDraining } from '../../../../model/route/drain.js';
 import { findFormerSitePem, readSitePemFromSecret } from '../../../../model/route/former-certificate.js';
@@ -32,8 +32,9 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
   const image = getProxyImage(cluster);
   const value = {
     key: 'proxy',
-    image,
+    image: resolveSystemImage(cluster, image),
     pinned_image: findSystemImage(cluster, image)?.pin ?? '',
+    node_images: getNodeProxyImages(cluster),
     trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
     acme_thumbprint: findAcmeAccount(cluster, view.issuers.values())?.thumbprint ?? '',
     maintenance: cluster?.maintenance ?? [],

@@ -139,6 +139,8 @@ import type { RemoveServiceRequestInput as _swarm_v1_RemoveServiceRequestInput, 
 import type { RemoveServiceResponseInput as _swarm_v1_RemoveServiceResponseInput, RemoveServiceResponse as _swarm_v1_RemoveServiceResponse } from '../../swarm/v1/RemoveServiceResponse.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from '../../swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from '../../swarm/v1/RemoveVolumeCopyResponse.js';
+import type { RenewSystemImagesRequestInput as _swarm_v1_RenewSystemImagesRequestInput, RenewSystemImagesRequest as _swarm_v1_RenewSystemImagesRequest } from '../../swarm/v1/RenewSystemImagesRequest.js';
+import type { RenewSystemImagesResponseInput as _swarm_v1_RenewSystemImagesResponseInput, RenewSystemImagesResponse as _swarm_v1_RenewSystemImagesResponse } from '../../swarm/v1/RenewSystemImagesResponse.js';
 import type { ReplacementPreviewInput as _swarm_v1_ReplacementPreviewInput, ReplacementPreview as _swarm_v1_ReplacementPreview } from '../../swarm/v1/ReplacementPreview.js';
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
@@ -1026,6 +1028,15 @@ export interface ControlClient extends grpc.Client {
   removeVolumeCopy(argument: _swarm_v1_RemoveVolumeCopyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveVolumeCopyResponse>): grpc.ClientUnaryCall;
   removeVolumeCopy(argument: _swarm_v1_RemoveVolumeCopyRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveVolumeCopyResponse>): grpc.ClientUnaryCall;
   
+  RenewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  RenewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  RenewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  RenewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  renewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  renewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  renewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  renewSystemImages(argument: _swarm_v1_RenewSystemImagesRequestInput, callback: grpc.requestCallback<_swarm_v1_RenewSystemImagesResponse>): grpc.ClientUnaryCall;
+  
   ResolveImage(argument: _swarm_v1_ResolveImageRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   ResolveImage(argument: _swarm_v1_ResolveImageRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   ResolveImage(argument: _swarm_v1_ResolveImageRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
@@ -1454,6 +1465,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RemoveVolumeCopy: grpc.handleUnaryCall<_swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponseInput>;
   
+  RenewSystemImages: grpc.handleUnaryCall<_swarm_v1_RenewSystemImagesRequest, _swarm_v1_RenewSystemImagesResponseInput>;
+  
   ResolveImage: grpc.handleUnaryCall<_swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponseInput>;
   
   RestoreStack: grpc.handleUnaryCall<_swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponseInput>;
@@ -1612,6 +1625,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveSecret: MethodDefinition<_swarm_v1_RemoveSecretRequestInput, _swarm_v1_RemoveSecretResponseInput, _swarm_v1_RemoveSecretRequest, _swarm_v1_RemoveSecretResponse>
   RemoveService: MethodDefinition<_swarm_v1_RemoveServiceRequestInput, _swarm_v1_RemoveServiceResponseInput, _swarm_v1_RemoveServiceRequest, _swarm_v1_RemoveServiceResponse>
   RemoveVolumeCopy: MethodDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponse>
+  RenewSystemImages: MethodDefinition<_swarm_v1_RenewSystemImagesRequestInput, _swarm_v1_RenewSystemImagesResponseInput, _swarm_v1_RenewSystemImagesRequest, _swarm_v1_RenewSystemImagesResponse>
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   RestoreStack: MethodDefinition<_swarm_v1_RestoreStackRequestInput, _swarm_v1_RestoreStackResponseInput, _swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>

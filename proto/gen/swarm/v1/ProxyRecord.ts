@@ -9,6 +9,7 @@ export interface ProxyRecordInput {
   'acme_thumbprint'?: (string);
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
   'pinned_image'?: (string);
+  'node_images'?: ({[key: string]: string});
 }
 
 export interface ProxyRecord {
@@ -18,4 +19,5 @@ export interface ProxyRecord {
   'acme_thumbprint': (string);
   'maintenance': (_swarm_v1_Maintenance)[];
   'pinned_image': (string);
+  'node_images': ({[key: string]: string});
 }

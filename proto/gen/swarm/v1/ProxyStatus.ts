@@ -25,6 +25,7 @@ export interface ProxyStatusInput {
   'problem'?: (string);
   'image'?: (string);
   'obstacle'?: (_swarm_v1_ProxyObstacleInput | null);
+  'version'?: (string);
 }
 
 export interface ProxyStatus {
@@ -32,4 +33,5 @@ export interface ProxyStatus {
   'problem': (string);
   'image': (string);
   'obstacle': (_swarm_v1_ProxyObstacle | null);
+  'version': (string);
 }

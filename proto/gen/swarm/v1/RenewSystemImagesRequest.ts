@@ -1,0 +1,8 @@
+// Original file: proto/image.proto
+
+
+export interface RenewSystemImagesRequestInput {
+}
+
+export interface RenewSystemImagesRequest {
+}

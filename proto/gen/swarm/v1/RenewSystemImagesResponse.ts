@@ -1,0 +1,12 @@
+// Original file: proto/image.proto
+
+
+export interface RenewSystemImagesResponseInput {
+  'renewing'?: (string)[];
+  'skipped'?: (string)[];
+}
+
+export interface RenewSystemImagesResponse {
+  'renewing': (string)[];
+  'skipped': (string)[];
+}
