@@ -111,6 +111,7 @@ type OptionsFactory<Method extends ClusterMethod> = (request: MethodRequest<Meth
 const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method> } = {
   deployStack: ({ stack }) => ({ checkCommand: `swarm stack history ${shellQuote(stack)}` }),
   resolveImage: () => EXTERNAL_CALL,
+  renewSystemImages: () => ({ isIdempotent: true }),
   findImageVolumes: () => EXTERNAL_CALL,
   commitFilesets: () => FILESET_REPLICATION_CALL,
   uploadFileset: () => FILESET_REPLICATION_CALL,

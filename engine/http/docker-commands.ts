@@ -16,7 +16,7 @@ const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   unlock: '',
   'unlock-key': '',
   update:
-    'alert-delay default-addr-pool default-addr-pool-mask-length defaults down-after encryption exec keep-logs keep-logs-size last-lines on-loss',
+    'alert-delay default-addr-pool default-addr-pool-mask-length defaults down-after encryption exec keep-logs keep-logs-size last-lines on-loss renew-images',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

@@ -2,6 +2,7 @@
  * `swarm update`: changes the cluster's settings, including those of the reverse proxy's routes and their ACME
  * certificates. EAB is ACME's External Account Binding. The "timeline" is the cluster's event history.
  */
+import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { knownFeatures } from '../../../model/features/features.js';
@@ -12,6 +13,7 @@ import { ensureFeatureLevel, ensureRoutesSupported } from '../../../model/route/
 import { runsCommands } from '../../../model/volume/methods/table.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
+import { exitCodes } from '../../exit-codes.js';
 import {
   addFlags,
   applyFlags,
@@ -33,7 +35,14 @@ import {
   warnAboutMaxSnapshots,
   type AddressPoolFlags,
 } from './options.js';
+import { renewSystemImages } from './renew-images.js';
 import { formatUnlockInstructions } from './unlock-key.js';
+
+interface UpdateOptions extends AddressPoolFlags {
+  externalCa?: string[];
+  acmeEabKey?: string;
+  renewImages?: boolean;
+}
 
 const flags = [
   ...defineClusterFlags('Change manager autolocking setting (--autolock=true or --autolock=false)'),
@@ -69,56 +78,72 @@ function isOff(flag: string, value: string): boolean {
 export const addCommand: AddCommand = (command, app) => {
   hideDefaultsInHelp(addFlags(command, flags).option(...EXTERNAL_CA, collectValues));
   addPoolOptions(command);
+  command.option(
+    '--renew-images',
+    'Pin HAProxy and restic to what their tags are now, and replace the proxies one by one',
+  );
   addFlags(command, routeSettingFlags);
   command.addHelpText(
     'after',
     '\nSettings that you do not name stay as they are.\n--default-addr-pool replaces all pools. Existing networks keep their subnets.',
   );
   command.action(
-    app.action<AddressPoolFlags & { externalCa?: string[]; acmeEabKey?: string }>(async (_, options) => {
-      const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: maskLength } = options;
-      const changesPools = pools !== undefined || maskLength !== undefined;
-      const changesRoutes = isAnyFlagGiven(command, routeSettingFlags);
+    app.action<UpdateOptions>(async (_, options) => {
+      const changesSettings =
+        options.externalCa !== undefined ||
+        changesAddressPools(options) ||
+        isAnyFlagGiven(command, routeSettingFlags) ||
+        isAnyFlagGiven(command, flags);
+      if (changesSettings) await updateSettings(app, command, options);
+      if (options.renewImages) return renewSystemImages(app, (text) => app.io.out(text));
       // Without any setting, print the help, as Docker does.
-      if (!externalCa && !changesRoutes && !changesPools && !isAnyFlagGiven(command, flags))
-        return app.io.out(command.helpInformation());
-      const eabKeyFromStdin = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
-      const readFile = (path: string): string =>
-        path === '-' && eabKeyFromStdin !== undefined ? eabKeyFromStdin : app.io.readFile(path);
-      const cluster = await app.cluster.getCluster({});
-      if (changesRoutes) ensureRoutesSupported(cluster);
-      const wasLocked = cluster.spec.encryption_config?.auto_lock_managers === true;
-      const wasExecOff = cluster.spec.exec_off;
-      applyFlags(command, flags, cluster.spec);
-      applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
-      // An older manager would silently drop a setting that it does not know. So reject the settings that need a higher
-      // feature level than the cluster has. That level is a number that says which options all managers support.
-      for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
-        ensureFeatureLevel(cluster, feature);
-      warnAboutMaxSnapshots(app, cluster.spec);
-      if (externalCa) {
-        const root = cluster.root_ca.certificate;
-        cluster.spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
-      }
-      const address_pools = {
-        default_addr_pool: pools ?? cluster.default_addr_pool,
-        subnet_size: maskLength === undefined ? cluster.subnet_size : parseMaskLength(maskLength),
-      };
-      await app.cluster.updateCluster({
-        version: cluster.version.index,
-        spec: cluster.spec,
-        ...(changesPools && { address_pools }),
-      });
-      app.io.out('Swarm updated.\n');
-      if (changesRoutes) warnAboutMissingAcmeEmail(app, cluster.spec);
-      if (command.getOptionValueSource('encryption') === 'cli') await warnAboutNodesWithoutEncryption(app, cluster);
-      if (cluster.spec.exec_off && !wasExecOff) await warnAboutFailingBackups(app);
-      if (wasLocked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
-      const { unlock_key: key } = await app.cluster.getUnlockKey({});
-      app.io.out(formatUnlockInstructions(key));
+      if (!changesSettings) app.io.out(command.helpInformation());
+      return exitCodes.done;
     }),
   );
 };
+
+const changesAddressPools = ({ defaultAddrPool, defaultAddrPoolMaskLength }: AddressPoolFlags): boolean =>
+  defaultAddrPool !== undefined || defaultAddrPoolMaskLength !== undefined;
+
+async function updateSettings(app: App, command: Command, options: UpdateOptions): Promise<void> {
+  const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: maskLength } = options;
+  const changesRoutes = isAnyFlagGiven(command, routeSettingFlags);
+  const eabKeyFromStdin = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
+  const readFile = (path: string): string =>
+    path === '-' && eabKeyFromStdin !== undefined ? eabKeyFromStdin : app.io.readFile(path);
+  const cluster = await app.cluster.getCluster({});
+  if (changesRoutes) ensureRoutesSupported(cluster);
+  const wasLocked = cluster.spec.encryption_config?.auto_lock_managers === true;
+  const wasExecOff = cluster.spec.exec_off;
+  applyFlags(command, flags, cluster.spec);
+  applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
+  // An older manager would silently drop a setting that it does not know. So reject the settings that need a higher
+  // feature level than the cluster has. That level is a number that says which options all managers support.
+  for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
+    ensureFeatureLevel(cluster, feature);
+  warnAboutMaxSnapshots(app, cluster.spec);
+  if (externalCa) {
+    const root = cluster.root_ca.certificate;
+    cluster.spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
+  }
+  const address_pools = {
+    default_addr_pool: pools ?? cluster.default_addr_pool,
+    subnet_size: maskLength === undefined ? cluster.subnet_size : parseMaskLength(maskLength),
+  };
+  await app.cluster.updateCluster({
+    version: cluster.version.index,
+    spec: cluster.spec,
+    ...(changesAddressPools(options) && { address_pools }),
+  });
+  app.io.out('Swarm updated.\n');
+  if (changesRoutes) warnAboutMissingAcmeEmail(app, cluster.spec);
+  if (command.getOptionValueSource('encryption') === 'cli') await warnAboutNodesWithoutEncryption(app, cluster);
+  if (cluster.spec.exec_off && !wasExecOff) await warnAboutFailingBackups(app);
+  if (wasLocked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
+  const { unlock_key: key } = await app.cluster.getUnlockKey({});
+  app.io.out(formatUnlockInstructions(key));
+}
 
 function warnAboutMissingAcmeEmail(app: App, { acme }: ClusterSpec): void {
   if (!acme?.eab_id || acme.email !== '') return;

@@ -4,7 +4,10 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { nanosToMillis, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
+import { IMAGE_RENEWALS_LEVEL } from '../../../model/features/table.js';
+import { RENEW_COMMAND } from '../../../model/image/system-images.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
+import type { Cluster } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
 import { fetchBackup } from '../../backup-files.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -13,14 +16,17 @@ import { parseDuration } from '../../flags/units.js';
 import { HostPool } from '../../hosts/host-pool.js';
 import { readOwnPackage, readPackage } from '../../hosts/packages.js';
 import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
+import { getExpectedErrorMessage } from '../../hosts/rolling/run-rolling.js';
 import { runUpgrade } from '../../hosts/upgrade/run-upgrade.js';
 import { findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
 import { renderUpgradePlan } from '../../hosts/upgrade/render.js';
 import { writePrivateFile } from '../../private-file.js';
 import { describeSecrecy } from '../../render/backup.js';
+import { joinLines } from '../../render/escape.js';
 import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
 import type { AddCommand } from '../shared.js';
+import { renewSystemImages } from './renew-images.js';
 
 interface Options {
   dryRun?: boolean;
@@ -31,7 +37,8 @@ interface Options {
 
 const HELP = `
 Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is unhealthy,
-and puts the old version back there. Run it again to continue, also after Ctrl-C.
+and puts the old version back there. Run it again to continue, also after Ctrl-C. At the end, it renews the images of
+HAProxy and restic, as "swarm update --renew-images" does.
 
 It reaches each host by ssh: as root, or as a user who may use sudo without a password. The address is in the node's
 label swarm-ts.ssh, which "swarm node add" sets. Without one, it is the node's IP address, with the user and port of
@@ -89,6 +96,8 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
     if (plan.steps.length > 0) {
       const backup = chooseBackupPath(io, options.backup);
       io.out(renderUpgradePlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
+      if (hasPinnedImages(await app.cluster.getCluster({})))
+        io.out('At the end, the images of HAProxy and restic are renewed, one proxy at a time.\n');
       if (options.dryRun) return exitCodes.done;
       if (!(await confirm(app, 'Upgrade?'))) {
         io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
@@ -100,8 +109,24 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
       await runUpgrade({ plan, archive, hosts, fetchView, unlockKey, timeout, clock: io.clock, report });
     }
     io.out(`${options.skip ? 'All other nodes' : 'All nodes'} run ${targetRelease.build}.\n`);
-    return exitCodes.done;
+    return options.dryRun ? exitCodes.done : renewPinnedImages(app);
   });
+}
+
+const hasPinnedImages = ({ system_images }: Cluster): boolean => system_images.length > 0;
+
+/** A renewal that fails, as without access to the registry, is reported, but does not fail the upgrade. */
+async function renewPinnedImages(app: App): Promise<ExitCode> {
+  try {
+    const cluster = await app.cluster.getCluster({});
+    if (cluster.feature_level < IMAGE_RENEWALS_LEVEL || !hasPinnedImages(cluster)) return exitCodes.done;
+    const exitCode = await renewSystemImages(app, (text) => app.io.err(text));
+    return exitCode === exitCodes.interrupted ? exitCode : exitCodes.done;
+  } catch (error) {
+    const reason = getExpectedErrorMessage(error);
+    app.io.err(joinLines([`Warning: HAProxy and restic were not renewed: ${reason}. Run "${RENEW_COMMAND}".`]));
+    return exitCodes.done;
+  }
 }
 
 const createRefusedError = (obstacles: readonly string[]): SwarmError =>
