@@ -163,7 +163,7 @@ export class ManagerConnection {
   #toError(detail: string): Error {
     return swarmError('UNREACHABLE', { addr: this.addr, detail });
   }
-  /** `lasted` is the duration of the session, or 0 if none began. */
+  /** The duration is 0 if no session began. */
   #toOutcome(reason: Error): ConnectionOutcome {
     const duration = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
     return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, duration };

@@ -1,6 +1,6 @@
 /**
- * The cluster's events in the format of Docker's `/events`. They are derived from the timeline (the cluster's event
- * history and audit log). The feed keeps one stream of the timeline open, and shares it among all clients.
+ * The cluster's events in the format of Docker's `/events`. They are derived from the timeline. The feed keeps one
+ * stream of the timeline open, and shares it among all clients.
  */
 import { millisToNanos, parseTime, formatRfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';

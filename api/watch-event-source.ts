@@ -1,6 +1,6 @@
 /**
  * Derives Docker events from a watch of the cluster's objects (Control.Watch). This is the fallback for a worker whose
- * manager is too old to serve the timeline (the cluster's event history).
+ * manager is too old to serve the timeline.
  */
 import { parseTime, type Clock, type Millis } from '../lib/clock.js';
 import type { ClusterCall, ClusterReads } from '../model/cluster-api.js';

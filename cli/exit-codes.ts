@@ -11,7 +11,7 @@ export const exitCodes = {
   done: 0,
   /** Refused, unreachable, wrong usage, or a change that failed. */
   failed: 1,
-  /** Nothing has failed, but canaries (trial tasks of a new version) wait for a promotion. */
+  /** Nothing has failed, but canaries wait for a promotion. */
   awaitsPromotion: 3,
   /**
    * The connection to a program in a container broke, and the program may still run. Docker uses this code for its own

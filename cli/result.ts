@@ -4,7 +4,7 @@
 import { getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
 
-/** 'awaits_promotion': canaries (tasks of a new version) run, and the update waits until a user promotes them. */
+/** 'awaits_promotion': canaries run, and the update waits until a user promotes them. */
 type ResultStatus = 'succeeded' | 'planned' | 'running' | 'awaits_promotion' | 'interrupted' | 'failed';
 
 /**

@@ -1,6 +1,6 @@
 /**
  * What the deploy of a stack needs from its caller, and what it reports back. A deploy computes a plan (a list of
- * operations), and normally stores it as a revision (an entry in the stack's history), which the leader then executes.
+ * operations), and normally stores it as a revision, which the leader then executes.
  */
 import type { Cancel, Clock } from '../lib/clock.js';
 import type { Random } from '../lib/random.js';
@@ -10,10 +10,7 @@ import type { ServiceDowntime } from '../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { FolderConversion } from '../proto/gen/swarm/v1/FolderConversion.js';
 import type { ObjectKind, PlanStep } from '../stackfiles/plan/operations.js';
 
-/**
- * The methods of `ClusterApi` that a deploy calls. A "fileset" is an uploaded archive of the local files that a service
- * mounts. A "backup set" is a backup of a whole stack.
- */
+/** The methods of `ClusterApi` that a deploy calls. */
 export type DeployMethod =
   | WarningRuleMethod
   | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`

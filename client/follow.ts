@@ -1,4 +1,4 @@
-/** Watches a stack revision (one stored deploy) while the leader applies it. Changes nothing. */
+/** Watches a stack revision while the leader applies it. Changes nothing. */
 import { nanosToMillis, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { ConvergenceChecker } from '../model/convergence/checker.js';
@@ -38,8 +38,7 @@ interface FollowOptions {
   /**
    * When to stop waiting:
    * - `stored`: when the leader has stored the new specifications of all services.
-   * - `ended`: when the revision has succeeded or failed, or its canaries (trial tasks of the new version) wait for a
-   *   user to promote them.
+   * - `ended`: when the revision has succeeded or failed, or its canaries wait for a user to promote them.
    * - `over`: only when the revision has succeeded or failed.
    */
   until: 'stored' | 'ended' | 'over';

@@ -23,7 +23,7 @@ const NO_DAEMON_ATTEMPTS_MAX = 12;
 interface WatchOptions {
   /** Empty: all services, or all services of `stack`. */
   serviceIds: readonly string[];
-  /** Also follows the revisions (records of deploys) of this stack. */
+  /** Also follows the revisions of this stack. */
   stack?: string;
   /**
    * Returns how long the observed state must last before the wait ends, or undefined if it does not meet the caller's

@@ -9,7 +9,7 @@ export function readBootId(): string {
   return `${kernelBootId}/${readInitStartTime()}`;
 }
 
-/** Reads field 22 of /proc/1/stat (`starttime`). The fields after the command's name begin with field 3. */
+/** Reads field 22 of /proc/1/stat ("starttime"). The fields after the command's name begin with field 3. */
 function readInitStartTime(): string {
   try {
     const stat = readFileSync('/proc/1/stat', 'utf8');

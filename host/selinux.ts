@@ -6,12 +6,12 @@ import type { HostCheckFinding, HostView } from './check-types.js';
 
 /**
  * Our systemd units start Node.js through this program. A service gets its SELinux domain from the type of the file
- * that systemd starts. A Node.js below /usr/local/lib has `lib_t`, and would stay in `init_t`, where V8 gets no
+ * that systemd starts. A Node.js below /usr/local/lib has `lib_t`, and would stay in "init_t", where V8 gets no
  * executable memory. Unlike a label of our own, this workaround needs no tools, and survives a relabel.
  */
 export const SERVICE_LAUNCHER = '/usr/bin/env';
 
-/** The file types from which Fedora's policy transitions a service to `unconfined_service_t`. */
+/** The file types from which Fedora's policy transitions a service to "unconfined_service_t". */
 const SUITABLE_FILE_TYPES = ['bin_t', 'usr_t'];
 const subject = 'selinux';
 

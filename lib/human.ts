@@ -52,7 +52,7 @@ export function formatFamiliarImage(image: string): string {
 
 /**
  * Compares names in the order of Docker's lists: numbers inside names are compared numerically, so that web.2 comes
- * before web.10, and the rest character by character. `Intl.Collator` takes longer to create than a short command may
+ * before web.10, and the rest character by character. "Intl.Collator" takes longer to create than a short command may
  * run.
  */
 export function compareNaturally(a: string, b: string): number {

@@ -1,7 +1,4 @@
-/**
- * The parts of a manager that agents talk to: their sessions, their task logs, and tunnels (connections that a node
- * opens on request, through which a manager reaches its containers, images and volumes).
- */
+/** The parts of a manager that agents talk to: their sessions, their task logs, and tunnels. */
 import { BUILD } from '../lib/version.js';
 import type { TaskContainerAccess } from '../model/cluster-api.js';
 import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';

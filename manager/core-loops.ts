@@ -27,8 +27,7 @@ export type CoreLoopOptions = OrchestratorOptions & DeployerOptions;
  *
  * - `VariableValueRemover` deletes old values of a stack's stored variables once nothing refers to them.
  * - `RemovedStackReaper` deletes a removed stack for good, after the hours in which a rollback can undo the removal.
- * - `FeatureLevelLoop` raises the cluster's feature level (a version number that decides which options may be used)
- *   once all managers support a higher one.
+ * - `FeatureLevelLoop` raises the cluster's feature level once all managers support a higher one.
  */
 export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new Orchestrator(options),

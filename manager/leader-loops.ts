@@ -63,8 +63,7 @@ interface LeaderLoopDependencies {
 }
 
 /**
- * Creates all reconciliation loops of the leader, in the order in which they start. Several use `recentUse` (the nodes'
- * recent resource usage and request counts), `dial` (opens a connection to a node) and `lines` (reads task logs).
+ * Creates all reconciliation loops of the leader, in the order in which they start.
  *
  * The loops whose names need explaining:
  * - `createCoreLoops`: the core loops, such as the orchestrator, the allocator and the scheduler.

@@ -290,8 +290,8 @@ export class Manager {
 
   /**
    * Passes the root CA certificates from the store to `onRoots`, since a manager needs them to verify its peers even
-   * while its agent has no session that would deliver them. Also stops this manager if the cluster's feature level (a
-   * version number) is above its own, as after a downgrade.
+   * while its agent has no session that would deliver them. Also stops this manager if the cluster's feature level is
+   * above its own, as after a downgrade.
    */
   #watchCluster(): void {
     const { store } = this.#foundation;

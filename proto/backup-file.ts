@@ -31,7 +31,7 @@ export interface BackupHeader {
   readonly index: number;
   /** Node id of the manager that created it. */
   readonly node: string;
-  /** Whether the objects are sealed (encrypted) with the cluster's unlock key. */
+  /** Whether the objects are sealed with the cluster's unlock key. */
   readonly sealed: boolean;
   /** Number of objects of each kind. Older files lack the kinds that were added later. */
   readonly contents: {

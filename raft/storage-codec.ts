@@ -7,7 +7,7 @@ import { copyPiecesRange, processInTurns, slicePieces, countPiecesBytes, type Bu
 import type { StoredRaftState } from './core.js';
 import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 
-/** The usual format: values are sealed (encrypted), and one record contains several consecutive entries (a "run"). */
+/** The usual format: values are sealed, and one record contains several consecutive entries (a "run"). */
 export const FORMAT = '3';
 /**
  * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its

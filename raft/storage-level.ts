@@ -1,7 +1,7 @@
 /**
  * Stores the raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>`
- * are sealed (encrypted) by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One
- * entry record holds several consecutive entries, called a run.
+ * are sealed by the cipher; `format` and `seals` (how many records the current key has sealed) are not. One entry
+ * record holds several consecutive entries, called a run.
  *
  * Each write is one atomic batch, synced to the disk before its promise resolves. Only the parts of a large snapshot
  * are written ahead of their batch. Writes run one at a time, including those of `reseal`, which re-encrypts records

@@ -1,8 +1,8 @@
 /**
- * Handles the managers' calls to this node about the WAL archive: the continuous backup of PostgreSQL's write-ahead log
- * in a restic repository. A helper service, the WAL receiver, streams the log into a volume (the "spool"). From there,
- * this node uploads ("ships") the log as restic snapshots ("parts"). A "fingerprint" is a checksum of the WAL in the
- * spool. The calls are defined in model/volume/calls/archive.ts.
+ * Handles the managers' calls to this node about the WAL archive: the continuous backup of PostgreSQL's WAL in a restic
+ * repository. A helper service, the WAL receiver, streams the log into a volume (the "spool"). From there, this node
+ * uploads ("ships") the log as restic snapshots ("parts"). A "fingerprint" is a checksum of the WAL in the spool. The
+ * calls are defined in model/volume/calls/archive.ts.
  */
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { PooledRequest, ResticRepository } from '../../model/volume/calls/backup.js';

@@ -1,7 +1,7 @@
 /**
- * Handles the calls that the managers send to this node for backups, and for the archive of PostgreSQL's write-ahead
- * log (`archive-…`). model/volume/calls/backup.ts and archive.ts define them. The calls run restic in a container,
- * against a backup target: S3, SFTP or a folder.
+ * Handles the calls that the managers send to this node for backups, and for the archive of PostgreSQL's WAL
+ * (`archive-…`). model/volume/calls/backup.ts and archive.ts define them. The calls run restic in a container, against
+ * a backup target: S3, SFTP or a folder.
  *
  * A request may name a `pool`. Requests that name the same pool reuse each other's restic containers, until the caller
  * sends `backup-close-pool`. `backup-read` streams the backup of a whole stack (a "backup set") to the caller: the tar

@@ -1,7 +1,7 @@
 /**
- * The container in which restic runs, with access to one backup target (S3, SFTP or a folder). Credentials are written
- * only to a tmpfs of the container. No script processes a user's files in this container: that happens in a separate
- * container without credentials (sandbox.ts).
+ * The container in which restic runs, with access to one backup target. Credentials are written only to a tmpfs of the
+ * container. No script processes a user's files in this container: that happens in a separate container without
+ * credentials (sandbox.ts).
  */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';

@@ -1,7 +1,4 @@
-/**
- * Runs restic commands on one repository. Each command ends in bounded time if the backup target (the storage that
- * holds the repository) fails or hangs.
- */
+/** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
 import { readLines } from '../../engine/streams/lines.js';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
 import { hasCode } from '../../lib/errors.js';

@@ -1,6 +1,6 @@
 /**
- * Uploads PostgreSQL's write-ahead log (WAL) to the backup storage (`target`). The WAL comes from the spool: the volume
- * into which a receiver service streams it from the database. Each upload is a restic snapshot, called a part.
+ * Uploads PostgreSQL's WAL to the backup storage (`target`). The WAL comes from the spool: the volume into which a
+ * receiver service streams it from the database. Each upload is a restic snapshot, called a part.
  *
  * WAL is grouped into chains, each of which is one unbroken history of the database. To tell histories apart, a
  * checksum of a WAL segment up to a position serves as a fingerprint. A `Sandbox` is a temporary container, here for

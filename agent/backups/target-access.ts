@@ -1,6 +1,6 @@
 /**
- * Computes what restic needs in its container to reach a backup target (S3, SFTP or a folder): credential files,
- * options, mounts and the network. Pure.
+ * Computes what restic needs in its container to reach a backup target: credential files, options, mounts and the
+ * network. Pure.
  */
 import type { MountSettings } from 'dockerode';
 import { validateTargetSpec, type TargetAddress } from '../../model/volume/repository.js';

@@ -1,7 +1,6 @@
 /**
- * Operations on a whole backup target (an S3 bucket, an SFTP server or a folder). A target holds one restic repository
- * for each volume. It also holds the index: a further repository that lists the volumes' repositories, with one
- * snapshot for each.
+ * Operations on a whole backup target. A target holds one restic repository for each volume. It also holds the index: a
+ * further repository that lists the volumes' repositories, with one snapshot for each.
  */
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';

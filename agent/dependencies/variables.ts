@@ -1,7 +1,7 @@
 /**
- * Fills a task's stored variables (values that the cluster keeps for a stack) into its container spec. Each value
- * arrives as a secret. A variable is "sealed" (only tasks may see its value) unless it is labelled as plain. This file
- * also redacts the sealed values from text that comes back from the container or the engine. Pure.
+ * Fills a task's stored variables into its container spec. Each value arrives as a secret. A variable is "sealed"
+ * unless it is labelled as plain. This file also redacts the sealed values from text that comes back from the container
+ * or the engine. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';

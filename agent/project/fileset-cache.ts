@@ -1,7 +1,6 @@
 /**
- * Caches the filesets that this node's tasks mount. A fileset is the packed content of one local file or folder that a
- * stack file mounts. A deploy uploads it to the managers, and its digest identifies it. It stays cached while a task
- * uses it, and a while longer for the task's successor.
+ * Caches the filesets that this node's tasks mount. A deploy uploads it to the managers, and its digest identifies it.
+ * It stays cached while a task uses it, and a while longer for the task's successor.
  */
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { link, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';

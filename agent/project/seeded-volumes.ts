@@ -177,9 +177,8 @@ export class SeededVolumeManager {
 
   /**
    * Returns whether the volume holds more than the uploaded files, or undefined if it has no record. When the first
-   * write is detected, the volume gets a mark (a random id that identifies this copy of the volume). The managers then
-   * find the volume when they list the node's volumes, even if no task reports it. `stamps` caches which files were
-   * found unchanged, to speed up the next check.
+   * write is detected, the volume gets a mark. The managers then find the volume when they list the node's volumes,
+   * even if no task reports it. `stamps` caches which files were found unchanged, to speed up the next check.
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);

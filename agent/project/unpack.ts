@@ -1,8 +1,7 @@
 /**
- * Writes a "fileset" into a folder on this node. A fileset is the packed content of a file or folder that a stack's
- * compose file bind-mounts, which a deploy has uploaded from the user's machine. Its manifest lists its paths. It is
- * written either all at once, or in steps that merge it with an earlier version. `tree` is the target folder, and
- * `time` the modification time that written files get.
+ * Writes a "fileset" into a folder on this node. Its manifest lists its paths. It is written either all at once, or in
+ * steps that merge it with an earlier version. `tree` is the target folder, and `time` the modification time that
+ * written files get.
  */
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';

@@ -235,8 +235,7 @@ export class TaskEffectExecutor {
   }
   /**
    * Whether the task must wait for a manager before it starts. Only a manager knows whether this node still has the
-   * authoritative copy of a volume, and only a manager has the secret and config files that were lost with the host's
-   * memory.
+   * true copy of a volume, and only a manager has the secret and config files that were lost with the host's memory.
    */
   async #needsManager(): Promise<boolean> {
     const task = this.#runner.task();

@@ -45,10 +45,7 @@ export interface TaskPreparerOptions {
   networks: TaskNetworks | undefined;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
-  /**
-   * Checks and writes volume marks. A mark is a random id that tells the authoritative copy of a volume from other
-   * volumes of the same name.
-   */
+  /** Checks and writes volume marks. */
   volumes: Pick<VolumeGuard, 'check' | 'mark'> | undefined;
   /** Returns the component that applies the driver options of the task's volumes. */
   driverOptions: () => TaskMountResolver | undefined;
@@ -200,9 +197,9 @@ export class TaskPreparer {
     return (await this.#findProjectMounts(task)?.listWrittenVolumes(task)) ?? [];
   }
   /**
-   * Writes the mark (the id of the authoritative copy) to each volume that gets its first data from the task.
-   * `expected_volumes` must already exist with data. They keep their marks, and lose the notice that a failed move has
-   * left. Call this once the task's container has been created.
+   * Writes the mark to each volume that gets its first data from the task. `expected_volumes` must already exist with
+   * data. They keep their marks, and lose the notice that a failed move has left. Call this once the task's container
+   * has been created.
    */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))

@@ -76,7 +76,7 @@ export class KernelMeter implements UsageMeter {
 
   /**
    * Counts only physical interfaces, since bridges, bonds, tunnels and veth devices carry the same packets again. A
-   * host that is itself a container has no physical interface, so `ethN` counts too.
+   * host that is itself a container has no physical interface, so "ethN" counts too.
    */
   async #readHostTraffic(): Promise<UsageCounters> {
     const devices = parseNetDev(await this.#files.readText('/proc/net/dev'));

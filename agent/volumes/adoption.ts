@@ -166,8 +166,8 @@ export async function ensureReplaceable(engine: VolumeEngine, name: string): Pro
   const volume = await engine.findVolume(name);
   if (!volume) return undefined;
   if (!isPlainVolume(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
-  // Remove the containers of restic (the backup program) that still read the volume. They are leftovers: a volume has
-  // one operation at a time, so their backup was cancelled, or the leader that ran it was lost.
+  // Remove the containers of restic that still read the volume. They are leftovers: a volume has one operation at a
+  // time, so their backup was cancelled, or the leader that ran it was lost.
   const resticContainers = (await engine.listContainers({ volume: name })).filter(
     (container) => classifyOwnContainer(container) === 'restic',
   );

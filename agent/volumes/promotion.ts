@@ -3,8 +3,8 @@
  * volume (`clone`). After the promotion, the database's volume on this node "adopts" that data: the data is moved into
  * it. Any data that the database's volume had before is kept in a new volume, whose name is returned as `setAside`.
  *
- * A volume's "mark" is an id that identifies the authoritative copy of its data; `volumeGuard` writes it. The mark
- * contains an epoch, a number that rises with each new primary, so an outdated request is refused.
+ * A volume's "mark" is an id that identifies the true copy of its data; `volumeGuard` writes it. The mark contains an
+ * epoch, a number that rises with each new primary, so an outdated request is refused.
  */
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';

@@ -49,9 +49,9 @@ export class VolumeSender {
   }
 
   /**
-   * The handlers of the leader's calls. `mark` is the id that the volume must have beside its files to be the
-   * authoritative copy. `root` has the host's uid and gid for the containers' root user. In the response to the last
-   * pass, `seed` lists the files that a deploy has put into the volume.
+   * The handlers of the leader's calls. `mark` is the id that the volume must have beside its files to be the true
+   * copy. `root` has the host's uid and gid for the containers' root user. In the response to the last pass, `seed`
+   * lists the files that a deploy has put into the volume.
    */
   get calls(): NodeCallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {

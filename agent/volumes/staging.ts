@@ -52,8 +52,8 @@ export class StagingVolumeManager {
 
   /**
    * The handlers of the managers' remote calls. `staging-adopt` replaces the real volume's data, and returns as
-   * `setAside` the name of the volume that keeps the old data. It also writes the volume's `mark` (the id of the
-   * authoritative copy) and its `seed` (the list of the files that a deploy has put into it).
+   * `setAside` the name of the volume that keeps the old data. It also writes the volume's `mark` and its `seed` (the
+   * list of the files that a deploy has put into it).
    */
   get calls(): NodeCallHandlers<keyof StagingCalls> {
     return {

@@ -1,8 +1,6 @@
 /**
  * Handles the managers' calls to list ("survey"), mark and remove this node's volumes. A survey reports which volumes
- * exist, and their size and last write. Several nodes may have a volume of the same name. A "mark" is a random id,
- * stored beside the data, that identifies the one with the authoritative data (the "true copy"). A mark of "" means
- * none.
+ * exist, and their size and last write. Several nodes may have a volume of the same name. A mark of "" means none.
  */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';

@@ -102,8 +102,7 @@ export class VolumeGuard {
 
   /**
    * Checks that a volume may be used. Throws VOLUME_AWAITED while it is being filled, and VOLUME_UNFILLED if filling it
-   * has failed. With `mustExist`, throws VOLUME_MISSING unless it exists and has this `mark`, the random id that
-   * identifies the authoritative copy of a volume.
+   * has failed. With `mustExist`, throws VOLUME_MISSING unless it exists and has this `mark`.
    */
   async check(name: string, { mustExist = false, mark }: ExpectedVolume = {}): Promise<void> {
     const unfilled = await this.findUnfilled(name);
@@ -113,9 +112,9 @@ export class VolumeGuard {
     if (!isSameCopy(volume && readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   }
   /**
-   * Writes the volume's mark, the id that identifies the authoritative copy. With `replaces`, writes only if that is
-   * the current mark. Without a `notice`, the volume no longer says that it was replaced. Returns undefined if there is
-   * no such volume.
+   * Writes the volume's mark, the id that identifies the true copy. With `replaces`, writes only if that is the current
+   * mark. Without a `notice`, the volume no longer says that it was replaced. Returns undefined if there is no such
+   * volume.
    */
   async mark(
     name: string,

@@ -31,10 +31,7 @@ export interface RequestDestination {
    * that was authorized.
    */
   target: RequestTarget;
-  /**
-   * The node to which the request is forwarded, through a tunnel (a connection from this manager to that node's agent
-   * and engine). Undefined if this host handles the request.
-   */
+  /** The node to which the request is forwarded, through a tunnel. Undefined if this host handles the request. */
   tunnel?: NamedNode | undefined;
   /** Set if this host handles the request, but the response describes another node, as for `/info` of that node. */
   onBehalfOf?: Node;

@@ -1,7 +1,4 @@
-/**
- * Renders the revisions of a service (`service history`), and what a rollback changes. A revision is a numbered, stored
- * specification of the service, to which a rollback can return.
- */
+/** Renders the revisions of a service (`service history`), and what a rollback changes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { findRelapsedRevisions } from '../../model/health/relapses.js';

@@ -1,8 +1,8 @@
 /**
- * Renders the list of `swarm stack backups`, and the plan of `swarm stack restore`. A backup set is the backup of a
- * whole stack, at one point in time. It records the stack's `revision` (the number of its deploy, or 0) and `release`
- * (that deploy's name). A backup set is `suspect` if one of its volumes was empty or much smaller than before. A
- * restore uses such a backup set only if the user names it. `target` is the storage that holds the backup set.
+ * Renders the list of `swarm stack backups`, and the plan of `swarm stack restore`. It records the stack's `revision`
+ * (the number of its deploy, or 0) and `release` (that deploy's name). A backup set is `suspect` if one of its volumes
+ * was empty or much smaller than before. A restore uses such a backup set only if the user names it. `target` is the
+ * storage that holds the backup set.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';

@@ -1,7 +1,4 @@
-/**
- * The rows and columns of `swarm stack history`. A revision is a numbered, stored state of a stack, usually made by a
- * deploy. Its `name`, shown as RELEASE, is a git commit or a message.
- */
+/** The rows and columns of `swarm stack history`. Its `name`, shown as RELEASE, is a git commit or a message. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';

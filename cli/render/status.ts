@@ -1,6 +1,6 @@
 /**
  * Renders the output of `swarm status`: the cluster's problems with advice, the operations in progress, the silenced
- * alerts, and the request statistics of canaries (tasks of a new version) and of the stable tasks beside them.
+ * alerts, and the request statistics of canaries and of the stable tasks beside them.
  */
 import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';

@@ -1,8 +1,8 @@
 /**
- * Renders the timeline (the swarm's event history and audit log) as text: a heading for each day, and a line for each
- * item, with its details below. An item is one entry; the item of a deploy also has `parts`, the entries that belong to
- * it. An entry's `facts` are values that depend on its type, and its `differences` are changed settings. Repeated
- * failures are folded into one entry, with `repeats` and `last_time`.
+ * Renders the timeline as text: a heading for each day, and a line for each item, with its details below. An item is
+ * one entry; the item of a deploy also has `parts`, the entries that belong to it. An entry's `facts` are values that
+ * depend on its type, and its `differences` are changed settings. Repeated failures are folded into one entry, with
+ * `repeats` and `last_time`.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { pluralize } from '../../lib/format.js';

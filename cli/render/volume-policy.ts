@@ -6,8 +6,8 @@ import type { BackupPolicy, ServiceSpec, StackBackupPolicy, VolumePolicy } from 
 
 /**
  * Returns the lines of `service inspect --pretty` about the volume options of stack files: `x-shared` (all tasks share
- * one copy), `x-standby` (a PostgreSQL replica), `x-on-loss` (what to do if the volume's node is lost; 'inherit' means
- * the default) and `x-backup`.
+ * one copy), `x-standby`, `x-on-loss` (what to do if the volume's node is lost; 'inherit' means the default) and
+ * `x-backup`.
  */
 export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: ServiceSpec): string[] {
   const formatVolume = (policy: VolumePolicy): string[] => [

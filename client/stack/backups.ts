@@ -71,9 +71,8 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, exis
 }
 
 /**
- * Warns on a stack's first deploy if its backup target (the storage for its backups) has backups of the whole stack
- * ("backup sets") from another cluster. After the loss of a cluster, a deploy is the obvious step, but the stack would
- * start with empty data.
+ * Warns on a stack's first deploy if its backup target has backups of the whole stack ("backup sets") from another
+ * cluster. After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data.
  */
 export async function warnAboutOtherClusterBackups(
   { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,

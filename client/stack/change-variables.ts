@@ -1,10 +1,9 @@
 /**
  * Implements `swarm stack env set`, `rm` and `import`: changes the variables that the cluster stores for a stack, and
- * plans the revision (the stored deploy) that rolls the new values out to its services.
- * A variable is plain, or sealed: secret, so that only tasks get its value. Each value is stored as a secret of its
- * own, so a new `secret_id` means a new version. A variable's `shape` is 'empty' if its value is empty. A service's
- * `environment_recipe` records how its environment was computed from variables. A migration is a job that runs before
- * the services that depend on it are updated.
+ * plans the revision that rolls the new values out to its services. A variable is plain, or sealed: secret, so that
+ * only tasks get its value. Each value is stored as a secret of its own, so a new `secret_id` means a new version. A
+ * variable's `shape` is 'empty' if its value is empty. A service's `environment_recipe` records how its environment was
+ * computed from variables. A migration is a job that runs before the services that depend on it are updated.
  */
 import { swarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -56,7 +55,7 @@ export interface PlannedVariables {
   stored: VariableList;
 }
 
-/** Shown when a stored variable replaces a literal value. The timeline is the cluster's event history. */
+/** Shown when a stored variable replaces a literal value. */
 const STILL_READABLE_WARNING =
   'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know';
 

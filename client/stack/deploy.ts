@@ -1,8 +1,7 @@
 /**
  * Executes the plan of a stack deploy, until all its services are stored. The caller then waits for their tasks.
- * Normally the services are submitted as one revision (an entry of the stack's history), which the leader applies even
- * if the client exits. If the cluster keeps no revisions, or the stack is too large for one, the client applies the
- * changes itself.
+ * Normally the services are submitted as one revision, which the leader applies even if the client exits. If the
+ * cluster keeps no revisions, or the stack is too large for one, the client applies the changes itself.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { ensureRollbackWithinSupported } from '../../model/revision/rollback-within.js';

@@ -1,7 +1,7 @@
 /**
  * Before a deploy, compares the variables in the deploying machine's shell and env files with those that the cluster
  * stores for the stack. The stored values take precedence, so a difference is reported. A stored variable is either
- * plain or sealed (secret). A sealed value cannot be read, so the managers compare it.
+ * plain or sealed. A sealed value cannot be read, so the managers compare it.
  *
  * An env file is "imported" if `swarm stack env import` has stored its variables in the cluster. A local value's
  * `origin` is `file`, `shell`, `login` (a shell variable that every login sets) or `derived` (an imported file computes

@@ -1,7 +1,6 @@
 /**
- * Reads the cluster's current state, and computes the plan that rolls a stack back to a revision (a stored earlier
- * deploy). Changes nothing. The removal of a stack is recorded as a revision too, so a rollback can bring a removed
- * stack back.
+ * Reads the cluster's current state, and computes the plan that rolls a stack back to a revision. Changes nothing. The
+ * removal of a stack is recorded as a revision too, so a rollback can bring a removed stack back.
  */
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';

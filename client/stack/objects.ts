@@ -75,9 +75,9 @@ async function recoverRemovedObjects(
 }
 
 /**
- * Removes the secrets and configs that the plan has found unused, except those that a stored revision (an earlier
- * deploy, kept for rollbacks) needs. What the revisions need (`payloads`) is fetched again here, because there may be a
- * new revision: after the plan was made, the managers may have saved the stack's previous state as a revision.
+ * Removes the secrets and configs that the plan has found unused, except those that a stored revision needs. What the
+ * revisions need (`payloads`) is fetched again here, because there may be a new revision: after the plan was made, the
+ * managers may have saved the stack's previous state as a revision.
  */
 export async function removeUnusedSecretsAndConfigs(
   context: DeployContext,

@@ -1,7 +1,6 @@
 /**
  * Builds the error for a deploy whose shell environment contradicts the variables that the cluster stores for the
- * stack. A stored variable is either plain or "sealed" (secret). Each suggested command works exactly as it is printed.
- * Pure.
+ * stack. A stored variable is either plain or "sealed". Each suggested command works exactly as it is printed. Pure.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';

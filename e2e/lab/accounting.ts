@@ -88,7 +88,7 @@ function readRecords(bytes: Buffer, commandLines: Boot['commandLines']): Program
   return uses;
 }
 
-/** A `comp_t` has 13 bits of mantissa, and an exponent to the base 8. */
+/** A "comp_t" has 13 bits of mantissa, and an exponent to the base 8. */
 const expand = (packed: number): number => (packed & 0x1fff) * 8 ** (packed >> 13);
 
 /** Node.js counts as a command if it ends between two samples. */

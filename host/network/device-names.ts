@@ -3,8 +3,8 @@ import { INGRESS_ENGINE_NAME } from '../../engine/overlays.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
- * The kernel allows 15 characters, and these names have 13 at most. The VNI (the network's VXLAN id) is unique in the
- * cluster, so no two networks of a node share it.
+ * The kernel allows 15 characters, and these names have 13 at most. The VNI is unique in the cluster, so no two
+ * networks of a node share it.
  */
 export const getBridgeName = (vni: number): string => `sw-${formatVni(vni)}`;
 export const getVxlanName = (vni: number): string => `vx-${formatVni(vni)}`;

@@ -2,11 +2,10 @@ import { defineError } from './row.js';
 
 /**
  * Errors with which the managers reject or abort a backup or a restore of a volume or a stack. A target is a place that
- * stores backups (S3, SFTP or a folder). A backup set is the backup of a whole stack. A backup is "suspect" if it is
- * much smaller than earlier ones, which suggests lost data. The secrets in a backup set are encrypted ("sealed") with
- * the target's recovery key. ARCHIVE_FAILED is about the archive of PostgreSQL's WAL, and STANDBY_FAILED about a
- * PostgreSQL standby server. In the messages, `{moment}` is a point in time, and `{store}` is a clustered database such
- * as etcd.
+ * stores backups (S3, SFTP or a folder). A backup is "suspect" if it is much smaller than earlier ones, which suggests
+ * lost data. The secrets in a backup set are encrypted ("sealed") with the target's recovery key. ARCHIVE_FAILED is
+ * about the archive of PostgreSQL's WAL, and STANDBY_FAILED about a PostgreSQL standby server. In the messages,
+ * `{moment}` is a point in time, and `{store}` is a clustered database such as etcd.
  */
 export const backupRunErrors = {
   BACKUP_IMPOSSIBLE: defineError('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),

@@ -1,9 +1,9 @@
 import { defineError } from './row.js';
 
 /**
- * Errors of the `swarm` command and its stack files. A revision is a stored version of a stack, to which a rollback can
- * return. The timeline is the cluster's event history, and "kept logs" are the log lines that nodes store on disk. Each
- * error has a message, whose {placeholders} are filled in when it is thrown, and a gRPC status.
+ * Errors of the `swarm` command and its stack files. The timeline is the cluster's event history, and "kept logs" are
+ * the log lines that nodes store on disk. Each error has a message, whose {placeholders} are filled in when it is
+ * thrown, and a gRPC status.
  */
 export const cliErrors = {
   // Errors about stack files and the revisions of stacks.

@@ -1,9 +1,6 @@
 import { defineError } from './row.js';
 
-/**
- * Errors about managers: joining them, their versions, and the key that unlocks their encrypted state. A feature level
- * is a number that rises with the versions of swarm-ts, and says which options a version knows.
- */
+/** Errors about managers: joining them, their versions, and the key that unlocks their encrypted state. */
 export const memberErrors = {
   MANAGER_UNREACHABLE: defineError(
     'the managers cannot reach this host at {addr}: {detail}. If the address is right, check the firewalls. If it is wrong, join with "--advertise-addr" and "--listen-addr"',

@@ -2,8 +2,8 @@ import { defineError } from './row.js';
 
 /**
  * Errors about project files: the local files and folders that a stack mounts, and that a deploy uploads to the
- * cluster. The "project" is the user's folder with the stack file. A fileset is the uploaded content of one such mount.
- * "x-folder" in a stack file turns a mounted folder into a volume.
+ * cluster. The "project" is the user's folder with the stack file. "x-folder" in a stack file turns a mounted folder
+ * into a volume.
  */
 export const projectFileErrors = {
   PROJECT_FILES_TOO_LARGE: defineError(

@@ -1,10 +1,10 @@
 import { defineError } from './row.js';
 
 /**
- * Errors of deploys, of revisions (stored versions of a stack, to which a rollback can return), of canaries, of `swarm
- * run` (which runs a one-off command with a service's settings; the RUN_ codes), and of the variables that the cluster
- * stores for a stack. A "sealed" variable is one whose value only tasks get. `x-backup` is the key in a stack file that
- * configures backups, including their method (how they are taken).
+ * Errors of deploys, of revisions, of canaries, of `swarm run` (which runs a one-off command with a service's settings;
+ * the RUN_ codes), and of the variables that the cluster stores for a stack. A "sealed" variable is one whose value
+ * only tasks get. `x-backup` is the key in a stack file that configures backups, including their method (how they are
+ * taken).
  */
 export const releaseErrors = {
   DEPLOY_OVERTAKEN: defineError(

@@ -2,8 +2,7 @@ import { defineError } from './row.js';
 
 /**
  * Errors of operations on the data of volumes. Several nodes may each have a local volume of the same name. These are
- * its "copies", and the "true copy" is the authoritative one, which tasks use. `{kind}` is the kind of an operation,
- * such as a move, a backup or a restore.
+ * its "copies". `{kind}` is the kind of an operation, such as a move, a backup or a restore.
  */
 export const volumeErrors = {
   VOLUME_AMBIGUOUS: defineError(

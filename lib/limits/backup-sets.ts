@@ -1,7 +1,6 @@
 /**
  * Limits of backup sets and of their restores. A backup set (`set_` in the names) is the backup of a whole stack: its
- * volumes, specifications, secrets and configs. It is stored at a backup target: S3, SFTP or a folder. The target's
- * recovery key is a second password, which encrypts the secrets in backup sets.
+ * volumes, specifications, secrets and configs. It is stored at a backup target: S3, SFTP or a folder.
  */
 export const backupSetLimits = {
   /** The most volumes in one backup set. Their records must fit into one raft transaction. */

@@ -1,8 +1,7 @@
 /**
  * Limits for images on the nodes. Images are either pulled from a registry, or built: the CLI (`swarm stack deploy
  * --build`) builds them on the user's machine, and uploads them through a manager to the nodes, without a registry.
- * Managers keep the uploaded layers in a cache, and reach the nodes' engines through tunnels (connections that a node
- * opens on request).
+ * Managers keep the uploaded layers in a cache, and reach the nodes' engines through tunnels.
  */
 export const imageLimits = {
   /**

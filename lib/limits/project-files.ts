@@ -1,11 +1,11 @@
 /**
- * Limits of project files: the local files and folders that a stack mounts, and that a deploy uploads. A fileset is one
- * such mounted file or folder. Putting it into a volume on a node is called seeding.
+ * Limits of project files: the local files and folders that a stack mounts, and that a deploy uploads. Putting it into
+ * a volume on a node is called seeding.
  */
 export const projectFileLimits = {
   /**
-   * The size of one fileset. Each edit uploads all of it again, managers keep it for each revision (stored version of
-   * the stack), and each task gets a copy. Larger data belongs in an image or a volume.
+   * The size of one fileset. Each edit uploads all of it again, managers keep it for each revision, and each task gets
+   * a copy. Larger data belongs in an image or a volume.
    */
   fileset_bytes_max: 100 * 1024 * 1024,
   /** Files, folders and links in one fileset. A manager validates their list in one turn of its event loop. */

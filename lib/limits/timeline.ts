@@ -3,8 +3,8 @@ import { DAY } from '../clock.js';
 const MIB = 2 ** 20;
 
 /**
- * Limits of the timeline (the event history and audit log), and of the databases in which a manager keeps such history.
- * docs/internals/timeline.md explains them.
+ * Limits of the timeline, and of the databases in which a manager keeps such history. docs/internals/timeline.md
+ * explains them.
  */
 export const timelineLimits = {
   /**

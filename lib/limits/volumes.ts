@@ -20,7 +20,7 @@ export const volumeLimits = {
    * Records of volumes are compared with their nodes this often. An unused record is dropped when its volume is gone.
    */
   volume_recheck_ms: 24 * 3600_000,
-  /** How often the authoritative copy of a service's volume is checked while no task runs on it. */
+  /** How often the true copy of a service's volume is checked while no task runs on it. */
   volume_watch_ms: 60_000,
   /**
    * When a user chooses another copy of a volume, a task on the old copy has this long to stop, besides its grace

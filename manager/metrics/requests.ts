@@ -30,9 +30,9 @@ interface RequestMetricsInput {
 }
 
 /**
- * Yields a series for each service's stable tasks, and one for its canaries (tasks that try a new version). A service
- * that may get canaries has that series from the start, so that Prometheus sees its first increment. A "tally" has the
- * request counts of one of these two versions.
+ * Yields a series for each service's stable tasks, and one for its canaries. A service that may get canaries has that
+ * series from the start, so that Prometheus sees its first increment. A "tally" has the request counts of one of these
+ * two versions.
  */
 function* listStableAndCanarySeries(
   { services }: RequestMetricsInput,

@@ -1,7 +1,6 @@
 /**
  * The metrics about PostgreSQL databases that have a standby server (`x-standby` in the stack file). The standby's
- * state (its "record") is stored with the database's volume. A standby is "in sync" if it has every confirmed commit. A
- * switchover is a planned promotion of the standby, and a failover one after the primary was lost.
+ * state (its "record") is stored with the database's volume. A standby is "in sync" if it has every confirmed commit.
  */
 import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
 import { isStandbyInSync, shouldHaveStandby } from '../../model/volume/standby.js';

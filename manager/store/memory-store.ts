@@ -220,9 +220,8 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
 }
 
 /**
- * Sets the `spec_version` of a new revision (an entry in the history of a service's specifications). The revision is
- * created in the same transaction that changes its service. The writer cannot know that transaction's raft index, so it
- * passes 0, and the store fills it in.
+ * Sets the `spec_version` of a new revision. The revision is created in the same transaction that changes its service.
+ * The writer cannot know that transaction's raft index, so it passes 0, and the store fills it in.
  */
 function withFirstSpecVersion<C extends { action: StoreChange['action']; object: ServiceRevision }>(
   change: C,

@@ -1,6 +1,6 @@
 /**
- * What a transaction records for the timeline (the cluster's event history) besides its changes: its origin (the time,
- * and the user or loop that wrote it), and notes (facts that no stored object shows, such as an exec).
+ * What a transaction records for the timeline besides its changes: its origin (the time, and the user or loop that
+ * wrote it), and notes (facts that no stored object shows, such as an exec).
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';

@@ -1,7 +1,6 @@
 /**
- * Encodes and decodes transactions for the raft log. Tasks and service revisions (stored versions of services) are
- * "abridged" there: they leave out what every manager has already stored, such as the spec, and are expanded again when
- * the log is applied.
+ * Encodes and decodes transactions for the raft log. Tasks and service revisions are "abridged" there: they leave out
+ * what every manager has already stored, such as the spec, and are expanded again when the log is applied.
  */
 import { must } from '../../lib/assert.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';

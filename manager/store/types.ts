@@ -46,8 +46,8 @@ export interface Commit {
 }
 
 /**
- * What a transaction records for the timeline (the event history). It is dropped while some managers are too old to
- * support it, and the store does not keep it.
+ * What a transaction records for the timeline. It is dropped while some managers are too old to support it, and the
+ * store does not keep it.
  */
 export interface WriteOptions {
   /** The user who requested the write. */

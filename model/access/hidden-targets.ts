@@ -1,7 +1,6 @@
 /**
- * Hides the addresses of backup targets (the S3 buckets, SFTP servers and folders that store backups), which only the
- * role `admin` may see. Error messages quote these addresses, and end up in volume statuses, alerts and the event
- * history.
+ * Hides the addresses of backup targets, which only the role `admin` may see. Error messages quote these addresses, and
+ * end up in volume statuses, alerts and the event history.
  */
 import type { BackupTarget } from '../../proto/types.js';
 

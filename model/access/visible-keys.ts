@@ -1,6 +1,6 @@
 /**
- * Hides sensitive values in diffs and in entries of the timeline (the cluster's event history), where a specification
- * appears as the keys of a stack file with their values. hiding.ts hides the same values in whole objects.
+ * Hides sensitive values in diffs and in entries of the timeline, where a specification appears as the keys of a stack
+ * file with their values. hiding.ts hides the same values in whole objects.
  */
 import type { TimelineEntry } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 import type { Role } from '../../proto/rpc/caller.js';

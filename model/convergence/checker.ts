@@ -35,10 +35,7 @@ export interface ConvergenceOptions {
    * no scheduled job, so the runs of scheduled jobs do not count.
    */
   deployed?: readonly ServiceSpec[];
-  /**
-   * Do not wait longer for tasks that have passed their quick checks (the health checks that a node runs ahead of the
-   * normal interval). The leader keeps monitoring these tasks.
-   */
+  /** Do not wait longer for tasks that have passed their quick checks. The leader keeps monitoring these tasks. */
   endsEarly?: boolean;
   /** Set if the wait follows the start of stopped services. It holds those services as they were before the start. */
   started?: readonly Service[];

@@ -30,12 +30,10 @@ import { assessStop } from './stop.js';
 
 /**
  * Returns the progress of a service. Stopped services, jobs, migrations that a rollback has skipped (`run_skipped`) and
- * canaries (trial tasks of a new version) have their own rules. The phase `ended` means that the missing tasks have
- * exited successfully and will not restart. `observed.synced` is false until the watch has delivered its initial
- * snapshot.
+ * canaries have their own rules. The phase `ended` means that the missing tasks have exited successfully and will not
+ * restart. `observed.synced` is false until the watch has delivered its initial snapshot.
  * - `isRollback`: the user requested a rollback, so a completed rollback is a success.
- * - `endsEarly`: a task counts as healthy once it has passed its quick checks (the health checks that its node runs
- *   ahead of the normal interval).
+ * - `endsEarly`: a task counts as healthy once it has passed its quick checks.
  */
 export function evaluateConvergence(
   observed: ObservedState,

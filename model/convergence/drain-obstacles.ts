@@ -19,8 +19,8 @@ export interface DrainObstacle {
 
 /**
  * Whether a drain starts a replacement before it gives up the task. That excludes tasks of global services (slot 0),
- * jobs, one-off tasks of `swarm run`, and canaries (trial tasks of a new version). A task that shares another task's
- * network namespace (`owner_task`) just follows that task.
+ * jobs, one-off tasks of `swarm run`, and canaries. A task that shares another task's network namespace (`owner_task`)
+ * just follows that task.
  */
 export const isReplacedByDrain = (task: Task): boolean =>
   task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;

@@ -34,8 +34,7 @@ export interface SlotProgress {
 export interface ConvergenceVerdict {
   /**
    * - "ended": the tasks that do not run have completed successfully and will not restart, so nothing more will happen.
-   * - "awaits_promotion": nothing happens until a user promotes the canaries (trial tasks of the new version). This is
-   *   neither success nor failure.
+   * - "awaits_promotion": nothing happens until a user promotes the canaries. This is neither success nor failure.
    */
   phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
   /** The number of running tasks. For a job, the number of completed tasks. */

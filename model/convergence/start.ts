@@ -11,8 +11,7 @@ import type { ObservedState, ConvergenceVerdict } from './observed.js';
 /**
  * `before` is the service before the start. If the start begins or resumes an update, that update must succeed. But if
  * the last update had ended, or was waiting for other services, the start is done as soon as all replicas run, in any
- * version. A service with canaries (tasks of a new version that run beside the old ones on trial) first waits for its
- * regular tasks.
+ * version. A service with canaries first waits for its regular tasks.
  */
 export function assessStart(observed: ObservedState, before: Service): ConvergenceVerdict {
   const service = observed.services.get(before.id);

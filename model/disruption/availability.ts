@@ -86,8 +86,8 @@ export function findUnavailableMember(
 }
 
 /**
- * Whether the data store may rely on the task, so that stopping the task would cost a member. A canary (a task that
- * tries a new version) does not count. Neither does a `withdrawn` task, which is unhealthy and is being stopped.
+ * Whether the data store may rely on the task, so that stopping the task would cost a member. A canary does not count.
+ * Neither does a `withdrawn` task, which is unhealthy and is being stopped.
  */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
   if (!isDesiredToRun(task) || task.canary || !isRunningAndReady(task) || task.status.withdrawn) return false;

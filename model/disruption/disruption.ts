@@ -1,6 +1,5 @@
 /**
- * Assesses how an action, such as an update or a backup, disrupts a service. Both the loops that carry out actions and
- * the commands that warn about them use this assessment.
+ * Assesses how an action, such as an update or a backup, disrupts a service. The forecasts of downtime rest on it.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { leadsToTasks } from '../route/ports.js';

@@ -8,8 +8,8 @@ export const FIREWALLD_TABLE = 'firewalld';
 export const ENGINE_ZONE = 'docker';
 
 /**
- * Returns the zone of a zone's top-level input chain. The chain is named `filter_IN_public`, `filter_IN_public_to_HOST`
- * since firewalld 2.5, or `IN_public` with the iptables backend.
+ * Returns the zone of a zone's top-level input chain. The chain is named "filter_IN_public", "filter_IN_public_to_HOST"
+ * since firewalld 2.5, or "IN_public" with the iptables backend.
  */
 export const parseZoneChain = (chain: string): string | undefined =>
   /^(?:filter_)?IN_(?!policy_|allow-host-ipv6)(.+?)(?:_to_HOST)?$/.exec(chain)?.[1];

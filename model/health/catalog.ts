@@ -1,9 +1,8 @@
 /**
  * A description of each health rule, for users who want to know which alerts they can get. In these texts, a node is
- * "silent" if it sends no heartbeats, and a "release" is a deployed version of a stack. A local volume can have copies
- * on several nodes: the "true copy" is the one that tasks use, a "stale" copy has been replaced, and the volume is
- * "split" if another copy may have data that the true copy lacks. `x-standby` gives a PostgreSQL database a standby
- * server. "Project files" are the files that a deploy uploads for services to mount, and a "zone" is a DNS zone.
+ * "silent" if it sends no heartbeats, and a "release" is a deployed version of a stack. `x-standby` gives a PostgreSQL
+ * database a standby server. "Project files" are the files that a deploy uploads for services to mount, and a "zone" is
+ * a DNS zone.
  */
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';

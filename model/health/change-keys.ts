@@ -23,8 +23,8 @@ export function buildProblemKey(subject: HealthSubject, rule: HealthProblem['rul
 }
 
 /**
- * Returns the number of the last revision (stored version) that is a real change, or 0 if there is none. Rollbacks do
- * not count. Nor does a revision with the cause "found", which records the state that existed before the history began.
+ * Returns the number of the last revision that is a real change, or 0 if there is none. Rollbacks do not count. Nor
+ * does a revision with the cause "found", which records the state that existed before the history began.
  */
 function findLastChangeNumber({ kind, id }: Pick<HealthSubject, 'kind' | 'id'>, view: HealthContext['view']): number {
   const history: readonly { cause: string; number: number }[] =

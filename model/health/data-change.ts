@@ -38,8 +38,8 @@ export interface DataChange {
 
 /**
  * Returns the last change of a service's data before its problem began. Returns undefined if the service's task
- * template was changed even later, which is then the likelier cause. A revision is a stored version of the service. One
- * with the cause "found" only records the state in which its history began, and is no change.
+ * template was changed even later, which is then the likelier cause. One with the cause "found" only records the state
+ * in which its history began, and is no change.
  */
 export function findDataChange(
   { subject, since, rule }: HealthProblem,
@@ -103,7 +103,7 @@ function classifyOperation({ kind, state, stack, promotion }: VolumeOperation): 
   return undefined;
 }
 
-/** Returns a clause such as "volume db was restored from a backup". A backup set is the backup of a whole stack. */
+/** Returns a clause such as "volume db was restored from a backup". */
 export function describeDataChange({ kind, volume }: DataChange): string {
   const descriptions: Record<DataChange['kind'], string> = {
     restore: 'was restored from a backup',

@@ -37,8 +37,8 @@ export function findMissingImage({ service }: ServiceHealth, { view, now }: Heal
 }
 
 /**
- * Returns a note for `swarm status` on revisions (stored versions to which a rollback can return) whose images no node
- * has. This is not an alert, since nothing that runs depends on these images.
+ * Returns a note for `swarm status` on revisions whose images no node has. This is not an alert, since nothing that
+ * runs depends on these images.
  */
 export function buildLostImageNotes({ view }: Pick<HealthContext, 'view'>): string[] {
   const lost = new Set(view.cluster()?.lost_images);

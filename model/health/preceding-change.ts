@@ -1,7 +1,7 @@
 /**
  * Describes the change that preceded a problem, for alerts. The text never claims that the change is the cause. Changes
- * are read from the revisions (stored versions) of a service or stack. A revision with the cause "found" only records
- * the state in which the history began. The outcome "well" means that the version has run successfully.
+ * are read from the revisions of a service or stack. A revision with the cause "found" only records the state in which
+ * the history began. The outcome "well" means that the version has run successfully.
  */
 import { parseTime } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';

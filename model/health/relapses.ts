@@ -1,6 +1,6 @@
 /**
- * Finds the revisions (stored versions) of a service that were stable at first, and crash now. Such a revision keeps
- * its outcome "well" (it has run successfully), so that a rollback still finds it, but users must see that it crashes.
+ * Finds the revisions of a service that were stable at first, and crash now. Such a revision keeps its outcome "well"
+ * (it has run successfully), so that a rollback still finds it, but users must see that it crashes.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';

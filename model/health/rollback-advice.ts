@@ -2,8 +2,8 @@
  * Chooses the rollback that alerts and `swarm status` recommend for a problem. A `WayBack` describes such a rollback:
  * it names a stack or a service, and the revision to return to.
  *
- * A revision is a stored version of a service, or one deploy of a stack. A service revision has the outcome "well" once
- * it has run successfully. A deploy has a `fault` if all its tasks have started, but then crash or answer with errors.
+ * A service revision has the outcome "well" once it has run successfully. A deploy has a `fault` if all its tasks have
+ * started, but then crash or answer with errors.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';

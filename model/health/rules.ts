@@ -192,8 +192,8 @@ const STACK_RULES = [
 /**
  * A local volume can have copies on several nodes, and tasks use one of them. These rules report that a node which may
  * have newer data has not answered ('unanswered'), that the data is 'missing', that all tasks use other copies
- * ('bypassed'), or that another copy may have data that the copy in use lacks ('split'). A standby is a PostgreSQL
- * replica that can take over. A volume is shadowed if a VOLUME of the image takes the data that is meant for it.
+ * ('bypassed'), or that another copy may have data that the copy in use lacks ('split'). A volume is shadowed if a
+ * VOLUME of the image takes the data that is meant for it.
  */
 const VOLUME_RULES = [
   {
@@ -216,8 +216,8 @@ const VOLUME_RULES = [
 ] as const satisfies readonly HealthRule<Volume>[];
 
 /**
- * A backup is 'suspect' if it is empty or much smaller than the last good one. For PostgreSQL, the "log" is the
- * write-ahead log, a 'gap' is a lost part of it, and 'no base' means that a new base backup is needed.
+ * A backup is 'suspect' if it is empty or much smaller than the last good one. For PostgreSQL, the "log" is the WAL, a
+ * 'gap' is a lost part of it, and 'no base' means that a new base backup is needed.
  */
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: createBackupRule('not restored') },
@@ -246,7 +246,6 @@ const BACKUP_RULES = [
   },
 ] as const satisfies readonly HealthRule<BackupHealthInput>[];
 
-/** A backup target is a place that stores backups. */
 const TARGET_RULES = [
   { code: 'backup_password_shared', topic: 'password', severity: 'warning', waits: 20, find: findSharedPassword },
 ] as const satisfies readonly HealthRule<BackupTarget>[];

@@ -1,8 +1,7 @@
 /**
- * The health rule for a backup target (a place that stores backups, such as an S3 bucket) whose password protects both
- * the managers' backups and volume backups. Workers need the password for volumes, but must not be able to read the
- * managers' backups. Either workers get the password anyway (`exposed`), or it is withheld, and they cannot back up
- * their volumes.
+ * The health rule for a backup target whose password protects both the managers' backups and volume backups. Workers
+ * need the password for volumes, but must not be able to read the managers' backups. Either workers get the password
+ * anyway (`exposed`), or it is withheld, and they cannot back up their volumes.
  */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';

@@ -1,6 +1,6 @@
 /**
- * Determines for each slot (replica position) of a service whether it serves, and if not, whether that is planned. The
- * health rules for services build on this.
+ * Determines for each slot of a service whether it serves, and if not, whether that is planned. The health rules for
+ * services build on this.
  */
 import { parseTime, type Millis, type Nanos } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -50,8 +50,8 @@ export interface SlotHealth {
 export interface ServiceHealth {
   service: Service;
   /**
-   * Empty if the service should have no tasks, or is in a steady state. Canaries (trial tasks of a new version) are
-   * omitted: their failure pauses the update.
+   * Empty if the service should have no tasks, or is in a steady state. Canaries are omitted: their failure pauses the
+   * update.
    */
   slots: readonly SlotHealth[];
   /** The slots that lack a task although they should have one. Empty for a job. */

@@ -110,7 +110,6 @@ export function findLogicalSlotsAtRisk(volume: Volume, { now }: HealthContext): 
   };
 }
 
-/** A stale copy is a copy of a volume that another copy has replaced. */
 export function findExcessStaleCopies(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   const stale = volume.copies.filter(({ state }) => state === 'stale');
   // Never advise deleting a copy that may be needed soon, as when the authoritative ("true") copy is lost.

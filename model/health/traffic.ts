@@ -1,7 +1,7 @@
 /**
- * The request statistics for `swarm status`: the HTTP responses (`answers`) of each service, and of its canaries (tasks
- * of a new version that run beside the stable ones). The nodes' reverse proxies report request counts for each sampling
- * interval. A "period" is one such interval, which ends at `at`, and a "tally" is the sum of several periods.
+ * The request statistics for `swarm status`: the HTTP responses (`answers`) of each service, and of its canaries. The
+ * nodes' reverse proxies report request counts for each sampling interval. A "period" is one such interval, which ends
+ * at `at`, and a "tally" is the sum of several periods.
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';

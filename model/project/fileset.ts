@@ -1,7 +1,6 @@
 /**
- * Packs and reads filesets. A fileset is a local file or folder that a stack file mounts, in the form in which a deploy
- * uploads it and the managers store it. It is a gzip stream of the manifest (the list of its files, in JSON), a
- * newline, and the content of each file in the manifest's order.
+ * Packs and reads filesets. It is a gzip stream of the manifest (the list of its files, in JSON), a newline, and the
+ * content of each file in the manifest's order.
  */
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';

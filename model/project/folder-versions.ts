@@ -1,7 +1,7 @@
 /**
  * A deploy uploads the local folders that a stack mounts, and merges each writable one into a volume. This file says
- * which version of the files a stack revision (one stored deploy) has for each such folder. A version is identified by
- * the digest of the uploaded files. Pure.
+ * which version of the files a stack revision has for each such folder. A version is identified by the digest of the
+ * uploaded files. Pure.
  */
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';

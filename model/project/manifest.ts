@@ -1,7 +1,4 @@
-/**
- * A "fileset" is a file or folder that a stack file bind-mounts, and that a deploy uploads to the cluster. Its manifest
- * lists the files, folders and symbolic links in it. Pure.
- */
+/** Its manifest lists the files, folders and symbolic links in it. Pure. */
 import { createHash } from 'node:crypto';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

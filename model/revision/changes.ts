@@ -3,10 +3,7 @@ import { withNetworkNames } from '../network/targets.js';
 import { diffServiceSpecs, type SettingDifference } from '../words/differences.js';
 import { toVersionSpec } from './version.js';
 
-/**
- * Returns what a revision (a stored version) of a service has changed, or undefined if the previous revision is no
- * longer stored.
- */
+/** Returns what a revision of a service has changed, or undefined if the previous revision is no longer stored. */
 export function diffServiceRevision(
   revision: ServiceRevision,
   history: readonly ServiceRevision[],

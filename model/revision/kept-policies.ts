@@ -1,9 +1,8 @@
 /**
  * Warns that a rollback does not restore the volume and backup policies of the earlier revision, but keeps the current
- * ones (so that it never stops the backups). A revision is a stored deploy of a stack. Users set the policies with `x-`
- * keys in the stack file: `x-standby` gives a PostgreSQL database a standby server, `x-backup` schedules backups,
- * `x-on-loss` says what tasks do if the volume's node is lost, and `x-shared` lets several tasks use the volume at
- * once.
+ * ones (so that it never stops the backups). Users set the policies with `x-` keys in the stack file: `x-standby` gives
+ * a PostgreSQL database a standby server, `x-backup` schedules backups, `x-on-loss` says what tasks do if the volume's
+ * node is lost, and `x-shared` lets several tasks use the volume at once.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';

@@ -3,9 +3,9 @@ import { isOneOffJob } from '../service/mode.js';
 import { isDependencyBehind } from './stack-history.js';
 
 /**
- * Warns if a service in the revision (a stored deploy or rollback of a stack) is newer than the database migration job
- * that it depends on. That happens if somebody has rolled back only the job. With `together: false`, the warning does
- * not require that the job and the service were changed by the same deploy.
+ * Warns if a service in the revision is newer than the database migration job that it depends on. That happens if
+ * somebody has rolled back only the job. With `together: false`, the warning does not require that the job and the
+ * service were changed by the same deploy.
  */
 export function listMissingMigrationWarnings(
   { number, services }: StackRevision,

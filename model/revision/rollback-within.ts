@@ -19,8 +19,8 @@ export function validateRollbackWithin(span: Nanos): Nanos {
 }
 
 /**
- * Throws FEATURE_UNAVAILABLE unless the cluster's feature level (which says what all its managers support) has reached
- * FAULTS_LEVEL, which introduced the option. An older manager would ignore it.
+ * Throws FEATURE_UNAVAILABLE unless the cluster's feature level has reached FAULTS_LEVEL, which introduced the option.
+ * An older manager would ignore it.
  */
 export function ensureRollbackWithinSupported({ feature_level: level }: Cluster): void {
   if (level >= FAULTS_LEVEL) return;

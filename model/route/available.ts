@@ -1,6 +1,6 @@
 /**
- * Checks that a cluster supports HTTP routes. A feature level is a number that says which options a version of swarm-ts
- * knows. A cluster can use an option once its own level has reached that of the option.
+ * Checks that a cluster supports HTTP routes. A cluster can use an option once its own level has reached that of the
+ * option.
  */
 import { swarmError } from '../../lib/errors.js';
 import type { Cluster, Route } from '../../proto/types.js';

@@ -1,7 +1,7 @@
 /**
- * Canary analysis: compares the HTTP error rate and latency of the canaries (tasks of a new version) with those of the
- * stable tasks, period by period. A period has the counts between two reports of the reverse proxies, as one tally for
- * each version. In a tally, `timed` is the number of requests whose latency is known.
+ * Canary analysis: compares the HTTP error rate and latency of the canaries with those of the stable tasks, period by
+ * period. A period has the counts between two reports of the reverse proxies, as one tally for each version. In a
+ * tally, `timed` is the number of requests whose latency is known.
  */
 import type { Millis } from '../../lib/clock.js';
 import { computeErrorProbability, computeExcessErrors } from '../usage/error-significance.js';

@@ -29,8 +29,8 @@ export interface VolumeOwnershipInput {
 
 export interface StackVolumeRemovalPlan {
   /**
-   * The copies to delete. The authoritative copy of a volume, which its tasks use, comes last, so that no other copy
-   * takes its place.
+   * The copies to delete. The true copy of a volume, which its tasks use, comes last, so that no other copy takes its
+   * place.
    */
   copies: VolumeLocation[];
   /** For each volume that is kept, a sentence with the reason. */

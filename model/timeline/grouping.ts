@@ -1,7 +1,7 @@
 /**
- * Groups the entries of the timeline (the cluster's event history) into items for display: a deploy with its steps is
- * one item, repeats of an entry are one item, and a failure includes its last log lines. An entry's `facts` are its
- * details, `deploy` is the number of the deploy that it belongs to, and `repeats` counts later, equal entries.
+ * Groups the entries of the timeline into items for display: a deploy with its steps is one item, repeats of an entry
+ * are one item, and a failure includes its last log lines. An entry's `facts` are its details, `deploy` is the number
+ * of the deploy that it belongs to, and `repeats` counts later, equal entries.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { EntryType, TimelineEntry } from './types.js';

@@ -1,6 +1,6 @@
 /**
- * The four kinds of entries in the timeline (the cluster's event history), by which users filter it. Each entry has a
- * finer type, such as "node.down".
+ * The four kinds of entries in the timeline, by which users filter it. Each entry has a finer type, such as
+ * "node.down".
  */
 import { ENTRY_TYPES } from './sentences.js';
 import { getRetentionBudget, type EntryType } from './types.js';

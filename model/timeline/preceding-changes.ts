@@ -1,6 +1,6 @@
 /**
- * Finds the changes in the timeline (the cluster's event history) that preceded a failure, the most closely related
- * first. It never claims that a change is the cause.
+ * Finds the changes in the timeline that preceded a failure, the most closely related first. It never claims that a
+ * change is the cause.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { EntryType, TimelineEntry } from './types.js';

@@ -1,4 +1,4 @@
-/** Selects the entries of the timeline (the cluster's event history) to show when a user asks for problems only. */
+/** Selects the entries of the timeline to show when a user asks for problems only. */
 import { getEntryTone } from './sentences.js';
 import type { EntryType, TimelineEntry } from './types.js';
 

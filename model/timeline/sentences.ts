@@ -1,9 +1,8 @@
 /**
- * Describes each type of entry in the timeline (the cluster's event history and audit log) in one sentence. An entry's
- * `facts` are its details, as strings by key, and `repeats` counts later, equal entries that were folded into it. A
- * revision is a stored deploy, and the "true copy" of a volume is the one that its tasks use. A "run" is a one-off task
- * of `swarm run`, a "grant" is a user's certificate or sign-in, a "standby" is a PostgreSQL replica, and an "issuer" is
- * a certificate authority. The sentences contain users' text, so callers must escape them for display.
+ * Describes each type of entry in the timeline in one sentence. An entry's `facts` are its details, as strings by key,
+ * and `repeats` counts later, equal entries that were folded into it. A "run" is a one-off task of `swarm run`, a
+ * "grant" is a user's certificate or sign-in, a "standby" is a PostgreSQL replica, and an "issuer" is a certificate
+ * authority. The sentences contain users' text, so callers must escape them for display.
  */
 import { parseTime } from '../../lib/clock.js';
 import { formatShortList } from '../../lib/short-list.js';

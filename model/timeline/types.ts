@@ -1,15 +1,13 @@
 /**
- * The types of the entries in the timeline (the event history and audit log). They are stored, and read by other
- * versions: add new ones, and never rename one.
+ * The types of the entries in the timeline. They are stored, and read by other versions: add new ones, and never rename
+ * one.
  *
  * The comment after a type lists the keys of the entry's `facts` (its details, as strings). Most entries are derived
  * from changes to stored objects. A "note" is an entry that is recorded explicitly, since no object shows it. The
  * "subject" is the object that an entry is about.
  *
- * A canary is a task of a new version that runs beside the old tasks. `canary.holding` means that the canaries are up
- * and the update waits, and `canary.switched` that the traffic now goes to the new version. An incident groups the
- * health problems with one cause, and a silence suppresses alerts. A standby is a PostgreSQL standby server, and a
- * backup target is storage such as S3.
+ * `canary.holding` means that the canaries are up and the update waits, and `canary.switched` that the traffic now goes
+ * to the new version. An incident groups the health problems with one cause, and a silence suppresses alerts.
  */
 import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 

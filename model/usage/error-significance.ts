@@ -1,7 +1,7 @@
 /**
- * A significance test: whether the canaries (tasks of a new version), or a new release, have so many more HTTP errors
- * than the stable tasks (those of the old version) that chance does not explain it. A period is one reporting interval,
- * with the counts of requests and errors of each version.
+ * A significance test: whether the canaries, or a new release, have so many more HTTP errors than the stable tasks
+ * (those of the old version) that chance does not explain it. A period is one reporting interval, with the counts of
+ * requests and errors of each version.
  */
 import { combineVersions, computeErrorRate, sumByVersion, type TalliesByVersion } from './requests.js';
 

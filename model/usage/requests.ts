@@ -15,9 +15,7 @@ export interface RequestTally {
   readonly waited: number;
 }
 
-/**
- * The requests of one service, split by whether stable tasks or canaries (trial tasks of a new version) served them.
- */
+/** The requests of one service, split by whether stable tasks or canaries served them. */
 export interface TalliesByVersion {
   readonly stable: RequestTally;
   readonly canary: RequestTally;

@@ -2,8 +2,8 @@
  * Stored variables are values that the cluster keeps for a stack. A specification normally has placeholders
  * (`${stored:NAME}`) for them, which only the node fills in. But the managers must read values such as `PGDATA`
  * earlier, to decide whether a container is a database server, and where its data is. So the plain (non-secret) values
- * that change such a decision are written into the specification, and sealed (secret) variables that hide a decision
- * are reported. Pure.
+ * that change such a decision are written into the specification, and sealed variables that hide a decision are
+ * reported. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';

@@ -6,9 +6,7 @@
 import { createHash } from 'node:crypto';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 
-/**
- * A value of `StoredVariable.import_digest`: the imported value was sealed (secret), so not even its digest is stored.
- */
+/** A value of `StoredVariable.import_digest`: the imported value was sealed, so not even its digest is stored. */
 export const SEALED_IMPORT = 'sealed';
 
 export const digestValue = (value: string | Buffer): string => createHash('sha256').update(value).digest('hex');

@@ -1,7 +1,4 @@
-/**
- * The names of stored variables (values that the cluster keeps for a stack), and of the secrets that hold their values.
- * Pure.
- */
+/** The names of stored variables, and of the secrets that hold their values. Pure. */
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 

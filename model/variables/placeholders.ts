@@ -1,6 +1,6 @@
 /**
- * Placeholders for stored variables (values that the cluster keeps for a stack). A specification contains
- * `${stored:NAME}` in place of the value, and only the task's node fills it in. Pure.
+ * Placeholders for stored variables. A specification contains `${stored:NAME}` in place of the value, and only the
+ * task's node fills it in. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

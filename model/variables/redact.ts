@@ -1,7 +1,7 @@
 /**
  * Redacts secrets in a text such as an error message. The cluster stores variables for a stack, which are plain or
- * "sealed" (secret). The values of sealed variables are replaced with their placeholders, `${stored:NAME}`. This only
- * guards against accidents: a program can always print a value in a form that cannot be recognized. Pure.
+ * "sealed". The values of sealed variables are replaced with their placeholders, `${stored:NAME}`. This only guards
+ * against accidents: a program can always print a value in a form that cannot be recognized. Pure.
  */
 import { limits } from '../../lib/limits.js';
 import { fillPlaceholders, formatPlaceholder } from './placeholders.js';

@@ -1,6 +1,6 @@
 /**
- * Finds out which services use a stored variable (a value that the cluster keeps for a stack), and whether they have
- * its current value. Each version of the value is kept in a secret of its own. Pure.
+ * Finds out which services use a stored variable, and whether they have its current value. Each version of the value is
+ * kept in a secret of its own. Pure.
  */
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { Service } from '../../proto/types.js';

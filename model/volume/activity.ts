@@ -2,10 +2,8 @@
  * Classifies the operation that is running on the data of a volume or a stack as an "activity". A conflict table
  * elsewhere uses the activity to decide which other requests may run at the same time.
  *
- * Several nodes may have a copy of a local volume, and the "true copy" is the one that its tasks use. A restore first
- * "stages" the data beside the volume, and then puts it in place ("adoption"). A test is a restore whose result is
- * discarded. A backup set is the backup of a whole stack. A standby is a PostgreSQL replica on another node, and a
- * switchover is its planned promotion.
+ * A restore first "stages" the data beside the volume, and then puts it in place ("adoption"). A test is a restore
+ * whose result is discarded.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { StackBackup, Volume, VolumeOperation } from '../../proto/types.js';

@@ -3,11 +3,10 @@
  * running on the same volume or stack. Pure. docs/reference/conflicts.md is generated from the table, and explains each
  * row.
  *
- * A local volume may have copies on several nodes, and its "true copy" is the one that tasks use. A "test" is a restore
- * whose result is discarded, and a "survey" asks the nodes which of them have the volume. Switchover, promotion,
- * failover, (replication) slot and WAL concern PostgreSQL databases. An "adoption" is the step in which a restore puts
- * its data in place. `run` is `swarm run`, and `copy` is `swarm volume cp`. "Records" are the volumes' objects in the
- * cluster store.
+ * A "test" is a restore whose result is discarded, and a "survey" asks the nodes which of them have the volume.
+ * Switchover, promotion, failover, (replication) slot and WAL concern PostgreSQL databases. An "adoption" is the step
+ * in which a restore puts its data in place. `run` is `swarm run`, and `copy` is `swarm volume cp`. "Records" are the
+ * volumes' objects in the cluster store.
  */
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';

@@ -1,5 +1,5 @@
 /**
- * The archive of a database's write-ahead log (WAL): where it is stored, and which parts a restore needs. Pure.
+ * The archive of a database's WAL: where it is stored, and which parts a restore needs. Pure.
  *
  * A receiver service streams the WAL segments into its own volume (the spool). That volume is backed up as restic
  * snapshots, which are called parts. A chain is one unbroken history of the database. A restore replays the parts of

@@ -1,8 +1,8 @@
 /**
  * Decides which tasks must run on the node that has the data of a local volume. Several nodes may have a volume of the
- * same name. The volume's record in the cluster store (`Volume`) names the node with the authoritative copy, called the
- * true copy. A service whose tasks must run there is "bound" to the volume, and is listed in the record's `services`.
- * Only volumes whose names depend neither on the node nor on the task id are considered.
+ * same name. The volume's record in the cluster store (`Volume`) names the node with the true copy. A service whose
+ * tasks must run there is "bound" to the volume, and is listed in the record's `services`. Only volumes whose names
+ * depend neither on the node nor on the task id are considered.
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
@@ -34,7 +34,7 @@ export interface VolumeBinding {
 
 /**
  * Whether the store has records of volumes. It has none until all managers support them, which the cluster's feature
- * level (a version number) shows.
+ * level shows.
  */
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 

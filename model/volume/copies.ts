@@ -1,6 +1,6 @@
 /**
  * Pure functions on the stored record of a local volume, which lists the volume's copies on all nodes. Tasks use the
- * authoritative copy, the "true copy", which is on `node_id`. Each other copy has one of these states:
+ * true copy, which is on `node_id`. Each other copy has one of these states:
  * - `stale`: another copy has replaced it.
  * - `split`: it has diverged, and may have data that the true copy lacks.
  * - `copied`: a user has made it, and it is still identical.
@@ -55,7 +55,6 @@ export function hasReplacedCopyOnNode(volume: Volume, nodeId: string): boolean {
 
 /**
  * Whether the copy is really the true copy under another node id, as after its host has left and rejoined the cluster.
- * A `mark` is a random id that is stored beside a copy's files, and identifies that copy.
  */
 export const isReturnedTrueCopy = (volume: Volume, { mark }: VolumeCopy): boolean =>
   mark !== '' && mark === volume.mark;

@@ -1,8 +1,8 @@
 /**
  * Describes "doubts" about a local volume, and what a user can do about each. Several nodes may have a copy of the
- * volume, and tasks use the authoritative one (the "true copy") on `node_id`. A doubt is a reason why that copy may not
- * have the right data. A fallback is what could replace it: a backup, another copy, or a database's standby. `swarm
- * status`, alerts, lists, the web UI and the messages of waiting tasks all get their texts here. Pure.
+ * volume, and tasks use the true copy on `node_id`. A doubt is a reason why that copy may not have the right data. A
+ * fallback is what could replace it: a backup, another copy, or a database's standby. `swarm status`, alerts, lists,
+ * the web UI and the messages of waiting tasks all get their texts here. Pure.
  */
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';

@@ -1,7 +1,7 @@
 /**
- * When the authoritative copy of a local volume (the "true copy") is lost, other data can take its place: the
- * database's standby (a second PostgreSQL server that replicates it), a backup, or an older copy on another node. This
- * file ranks these fallbacks. The leader and all advice for users follow this one ranking. Pure.
+ * When the true copy of a local volume is lost, other data can take its place: the database's standby, a backup, or an
+ * older copy on another node. This file ranks these fallbacks. The leader and all advice for users follow this one
+ * ranking. Pure.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';

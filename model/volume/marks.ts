@@ -1,7 +1,6 @@
 /**
- * A mark is a random id that distinguishes one copy of a volume from any other volume with the same name. The leader
- * chooses it, and the node keeps it beside the files. Removing the volume also removes the mark, so a volume that was
- * deleted and created again is not mistaken for the one with the data.
+ * The leader chooses it, and the node keeps it beside the files. Removing the volume also removes the mark, so a volume
+ * that was deleted and created again is not mistaken for the one with the data.
  */
 import type { VolumeFinding } from './calls/survey.js';
 
@@ -23,8 +22,8 @@ export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark 
 const EPOCH = /\.epoch-(\d{1,15})$/;
 
 /**
- * Returns the epoch (a counter) at the end of a mark, or 0. A database with a standby gets a higher epoch with each new
- * primary. So of two copies, the one with the higher epoch has replaced the other.
+ * Returns the epoch at the end of a mark, or 0. A database with a standby gets a higher epoch with each new primary. So
+ * of two copies, the one with the higher epoch has replaced the other.
  */
 export const parseMarkEpoch = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
 

@@ -1,8 +1,8 @@
 /**
  * Helpers for a service's volume policies (`ServiceSpec.volumes`). A policy sets a volume's backups, whether all tasks
- * share one copy of it, whether its database has a standby (a PostgreSQL replica on another node), and `on_loss`.
- * `on_loss` says what a task does when the volume's node is lost: `wait`, `restore` a backup, start `empty`, or
- * `inherit` the cluster's setting. `stack_backup` is the policy for backups of the whole stack.
+ * share one copy of it, whether its database has a standby, and `on_loss`. `on_loss` says what a task does when the
+ * volume's node is lost: `wait`, `restore` a backup, start `empty`, or `inherit` the cluster's setting. `stack_backup`
+ * is the policy for backups of the whole stack.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
@@ -24,8 +24,8 @@ export function listOnLossVolumes(task: TaskSpec): string[] {
 }
 
 /**
- * Returns the volumes of the service's PostgreSQL database whose write-ahead log (WAL) is archived continuously, as the
- * backup method `postgres` does. An empty `backup.service` means this service.
+ * Returns the volumes of the service's PostgreSQL database whose WAL is archived continuously, as the backup method
+ * `postgres` does. An empty `backup.service` means this service.
  */
 export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
   filterMountedPolicies(volumes, task_template)

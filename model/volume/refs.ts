@@ -1,7 +1,7 @@
 /**
  * How users and commands refer to a local volume and its copies: the volumes of that name on different nodes. Tasks use
- * the authoritative one, the "true copy". Several volume records in the cluster store may have the same volume name, so
- * a reference may include the node: NODE:VOLUME.
+ * the true copy. Several volume records in the cluster store may have the same volume name, so a reference may include
+ * the node: NODE:VOLUME.
  */
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
@@ -23,7 +23,7 @@ export interface KnownCopy {
   nodeId: string;
   /** The name in the engine. */
   name: string;
-  /** `true` for the true copy. Other copies are `stale` (replaced), `split` (diverged) or `copied` (made by a user). */
+  /** `true` for the true copy. Other copies are `stale`, `split` or `copied` (made by a user). */
   state: VolumeCopy['state'] | 'true';
 }
 

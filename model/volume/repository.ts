@@ -1,6 +1,4 @@
-/**
- * Where restic stores backups: the address of a backup target (S3, SFTP or a folder), and the repositories below it.
- */
+/** Where restic stores backups: the address of a backup target, and the repositories below it. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 

@@ -1,6 +1,6 @@
 /**
- * The time span to which a PostgreSQL volume can be restored from its archive of the write-ahead log (WAL), according
- * to the volume's record.
+ * The time span to which a PostgreSQL volume can be restored from its archive of the WAL, according to the volume's
+ * record.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { BackupStatus } from '../../proto/types.js';

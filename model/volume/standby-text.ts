@@ -1,7 +1,7 @@
 /**
  * Texts for users about the standby server of a PostgreSQL database, shared by the deploy plan, the CLI and the web UI.
- * The standby replays the primary's write-ahead log (WAL) on another node, and is "in sync" if it has every confirmed
- * commit. Its state is stored in `standby` of the primary's volume, where `waits_for` says why it is not in sync. Pure.
+ * The standby replays the primary's WAL on another node, and is "in sync" if it has every confirmed commit. Its state
+ * is stored in `standby` of the primary's volume, where `waits_for` says why it is not in sync. Pure.
  */
 import { formatDockerBytes } from '../../lib/human.js';
 import type { Volume } from '../../proto/types.js';
@@ -32,7 +32,7 @@ export function describeStandbyLag(volume: Volume): string {
   return isStandbyInSync(volume) ? `under ${formatDockerBytes(2 ** 20)} of WAL` : '';
 }
 
-/** Warns about what a switchover (the planned promotion of the standby) would lose. */
+/** Warns about what a switchover would lose. */
 export const listLogicalSlotWarnings = ({ name, standby }: Volume): string[] =>
   standby?.logical_slots.length
     ? [`a switchover of ${name} drops its logical replication slots: ${standby.logical_slots.join(', ')}`]

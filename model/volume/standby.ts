@@ -1,6 +1,5 @@
 /**
- * Reads the state of a database's standby from the record of the primary's volume. The standby is a second PostgreSQL
- * server that replicates the primary. Its own volume is called a clone.
+ * Reads the state of a database's standby from the record of the primary's volume. Its own volume is called a clone.
  */
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
@@ -53,8 +52,8 @@ export const listClones = ({ standby }: Volume): [id: string, nodeId: string][] 
   Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
 /**
  * Like `listClones`, but leaves out a standby that was promoted, because the promotion has emptied its volume. A
- * promotion makes the standby's id the volume's `mark` (the id of its authoritative copy). The mark also has a counter
- * at its end, which `withEpoch(mark, 0)` removes for the comparison.
+ * promotion makes the standby's id the volume's `mark`. The mark also has a counter at its end, which `withEpoch(mark,
+ * 0)` removes for the comparison.
  */
 export const listClonesWithData = (volume: Volume): [id: string, nodeId: string][] =>
   listClones(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

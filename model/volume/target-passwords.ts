@@ -1,10 +1,10 @@
 /**
  * Keeps workers from learning the password of the managers' backups (the backups of the cluster's state). Pure.
  *
- * A worker that backs up a volume gets the password of the backup target (the place that stores backups: S3, SFTP or a
- * folder), which opens every restic repository there. A separate key for each repository would not help: a worker can
- * write to the target, and so replace the repository that a manager opens with its own. So one password serves either
- * the managers or the workers, and each rule applies to all targets that have the same password.
+ * A worker that backs up a volume gets the password of the backup target, which opens every restic repository there. A
+ * separate key for each repository would not help: a worker can write to the target, and so replace the repository that
+ * a manager opens with its own. So one password serves either the managers or the workers, and each rule applies to all
+ * targets that have the same password.
  */
 import type { BackupTarget, BackupTargetSpec, Node, Service, Volume } from '../../proto/types.js';
 import { specUsesBackupTarget } from '../stack/backup.js';

@@ -1,4 +1,4 @@
-/** Positions and fingerprints in a database's write-ahead log (WAL). Pure. */
+/** Positions and fingerprints in a database's WAL. Pure. */
 
 const POSITION = /^([\dA-F]{1,8})\/([\dA-F]{1,8})$/;
 

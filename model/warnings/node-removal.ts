@@ -2,9 +2,9 @@
  * Warns about the data that the swarm forgets when a node is removed. The texts are valid both before and after the
  * removal. Pure.
  *
- * Several nodes may have a copy of a local volume. Tasks use the authoritative one (the "true copy"), and a service is
- * "bound" to it if its tasks must run there. A "split" copy has diverged from it. A volume's on-loss policy says what
- * its tasks do when its node is lost: with `empty`, they go on without their data.
+ * Several nodes may have a copy of a local volume. Tasks use the true copy, and a service is "bound" to it if its tasks
+ * must run there. A "split" copy has diverged from it. A volume's on-loss policy says what its tasks do when its node
+ * is lost: with `empty`, they go on without their data.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';

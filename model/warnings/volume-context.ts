@@ -1,8 +1,7 @@
 /**
  * Fetches the cluster state that the warnings about volumes need, and derives which volumes a service depends on. The
- * managers' record of a volume names the node with its authoritative copy, called the true copy. A service is "bound"
- * to the volume if its tasks must run there. A volume with a driver binds no service, since every node may reach its
- * data.
+ * managers' record of a volume names the node with its true copy. A service is "bound" to the volume if its tasks must
+ * run there. A volume with a driver binds no service, since every node may reach its data.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';

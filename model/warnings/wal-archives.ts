@@ -1,7 +1,7 @@
 /**
- * Warns about any change after which a database's write-ahead log (WAL) is no longer archived. A volume's WAL is
- * archived, for point-in-time recovery, if its backup policy (`x-backup` in a stack file) has `method: postgres`. Each
- * change has the service's current specification (`before`) and its new one (`spec`). A removed service has no `spec`.
+ * Warns about any change after which a database's WAL is no longer archived. A volume's WAL is archived, for
+ * point-in-time recovery, if its backup policy (`x-backup` in a stack file) has `method: postgres`. Each change has the
+ * service's current specification (`before`) and its new one (`spec`). A removed service has no `spec`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';

@@ -14,7 +14,7 @@ export class IdentityStore {
 
   /**
    * `live` holds the identity that connections currently use. `ring` has the keys with which the private key on the
-   * disk is currently sealed (encrypted).
+   * disk is currently sealed.
    */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
     this.#stateDir = stateDir;

@@ -67,7 +67,7 @@ async function loadIdentityAndKeys(
   unlockKey: Uint8Array | undefined,
 ): Promise<Pick<StoredMembership, 'identity' | 'keys'>> {
   // On a worker, a key file is left over from its time as a manager, and is not needed unless the private key is still
-  // sealed (encrypted) with it.
+  // sealed with it.
   const needsKeys = role === 'manager' || (await isIdentitySealed(stateDir));
   if (!needsKeys) await dropKeys(stateDir, log);
   const keys = needsKeys ? await KeyFile.load(stateDir, unlockKey) : undefined;

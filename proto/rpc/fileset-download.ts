@@ -1,7 +1,4 @@
-/**
- * Downloads a fileset from a manager to a node. A fileset is a local file or folder that a stack file mounts, and that
- * a deploy has uploaded to the managers.
- */
+/** Downloads a fileset from a manager to a node. */
 import type { FilesetRef } from '../gen/swarm/v1/FilesetRef.js';
 import type { FilesetsClient } from '../gen/swarm/v1/Filesets.js';
 import { Filesets } from '../load.js';

@@ -31,10 +31,7 @@ export interface DaemonDialer {
 /** Connects lazily: on the first call, and on the first call after the connection broke. */
 export class DaemonConnection {
   isClosed = false;
-  /**
-   * The headers of each call: the feature level (a number that says which options this version knows), and the user's
-   * name for the history of changes.
-   */
+  /** The headers of each call: the feature level, and the user's name for the history of changes. */
   readonly headers: Readonly<Record<string, string>>;
   readonly dialer: DaemonDialer;
   /** Includes abandoned sessions that still serve a stream. */

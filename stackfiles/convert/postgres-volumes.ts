@@ -74,10 +74,7 @@ export function hasSingleReplica({ deploy = {}, scale }: ServiceConfig): boolean
   return mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
 }
 
-/**
- * The method `postgres` runs commands in the task, and its WAL receiver (a service that streams the WAL) connects from
- * another node.
- */
+/** The method `postgres` runs commands in the task, and its WAL receiver connects from another node. */
 const isReachableForBackup = (service: ServiceConfig, project: Project): boolean =>
   !isExecOff(service.deploy?.labels ?? {}) && hasOverlayNetwork(service, project);
 

@@ -37,7 +37,7 @@ export interface DeployOutcome {
 export interface OutcomeDifference {
   /** Where the outcomes differ, such as "command of shop_web". */
   location: string;
-  /** Absent for settings that may contain the value of a sealed (secret) variable. */
+  /** Absent for settings that may contain the value of a sealed variable. */
   values?: Pick<SettingDifference, 'old' | 'new'>;
 }
 
@@ -45,7 +45,7 @@ export interface OutcomeInput {
   input: LoadInput;
   stack: string;
   cluster: Cluster;
-  /** The known values of sealed (secret) variables. The other sealed variables stay placeholders. */
+  /** The known values of sealed variables. The other sealed variables stay placeholders. */
   values: ReadonlyMap<string, string>;
 }
 

@@ -1,4 +1,4 @@
-/** Compares the services of two versions of a stack, such as two revisions (stored deploys). Pure. */
+/** Compares the services of two versions of a stack, such as two revisions. Pure. */
 import { normalizeTaskSpec } from '../../model/task/normalize-spec.js';
 import type { Network, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { compareText } from '../schema/read.js';

@@ -21,8 +21,8 @@ export interface LostValue {
 const isBlank = (text: string | null): boolean => text === null || text === '""';
 const hasPassword = ({ key, old }: SettingDifference): boolean => old !== null && maskValue(key, old) !== old;
 /**
- * Whether the new setting refers to fewer stored variables (values that the cluster keeps for the stack) than the old
- * one. Each such reference is a placeholder in the setting's text.
+ * Whether the new setting refers to fewer stored variables than the old one. Each such reference is a placeholder in
+ * the setting's text.
  */
 const dropsStoredValue = ({ old, new: next }: SettingDifference): boolean =>
   listPlaceholderNames(old ?? '').length > listPlaceholderNames(next ?? '').length;

@@ -31,10 +31,7 @@ export interface PlanInput {
   sameSecrets: ReadonlySet<string>;
   /** Tasks that run or will run. The versions of secrets and configs that they use are kept. */
   tasks: readonly Task[];
-  /**
-   * Ids of the secrets and configs that stored revisions (earlier deploys, kept for rollbacks) refer to. Undefined if
-   * the cluster keeps no revisions.
-   */
+  /** Ids of the secrets and configs that stored revisions refer to. Undefined if the cluster keeps no revisions. */
   ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
   /** Names of the database migration jobs whose last execution has failed. */

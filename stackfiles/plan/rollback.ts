@@ -1,8 +1,7 @@
 /**
- * Computes the operations that roll a stack back to one of its revisions (stored deploys). The removal of a stack is
- * recorded as a revision too. Its `removal.replicas` has the replica counts at that time, and `removal.target` is the
- * number of the revision that served until then. Jobs and migrations whose version has already run successfully are
- * skipped. Pure.
+ * Computes the operations that roll a stack back to one of its revisions. The removal of a stack is recorded as a
+ * revision too. Its `removal.replicas` has the replica counts at that time, and `removal.target` is the number of the
+ * revision that served until then. Jobs and migrations whose version has already run successfully are skipped. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
@@ -124,8 +123,8 @@ function listMissingObjects(
     ![...stored, ...recoverable].some(({ id }) => id === wantedId);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    // Skip the secrets that hold stored variables (values that the cluster keeps for the stack). They never appear in
-    // `secrets`, but exist as long as the revision does.
+    // Skip the secrets that hold stored variables. They never appear in `secrets`, but exist as long as the revision
+    // does.
     ...listSecretRefs(spec)
       .filter((ref) => !parseVariableSecretName(ref.secret_name))
       .flatMap((ref) => (isMissing(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),

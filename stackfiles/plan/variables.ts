@@ -1,6 +1,5 @@
 /**
- * Applies a change of stored variables (values that the cluster keeps for a stack) to its running services, without the
- * stack's files. Pure.
+ * Applies a change of stored variables to its running services, without the stack's files. Pure.
  *
  * A service's spec normally has a placeholder for each variable, and a reference to its stored version. Nodes fill in
  * the value. But managers need some values, such as PGDATA, to decide whether a container is a database server, where

@@ -127,7 +127,7 @@ export type ReadFunction<T> = (node: StackNode, context: ReadContext) => T | und
 
 export interface ValueReader<T> extends ReadFunction<T> {
   form: ValueForm;
-  /** Keeps zero values ('', 0, false, [] and {}). By default, they mean "not given", like docker/cli's `omitempty`. */
+  /** Keeps zero values ('', 0, false, [] and {}). By default, they mean "not given", like docker/cli's "omitempty". */
   keepsZero?: boolean;
   /** Reports problems at the key instead of the value. */
   atKey?: boolean;

@@ -1,7 +1,6 @@
 /**
  * Finds volume policy keys where they are misplaced or misspelled. These keys are `x-on-loss` (what happens when a
- * volume's node is lost), `x-backup` (backups), `x-shared` (several tasks use one copy of the volume) and `x-standby`
- * (a replica of a PostgreSQL database).
+ * volume's node is lost), `x-backup` (backups), `x-shared` (several tasks use one copy of the volume) and `x-standby`.
  *
  * Other unknown "x-" keys are ignored, but if these were, the user would rely on backups or failover that do not exist.
  * Files may use these names for their own purposes too, so only values that look like a policy count.

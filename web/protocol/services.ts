@@ -157,7 +157,6 @@ export interface WaterfallBar {
   end: EndedTask['end'] | null;
 }
 
-/** A revision is a stored version of the service's spec, to which a rollback can return. */
 export interface ServiceRevisionSummary {
   number: number;
   createdAt: string;

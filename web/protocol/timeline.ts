@@ -1,6 +1,6 @@
 /**
- * The data of the timeline (the cluster's event history) and of the usage charts. `since` and `until` are written as
- * for `swarm timeline`: times, or durations such as "6h".
+ * The data of the timeline and of the usage charts. `since` and `until` are written as for `swarm timeline`: times, or
+ * durations such as "6h".
  */
 import type { FailureRelation } from '../../model/timeline/preceding-changes.js';
 import type { TimelineEntryKind } from '../../model/timeline/kinds.js';

@@ -1,6 +1,6 @@
 /**
- * `swarm backup-target check`: has a node test, with restic, that it can read and write a backup target (the S3 bucket,
- * SFTP server or folder that stores backups). `checkCommand` is suggested to the user if the call's outcome is unknown.
+ * `swarm backup-target check`: has a node test, with restic, that it can read and write a backup target. `checkCommand`
+ * is suggested to the user if the call's outcome is unknown.
  */
 import type { AddCommand } from '../shared.js';
 import { addNodeOption, printWarnings, RESTIC_CALL_OPTIONS } from './options.js';

@@ -1,7 +1,6 @@
 /**
- * The flags that `backup-target create` and `backup-target update` share. A backup target is a place that stores
- * backups: S3, SFTP or a folder. The tool restic writes the backups. Secrets come from files and never from arguments,
- * which `ps` would show.
+ * The flags that `backup-target create` and `backup-target update` share. The tool restic writes the backups. Secrets
+ * come from files and never from arguments, which `ps` would show.
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

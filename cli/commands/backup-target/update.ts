@@ -1,7 +1,7 @@
 /**
  * `swarm backup-target update`: changes the address, settings or credentials of a backup target: the S3 bucket, SFTP
- * server or folder in which the tool restic stores backups. The target's recovery key is a second password. It encrypts
- * ("seals") the secrets in a backup set, which is the backup of a whole stack.
+ * server or folder in which the tool restic stores backups. It encrypts ("seals") the secrets in a backup set, which is
+ * the backup of a whole stack.
  */
 import { parseTargetAddress } from '../../../model/volume/repository.js';
 import type { AddCommand } from '../shared.js';

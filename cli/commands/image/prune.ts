@@ -1,6 +1,6 @@
 /**
- * `swarm image prune`: removes unused images from every node. It spares images that a rollback to a stored revision (an
- * earlier version of a stack or service) would need, and images that no node can pull again.
+ * `swarm image prune`: removes unused images from every node. It spares images that a rollback to a stored revision
+ * would need, and images that no node can pull again.
  */
 import { Option } from 'commander';
 import type { ContainerAddress } from '../../../engine/container-location.js';

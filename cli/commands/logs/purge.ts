@@ -1,6 +1,6 @@
 /**
  * `logs --purge`: deletes the log lines and the HTTP request logs that the nodes store for services. Then explains
- * which copies remain: in the containers' own logs, and in the timeline (the cluster's event history).
+ * which copies remain: in the containers' own logs, and in the timeline.
  */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

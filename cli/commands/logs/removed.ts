@@ -1,7 +1,4 @@
-/**
- * Finds services and tasks that have been removed: in the timeline (the cluster's event history), or else by their
- * stored log lines.
- */
+/** Finds services and tasks that have been removed: in the timeline, or else by their stored log lines. */
 import { DAY, parseTime } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';

@@ -1,5 +1,5 @@
 /**
- * `swarm service rollback`: returns a service to an earlier revision (a stored version of its specification).
+ * `swarm service rollback`: returns a service to an earlier revision.
  *
  * Before the rollback, the command warns about downtime and about changes to the service's data directories. The
  * earlier revision may mount older data than the service has last written. The user must agree to that, with

@@ -1,7 +1,7 @@
 /**
- * `swarm stack backups`: lists or deletes backup sets. A backup set is a point-in-time backup of a whole stack. It is
- * stored in a backup target (S3, SFTP or a folder), which the stack file names under the key `x-backup`. Only targets
- * with a recovery key, a second password that encrypts the stack's secrets, can store backup sets.
+ * `swarm stack backups`: lists or deletes backup sets. It is stored in a backup target, which the stack file names
+ * under the key `x-backup`. Only targets with a recovery key, a second password that encrypts the stack's secrets, can
+ * store backup sets.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,6 +1,6 @@
 /**
- * `swarm stack diff`: compares two revisions (stored deploys) of a stack, or one revision with the services as they are
- * now (`to` is null). The default stack is that of the Compose project in the current folder.
+ * `swarm stack diff`: compares two revisions of a stack, or one revision with the services as they are now (`to` is
+ * null). The default stack is that of the Compose project in the current folder.
  */
 import { fetchRequiredRevisions, getRevisionByNumber } from '../../../client/history.js';
 import { compareStacks } from '../../../stackfiles/plan/compare.js';

@@ -86,8 +86,8 @@ async function readFromTask(app: App, spec: ServiceSpec, failure: DeployFailureI
 }
 
 /**
- * Reads the lines from the timeline (the cluster's event history), which records the last lines of failed tasks. This
- * is the fallback for tasks that are already gone: the rollback of a new service removes its tasks at once.
+ * Reads the lines from the timeline, which records the last lines of failed tasks. This is the fallback for tasks that
+ * are already gone: the rollback of a new service removes its tasks at once.
  */
 async function readFromTimeline(
   app: App,

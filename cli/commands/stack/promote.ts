@@ -1,6 +1,6 @@
 /**
  * `swarm stack promote`: resumes a deploy that has started its canaries and is waiting for approval. Canaries are tasks
- * of the new version that run beside the old tasks. A revision is one stored deploy of the stack.
+ * of the new version that run beside the old tasks.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -1,8 +1,8 @@
 /**
- * `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one point in time). The
- * set is read from a backup target (S3, SFTP or a folder), by default the one that the key `x-backup` of the stack file
- * names, or else any with a recovery key. The managers refuse a restore after which services would run on older data.
- * `runWithOlderDataPrompt` then asks the user to allow that (`OlderDataConsent`), and repeats the request.
+ * `swarm stack restore`: restores a stack from a backup set. The set is read from a backup target, by default the one
+ * that the key `x-backup` of the stack file names, or else any with a recovery key. The managers refuse a restore after
+ * which services would run on older data. `runWithOlderDataPrompt` then asks the user to allow that
+ * (`OlderDataConsent`), and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';

@@ -1,7 +1,7 @@
 /**
  * The flag --set-env of `stack plan` and `stack deploy`, which sets one of the variables that the cluster stores for a
- * stack, as part of a deploy. Such a variable is sealed (only tasks get its value) or plain (any key of a stack file
- * can use it). The visibility 'as_before' keeps a variable as it is, and seals a new one.
+ * stack, as part of a deploy. Such a variable is sealed or plain (any key of a stack file can use it). The visibility
+ * 'as_before' keeps a variable as it is, and seals a new one.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { suggestName } from '../../../lib/suggestion.js';

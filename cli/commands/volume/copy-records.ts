@@ -1,7 +1,6 @@
 /**
  * Connects `swarm volume cp` with the managers' records of volumes. A local volume may have copies on several nodes.
- * Its record names the node with the authoritative copy, which tasks use; that is called the true copy (state 'true').
- * A stale copy is one that another copy has replaced.
+ * Its record names the node with the true copy (state 'true').
  */
 import { hasCode, getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { involvesNode } from '../../../model/volume/activity.js';

@@ -1,7 +1,7 @@
 /**
- * `swarm volume use`: when a local volume has copies on several nodes, chooses its "true copy": the authoritative one,
- * which tasks use. The other copies become stale, or "split" if they may have data that the true copy lacks. With
- * --standby, promotes the PostgreSQL standby of a database instead.
+ * `swarm volume use`: when a local volume has copies on several nodes, chooses its true copy. The other copies become
+ * stale, or "split" if they may have data that the true copy lacks. With --standby, promotes the PostgreSQL standby of
+ * a database instead.
  */
 import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';

@@ -1,7 +1,7 @@
 /**
  * The protocol between the CLI and the installer, a program that the CLI uploads to a host in order to install or
  * upgrade swarm-ts there. All messages are JSON, with archives in base64. A "build" is an exact version of swarm-ts,
- * and a `Release` is a build with its feature level (a number that says which options it supports).
+ * and a `Release` is a build with its feature level.
  */
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Release } from '../release.js';

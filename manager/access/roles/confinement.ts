@@ -23,8 +23,7 @@ const VOLUME_PREFIX = 'volume:';
  * revoked. Returns null for other roles. `stored` is the service before the holder's change. `inherited_volumes` are
  * the volumes that this service keeps, whichever stack has created them.
  *
- * The cluster's feature level is a version number that says what all managers support. Below CONFINEMENT_LEVEL, the
- * result is null. Below OWNERS_LEVEL, it lists only the shared volumes.
+ * Below CONFINEMENT_LEVEL, the result is null. Below OWNERS_LEVEL, it lists only the shared volumes.
  */
 export function createConfinement(
   view: StoreView,

@@ -196,10 +196,7 @@ export class NetworkChecker {
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<CheckResponse> {
     const { clock, random, sendTo, view } = this.#options;
-    /**
-     * Ask for facts as structured codes only if the cluster's feature level (a number that rises with versions that add
-     * features) supports them.
-     */
+    /** Ask for facts as structured codes only if the cluster's feature level supports them. */
     const wants_coded_facts = getClusterLevel(view) >= CODED_FACTS_LEVEL;
     const check_id = generateId(random);
     let cancel = (): void => {};

@@ -1,7 +1,7 @@
 /**
  * The leader's record of each node's health: ready or down, and the message that `node ls` shows. A node is silent when
- * its heartbeats have stopped. The failure detector then makes it suspect (it keeps its tasks, but gets no new ones),
- * and later evicts it (marks it down). A clone is a second machine that runs with a copy of the node's identity.
+ * its heartbeats have stopped. The failure detector then makes it suspect, and later evicts it (marks it down). A clone
+ * is a second machine that runs with a copy of the node's identity.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';

@@ -132,8 +132,8 @@ export class SessionHandler {
     const { store, self, registry, nodes } = this.#options;
     const stored = store.view.nodes.get(id);
     if (!stored) throw swarmError('NODE_REMOVED', { id });
-    // An agent without support for tunnels (connections that it opens to any manager on request) sends its logs to the
-    // manager of its session, and only the leader can request them.
+    // An agent without support for tunnels sends its logs to the manager of its session, and only the leader can
+    // request them.
     if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
     const existing = registry.get(id);
     if (continues && existing) {

@@ -1,6 +1,6 @@
 /**
- * Decides when a silent node (one whose heartbeats have stopped) is suspect (it gets no new tasks), and when it has
- * failed (it may be marked down). Pure.
+ * Decides when a silent node (one whose heartbeats have stopped) is suspect, and when it has failed (it may be marked
+ * down). Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';

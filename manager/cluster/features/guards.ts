@@ -1,8 +1,7 @@
 /**
- * Enforces feature levels in a cluster with mixed versions. A feature level is a number that says which options a
- * version knows, and the cluster's level is one that all managers support. No request or store write may use a feature
- * above the cluster's level, and no older client may replace a specification with fields that it does not know. The
- * rules are in levels.ts. `Control` is the gRPC service by which clients manage the cluster.
+ * Enforces feature levels in a cluster with mixed versions. No request or store write may use a feature above the
+ * cluster's level, and no older client may replace a specification with fields that it does not know. The rules are in
+ * levels.ts. `Control` is the gRPC service by which clients manage the cluster.
  */
 import { must } from '../../../lib/assert.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';

@@ -1,7 +1,6 @@
 /**
- * Raises the cluster's feature level when all managers have a higher one. A feature level is a number that says which
- * options a version of the software knows. Each node reports its own, and the cluster's level decides which options may
- * be used.
+ * Raises the cluster's feature level when all managers have a higher one. Each node reports its own, and the cluster's
+ * level decides which options may be used.
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.

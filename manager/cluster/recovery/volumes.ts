@@ -62,12 +62,11 @@ export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster 
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
 
 /**
- * Sets the standby (replica) of a PostgreSQL volume to the phase `in_doubt`, because it may have been removed or
- * promoted since the stored state was written.
+ * Sets the standby of a PostgreSQL volume to the phase `in_doubt`, because it may have been removed or promoted since
+ * the stored state was written.
  *
- * `epoch` is a number that rises with each new primary. A new epoch takes effect only once it is written into the
- * volume's `mark`, an id that is stored on disk beside the volume's files. So the standby's epoch is reset to the one
- * in the mark.
+ * A new epoch takes effect only once it is written into the volume's `mark`, an id that is stored on disk beside the
+ * volume's files. So the standby's epoch is reset to the one in the mark.
  */
 const markStandbyInDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
   standby && { ...standby, phase: 'in_doubt', epoch: parseMarkEpoch(mark) };

@@ -19,7 +19,7 @@ const SCALED_PERIOD_MAX: Millis = 20_000;
 const STEPS_PER_DOUBLING = 4;
 /**
  * The period in older versions of swarm-ts: a second for each 200 nodes. It applies while the cluster's feature level
- * (a version number that all managers support) is below HEARTBEAT_BUDGET_LEVEL.
+ * is below HEARTBEAT_BUDGET_LEVEL.
  */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**

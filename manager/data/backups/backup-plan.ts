@@ -3,8 +3,7 @@
  * a backup target, where the tool restic stores the data, and a "method": for example, store the files while the tasks
  * are stopped (`stop`), or store the output of a dump command.
  *
- * Several nodes may have a copy of a local volume. Backups read the "true copy": the authoritative one, which tasks
- * use, on the node `volume.node_id`. Pure.
+ * Several nodes may have a copy of a local volume. Backups read the true copy, on the node `volume.node_id`. Pure.
  */
 import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -67,10 +66,10 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
 }
 
 /**
- * Returns the volume with the policy that applies in a backup set (the backup of a whole stack). If the service is
- * stopped, no dump or hook can run in it, but that must not fail the backup of the whole stack. The files of a stopped
- * service do not change, so the policy switches to the method `stop`, which stores the files. A database with a WAL
- * archive keeps its policy, since the archive cannot use a backup of files.
+ * Returns the volume with the policy that applies in a backup set. If the service is stopped, no dump or hook can run
+ * in it, but that must not fail the backup of the whole stack. The files of a stopped service do not change, so the
+ * policy switches to the method `stop`, which stores the files. A database with a WAL archive keeps its policy, since
+ * the archive cannot use a backup of files.
  */
 export function withBackupSetPolicy(view: StoreView, volume: Volume): Volume {
   const { backup } = volume.policy;

@@ -1,7 +1,6 @@
 /**
- * Resolves the option `--before-revision` of a volume restore to the point in time to restore. A revision is a stored,
- * numbered version of a stack or service. A revision with the cause `found` was not made by a deploy: it records
- * services as they were found after other changes. Pure.
+ * Resolves the option `--before-revision` of a volume restore to the point in time to restore. A revision with the
+ * cause `found` was not made by a deploy: it records services as they were found after other changes. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';

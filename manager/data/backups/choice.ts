@@ -1,8 +1,7 @@
 /**
- * Chooses the backup target (the storage, such as an S3 bucket), the restic repository and the backup that the restore
- * of a volume uses. A backup is "suspect" if it is empty, or much smaller than the last good one. `BackupChoice` holds
- * the user's selection. In it, a field that is "" means the default: this volume, this cluster, its usual target, the
- * last backup. Pure.
+ * Chooses the backup target, the restic repository and the backup that the restore of a volume uses. A backup is
+ * "suspect" if it is empty, or much smaller than the last good one. `BackupChoice` holds the user's selection. In it, a
+ * field that is "" means the default: this volume, this cluster, its usual target, the last backup. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

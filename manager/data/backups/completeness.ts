@@ -1,7 +1,6 @@
 /**
- * Checks whether a restore of a PostgreSQL database has replayed everything that it should from the archived
- * write-ahead log (WAL). PostgreSQL itself treats any break in its WAL as the end, and then starts as if nothing were
- * missing. Pure.
+ * Checks whether a restore of a PostgreSQL database has replayed everything that it should from the archived WAL.
+ * PostgreSQL itself treats any break in its WAL as the end, and then starts as if nothing were missing. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import type { WalReplayResult, StoredBackup } from '../../../model/volume/calls/backup.js';

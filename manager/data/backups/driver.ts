@@ -2,9 +2,9 @@
  * The interfaces that a backup method implements for the leader; methods.ts lists the implementations. A method is a
  * way to back up a volume, such as copying its files or dumping a database. The volume's backup policy selects it.
  *
- * A method with a `WalArchiver` also archives a database's write-ahead log (WAL), which a "receiver" service streams to
- * another node. A "chain" is one unbroken history of WAL. A "fingerprint" is a checksum that shows whether a database
- * has that same history.
+ * A method with a `WalArchiver` also archives a database's WAL, which a "receiver" service streams to another node. A
+ * "chain" is one unbroken history of WAL. A "fingerprint" is a checksum that shows whether a database has that same
+ * history.
  */
 import type { BackupSource, ContainerExecRequest } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';

@@ -1,7 +1,7 @@
 /**
  * The loss restorer: when a volume's node stays down, restores the volume from its backup on another node, if the stack
- * file asks for that (`x-on-loss: restore`). A database may have a standby (a replica on another node). If that standby
- * lags, but has newer data than the backup, this loop requests a forced failover to it instead.
+ * file asks for that (`x-on-loss: restore`). A database may have a standby. If that standby lags, but has newer data
+ * than the backup, this loop requests a forced failover to it instead.
  *
  * - Owns: `restore_failure` and `is_too_old` of a volume.
  * - Watches: volumes; nodes that go down, come back or are removed.

@@ -33,8 +33,7 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
  * Returns how the volume's lost data is replaced, or undefined if the volume does not ask for restores or is not lost.
  * A failover is "forced" if the standby may lack commits. An outdated copy on another node is never chosen
  * automatically, since it may have data that was abandoned. A volume with a driver is never lost, since every node may
- * reach its data. A forced failover needs a feature level (the version number of the cluster's features) of at least
- * FORCED_FAILOVER_LEVEL.
+ * reach its data. A forced failover needs a feature level of at least FORCED_FAILOVER_LEVEL.
  */
 export function chooseLossAction(
   view: StoreView,

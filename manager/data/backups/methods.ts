@@ -13,7 +13,7 @@ import { POSTGRES_DRIVER } from './postgres/driver.js';
 /**
  * Stores the volume's files. `step` is the text that a backup shows as its progress. `atRest` would say that no task
  * uses the volume. It is false even for the method `stop`, whose first pass reads the files while the tasks still run.
- * `mark` is an id stored beside the data, by which the node verifies that it has the authoritative copy of the volume.
+ * `mark` is an id stored beside the data, by which the node verifies that it has the true copy of the volume.
  */
 const FILES_DRIVER: BackupMethodDriver = {
   step: 'storing the files',

@@ -1,9 +1,9 @@
 /**
- * Chooses which node runs restic (the backup program), and on which node a volume is restored. Pure.
+ * Chooses which node runs restic, and on which node a volume is restored. Pure.
  *
- * A local volume may have copies on several nodes. The authoritative one, which tasks use, is the "true copy", on
- * `volume.node_id`. A service is "bound" to the volume if its tasks must run on that node. `getNodeLevel` returns a
- * node's feature level, a number that rises with its version.
+ * A local volume may have copies on several nodes. The true copy is on `volume.node_id`. A service is "bound" to the
+ * volume if its tasks must run on that node. `getNodeLevel` returns a node's feature level, a number that rises with
+ * its version.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -35,8 +35,7 @@ export const isNodeGone = (view: StoreView, nodeId: string): boolean =>
 const canRunRestic = (node: Node): boolean => node.status.state === 'ready' && getNodeLevel(node) >= VOLUMES_LEVEL;
 
 /**
- * Chooses a node to read from a backup target (S3, SFTP or a folder): the preferred one, or else a manager, which has
- * the credentials anyway.
+ * Chooses a node to read from a backup target: the preferred one, or else a manager, which has the credentials anyway.
  */
 export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
   const rank = (node: Node): number[] => [Number(node.id !== preferred), Number(!node.manager_status)];

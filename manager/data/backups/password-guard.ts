@@ -1,8 +1,8 @@
 /**
- * Guards the passwords of backup targets (the places that store backups). Every remote call that sends a target's
- * credentials to a node goes through this wrapper. Before a worker gets a password, the wrapper records that in the
- * target's `password_known_to`. It refuses the call if the password is reserved for backups of the managers' own state,
- * which workers must not be able to read.
+ * Guards the passwords of backup targets. Every remote call that sends a target's credentials to a node goes through
+ * this wrapper. Before a worker gets a password, the wrapper records that in the target's `password_known_to`. It
+ * refuses the call if the password is reserved for backups of the managers' own state, which workers must not be able
+ * to read.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
@@ -37,7 +37,7 @@ const findRequestTarget = (request: NodeCallRequest<NodeCallName>): BackupTarget
 
 /**
  * Returns the writes which record that a worker gets this password, in all targets that have it. A cluster whose
- * feature level (version) is too low records nothing. Throws TARGET_RESERVED.
+ * feature level is too low records nothing. Throws TARGET_RESERVED.
  */
 function buildDisclosureWrites(view: StoreView, spec: BackupTargetSpec, nodeId: string): StoreChange[] {
   // A new or changed target is tested before it is stored, so `spec` may not be in the store.

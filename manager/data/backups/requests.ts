@@ -61,10 +61,10 @@ const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
 
 /**
  * Serves the users' requests to make, list and restore backups of volumes. Backups are restic snapshots, in one
- * repository for each volume, on a backup target (S3, SFTP or a folder). A `BackupChoice` says which backup to restore,
- * with "" for each default. A backup is suspect if it is empty or much smaller than the last good one, unless the user
- * has passed `accept`. A database's base backups come with an archive of its write-ahead log (WAL), uploaded in parts.
- * `withResticPool` lets the calls of one request share a restic container.
+ * repository for each volume, on a backup target. A `BackupChoice` says which backup to restore, with "" for each
+ * default. A backup is suspect if it is empty or much smaller than the last good one, unless the user has passed
+ * `accept`. A database's base backups come with an archive of its WAL, uploaded in parts. `withResticPool` lets the
+ * calls of one request share a restic container.
  */
 export class BackupApi {
   readonly #options: BackupApiOptions;

@@ -51,7 +51,7 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
 
 /**
  * Whether to record a failed test in the volume's backup status. That is only done if the failure casts doubt on the
- * volume's own backups. Nothing is recorded while the cluster's feature level (version) is too low.
+ * volume's own backups. Nothing is recorded while the cluster's feature level is too low.
  */
 function shouldRecordFailure(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || getClusterLevel(view) < RESTORE_TESTS_LEVEL) return false;

@@ -6,9 +6,9 @@
  * 3. The node "adopts" the staging volume by renaming it into place. Data that was there is kept under the name
  *    `setAside`.
  *
- * The restored data becomes the "true" copy, which tasks use. The old copy is recorded as `stale` (outdated), or as
- * `split` if it may have data that the true copy lacks. A volume's field `missing` is 'present' as long as its node
- * really has the true copy.
+ * The restored data becomes the "true" copy, which tasks use. The old copy is recorded as `stale`, or as `split` if it
+ * may have data that the true copy lacks. A volume's field `missing` is 'present' as long as its node really has the
+ * true copy.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
@@ -123,8 +123,8 @@ export const withRestoredData =
   };
 
 /**
- * For a database with continuous archiving: uploads the write-ahead log (WAL) of the data that is about to be replaced,
- * so that its last commits can be restored too. Failures are ignored.
+ * For a database with continuous archiving: uploads the WAL of the data that is about to be replaced, so that its last
+ * commits can be restored too. Failures are ignored.
  */
 export async function archiveLastCommits(
   { volume, view, clock, signal }: SingleVolumeRun,
@@ -153,8 +153,8 @@ export async function adoptStagingVolume(
   { callNode }: StageOptions,
 ): Promise<AdoptionResult> {
   const { volume, operation, view, signal } = run;
-  // The mark is an id stored beside the files, by which managers recognize the true copy. A restore on the same node
-  // keeps the mark, so that the copy is still recognized if the managers fail to store the restore's result.
+  // A restore on the same node keeps the mark, so that the copy is still recognized if the managers fail to store the
+  // restore's result.
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
   const request = { volume: volume.name, staging, labels: computeVolumeLabels(view, volume), mark };
   try {

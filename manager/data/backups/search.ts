@@ -1,8 +1,8 @@
 /**
- * Searches the backup target (the storage for backups) for the backup that a restore asks for. For PostgreSQL, that is
- * a "base backup", the full copy of the database, and the write-ahead log (WAL) to replay on it. A "receiver" on
- * another node collects the WAL, and uploads it in "parts". A "chain" is one unbroken history of WAL, and a "span" is
- * the period to which a base backup and its WAL can restore.
+ * Searches the backup target for the backup that a restore asks for. For PostgreSQL, that is a "base backup", the full
+ * copy of the database, and the WAL to replay on it. A "receiver" on another node collects the WAL, and uploads it in
+ * "parts". A "chain" is one unbroken history of WAL, and a "span" is the period to which a base backup and its WAL can
+ * restore.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';

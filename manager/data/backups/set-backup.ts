@@ -318,8 +318,8 @@ class SetBackup {
   }
 
   /**
-   * Resolves when the backup target (the storage, such as S3) has the WAL that is needed to restore the database from
-   * its `base` backup to the time `at`. A new cluster would have nothing but that storage.
+   * Resolves when the backup target has the WAL that is needed to restore the database from its `base` backup to the
+   * time `at`. A new cluster would have nothing but that storage.
    */
   async #waitForArchivedWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
     const { view, clock, volume } = run;

@@ -1,7 +1,6 @@
 /**
- * Restores the volumes of a backup set (the backup of a whole stack). First it restores all of them into temporary
- * staging volumes. Then it waits until the stack's services have stopped. Last, each node "adopts" its staging volume
- * by renaming it into place.
+ * Restores the volumes of a backup set. First it restores all of them into temporary staging volumes. Then it waits
+ * until the stack's services have stopped. Last, each node "adopts" its staging volume by renaming it into place.
  *
  * `run` is the current attempt of this operation, and reports its progress. A `part` is the same for a single volume. A
  * "hold" keeps the volumes' tasks stopped for a limited time. A new attempt keeps the hold of the previous one

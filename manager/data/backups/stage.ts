@@ -1,8 +1,8 @@
 /**
  * Restores a backup into a temporary staging volume. The real volume and its tasks are not affected. A database dump or
  * a PostgreSQL base backup needs a "loader": a container that turns the backup into the volume's files. For a base
- * backup, it also replays the archived write-ahead log (WAL), which `log` describes. `operationRun` is the running
- * restore, or a restore test, which restores a backup only to check it.
+ * backup, it also replays the archived WAL, which `log` describes. `operationRun` is the running restore, or a restore
+ * test, which restores a backup only to check it.
  */
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

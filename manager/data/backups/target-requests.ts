@@ -28,8 +28,8 @@ import { chooseNodeToReadTarget } from './nodes.js';
 import { getRepositoryAddress, getOwnRepository, withBackupStatus } from './repository.js';
 
 /**
- * The result of testing a backup target (S3, SFTP or a folder) from a node. `onWorker` is true if that node was a
- * worker, which has thereby learnt the target's password.
+ * The result of testing a backup target from a node. `onWorker` is true if that node was a worker, which has thereby
+ * learnt the target's password.
  */
 type TargetTestResult = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
@@ -195,8 +195,8 @@ function withMergedCredentials(spec: BackupTargetSpec, { credentials: old }: Bac
 }
 
 /**
- * Adds a recovery key, which encrypts the secrets in backup sets (the backups of whole stacks). `given` is "" for none.
- * Earlier keys are kept, since earlier backups need them.
+ * Adds a recovery key, which encrypts the secrets in backup sets. `given` is "" for none. Earlier keys are kept, since
+ * earlier backups need them.
  */
 function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
   const key = given.trim();

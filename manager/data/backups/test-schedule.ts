@@ -57,9 +57,9 @@ export function decideScheduledTest(context: ReconcileContext, volume: Volume): 
 }
 
 /**
- * Whether there is a backup to test. A backup does not count if the volume has since been given another backup target
- * (storage location). If a database's WAL archive lacks its base backup, that backup must be made first. An empty
- * `makeBackupChoice()` selects the volume's default repository.
+ * Whether there is a backup to test. A backup does not count if the volume has since been given another backup target.
+ * If a database's WAL archive lacks its base backup, that backup must be made first. An empty `makeBackupChoice()`
+ * selects the volume's default repository.
  */
 function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   const { policy, backup_status: status } = volume;

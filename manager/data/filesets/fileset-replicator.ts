@@ -1,10 +1,8 @@
 /**
- * Replicates filesets between managers, outside raft. A fileset is a local file or folder that a stack file mounts, and
- * that a deploy has uploaded (also called "project files"). This manager fetches the filesets that the cluster store
- * refers to, serves them to nodes, and removes all others from its disk.
+ * Replicates filesets between managers, outside raft. This manager fetches the filesets that the cluster store refers
+ * to, serves them to nodes, and removes all others from its disk.
  *
- * Watches: services and revisions (the stored versions of stacks). Never: sets a timer while no service has project
- * files.
+ * Watches: services and revisions. Never: sets a timer while no service has project files.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';

@@ -1,7 +1,6 @@
 /**
- * Stores filesets on this manager's disk. A fileset is a file or folder that a stack file bind-mounts and that a deploy
- * has uploaded. It is packed into one file with its manifest (the list of its files), and identified by its stack and
- * digest. An upload in progress is a "draft".
+ * Stores filesets on this manager's disk. It is packed into one file with its manifest (the list of its files), and
+ * identified by its stack and digest. An upload in progress is a "draft".
  *
  * Owns: its folder, which it creates when the first fileset arrives. Never: keeps a fileset that it has not verified
  * and flushed, or fills the disk.

@@ -1,8 +1,4 @@
-/**
- * Decides which filesets the managers must keep, and which of them a node may read. A fileset is the content of a local
- * file or folder that a stack mounts, and that a deploy has uploaded. Revisions are the stored versions of stacks and
- * services, to which a rollback can return.
- */
+/** Decides which filesets the managers must keep, and which of them a node may read. */
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFilesetRefs } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';

@@ -1,8 +1,8 @@
 /**
  * Gathers the input for the state machine (step.ts) that manages a PostgreSQL primary and its synchronous standby
  * server, together a "pair". The input comes from the cluster store, and from the result of the leader's last query of
- * the primary (`PrimaryExamination`). The data volume has two copies: the primary's authoritative "true copy", and the
- * standby's "clone". Pure.
+ * the primary (`PrimaryExamination`). The data volume has two copies: the primary's true copy, and the standby's
+ * "clone". Pure.
  */
 import { posix } from 'node:path';
 import { isAwayForReboot } from '../../../model/node/reboot.js';

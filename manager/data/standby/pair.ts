@@ -5,7 +5,7 @@
  * invariants, and step.ts the transitions.
  */
 
-/** A position in the write-ahead log (WAL). */
+/** A position in the WAL. */
 export type Lsn = bigint;
 
 export interface StandbyPair {
@@ -14,7 +14,7 @@ export interface StandbyPair {
    * restored from an older backup.
    */
   epoch: number;
-  /** The id of the node with the authoritative copy. */
+  /** The id of the node with the true copy. */
   primary: string;
   /** The standby's node keeps a clone of the primary while this is set, and clones it again if the clone gets lost. */
   standby: { id: string; node: string } | undefined;

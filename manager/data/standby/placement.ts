@@ -1,8 +1,8 @@
 /**
- * Places the standby of a PostgreSQL database: a second server that replays the primary's write-ahead log (WAL) on
- * another node. Finds the tasks of both servers, decides whether the standby should stay on its node, and chooses the
- * node for a new standby. A database is represented by its data volume. A `StoreMoment` is a view of the cluster's
- * state with the current time. Pure.
+ * Places the standby of a PostgreSQL database: a second server that replays the primary's WAL on another node. Finds
+ * the tasks of both servers, decides whether the standby should stay on its node, and chooses the node for a new
+ * standby. A database is represented by its data volume. A `StoreMoment` is a view of the cluster's state with the
+ * current time. Pure.
  */
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isAwayForReboot } from '../../../model/node/reboot.js';

@@ -1,9 +1,8 @@
 /**
  * One reconciliation of a PostgreSQL database that has a synchronous standby. It queries ("examines") the primary, lets
  * `decideStandbyStep` decide the next step for the pair of servers, and executes that step. The state is kept in the
- * cluster store, in the record of the database's volume. The "true copy" is the volume of the primary, and a "clone" is
- * the volume of a standby. A "mark" is an id stored beside a copy's files. It contains an epoch, which rises with each
- * new primary.
+ * cluster store, in the record of the database's volume. The true copy is the volume of the primary, and a "clone" is
+ * the volume of a standby. It contains an epoch, which rises with each new primary.
  *
  * The record has a `phase`. The primary is not examined while it stops for a switchover (`stopping`), while the standby
  * is promoted (`promoting`), after the managers were restored from a backup (`in_doubt`), or while its copy gets a

@@ -2,10 +2,10 @@
  * Writes the state of a PostgreSQL primary and its standby (a `StandbyPair`) into the stored object of the database's
  * volume. Pure.
  *
- * The volume has several copies: the primary's is the authoritative one (the "true copy"), and a standby's is a
- * "clone". Beside each copy's files lies an id (`mark`) that contains an epoch, a number that rises with each new
- * primary. The volume's `generation` rises whenever its data is replaced. A replaced copy becomes "stale", or "split"
- * if it may have data that the true copy lacks.
+ * The volume has several copies: the primary's is the true copy, and a standby's is a "clone". Beside each copy's files
+ * lies an id (`mark`) that contains an epoch, a number that rises with each new primary. The volume's `generation`
+ * rises whenever its data is replaced. A replaced copy becomes "stale", or "split" if it may have data that the true
+ * copy lacks.
  */
 import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

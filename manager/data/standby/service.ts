@@ -1,7 +1,7 @@
 /**
- * Defines the service that runs a PostgreSQL standby (a streaming replica that can be promoted), with its volume and
- * its password. The standby's volume holds the "clone": its copy of the primary's data. Each standby has an id, which
- * is part of these objects' names, and is "" if the primary's volume has no standby. Pure.
+ * Defines the service that runs a PostgreSQL standby, with its volume and its password. The standby's volume holds the
+ * "clone": its copy of the primary's data. Each standby has an id, which is part of these objects' names, and is "" if
+ * the primary's volume has no standby. Pure.
  */
 import { createHash } from 'node:crypto';
 import { generateId, generateTokenSecret } from '../../../lib/id.js';

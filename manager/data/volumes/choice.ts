@@ -1,6 +1,6 @@
 /**
  * Implements `swarm volume use`. Several nodes may have a volume of the same name, and the user chooses which of these
- * copies is the "true copy": the authoritative one, which tasks use. The other copies become stale (replaced).
+ * copies is the true copy. The other copies become stale.
  *
  * This file computes the changes to the volume records (`Volume` objects in the cluster store). One volume name has
  * several records if tasks keep separate data under it. A service is "bound" to a record if its tasks must run on the
@@ -36,10 +36,7 @@ import { findFormerRecord, resolveVolume, formatNodeName, listTasksOnTrueCopy } 
 import { withPreemption } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
-/**
- * `nodeId` is "" for a new, empty volume. `mark` is set if the chosen copy has got a new mark: the random id that a
- * node keeps beside a copy's files.
- */
+/** `nodeId` is "" for a new, empty volume. `mark` is set if the chosen copy has got a new mark. */
 export interface CopyChoice {
   nodeId: string;
   mark?: string;
@@ -167,8 +164,7 @@ function withChosenCopy(view: StoreView, volume: Volume, choice: CopyChoice, now
   /** The volume without a pending survey (the leader's search for copies on all nodes), since the user has decided. */
   const settled = withSurveyEnded({ ...volume, copies });
   if (confirmsTrueCopy(volume, nodeId)) return { ...settled, mark };
-  // Without its primary, a standby may have the only copy of the latest commits, so its volume is then kept as split
-  // (diverged).
+  // Without its primary, a standby may have the only copy of the latest commits, so its volume is then kept as split.
   const hasPrimary = volume.missing === 'present' && view.nodes.get(volume.node_id)?.status.state === 'ready';
   const clones = hasPrimary ? markStale(time) : markSplit('lost');
   if (nodeId === volume.node_id)

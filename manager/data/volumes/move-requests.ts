@@ -1,7 +1,7 @@
 /**
  * Serves the requests to move a local volume to another node, and to preview that. Volumes that tasks need together
- * move together. A database with a standby (a streaming replica) on the destination needs no copying: the standby is
- * promoted instead (a switchover). The "true copy" is the copy that tasks use.
+ * move together. A database with a standby on the destination needs no copying: the standby is promoted instead (a
+ * switchover).
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -2,11 +2,9 @@
  * Asks one node which local volumes it has (a "survey"), and updates the managers' volume records from its answer.
  * Pure.
  *
- * A volume can exist on several nodes. Its record names the "true copy", which tasks use, and lists the others: a copy
- * is "stale" if it was replaced, and "split" if it may have data that the true copy lacks. A "mark" is a random id,
- * stored beside the files, that identifies the true copy. A service is "bound" to a record if its tasks must run where
- * the true copy is. A record's `survey` is 'done' unless a survey of all nodes is pending, and its `missing` is
- * 'present' unless the true copy has disappeared.
+ * A volume can exist on several nodes. Its record names the true copy, and lists the others. A service is "bound" to a
+ * record if its tasks must run where the true copy is. A record's `survey` is 'done' unless a survey of all nodes is
+ * pending, and its `missing` is 'present' unless the true copy has disappeared.
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';

@@ -1,7 +1,7 @@
 /**
  * The node surveyor: compares the stored volume records with the local volumes that a node actually has (a "survey"),
  * whenever those may have changed unnoticed. It asks each node that returns or joins, and a new leader asks all of
- * them. The "true copy" is a volume's authoritative copy, and a "mark" is the id beside its files that identifies it.
+ * them.
  *
  * - Owns: `missing` of a volume ('present' while its node has the true copy); the marks and notices of copies that
  *   are not in use; `unsurveyed_nodes` of the cluster (the nodes not asked since the managers were restored).
@@ -47,8 +47,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunct
   readonly name = 'node-surveyor';
   protected override readonly concurrency = 8;
   /**
-   * When each node last scanned the files of its stale (replaced) copies, by the monotonic clock. Without an entry, a
-   * scan is due.
+   * When each node last scanned the files of its stale copies, by the monotonic clock. Without an entry, a scan is due.
    */
   readonly #scannedAt = new Map<string, Millis>();
 

@@ -1,7 +1,6 @@
 /**
- * Decides which "marks" and "notices" a node's copies of volumes must have. A mark is a random id beside the files that
- * identifies the true copy. A copy that another has replaced loses its mark, and gets a notice that names that
- * successor. Pure.
+ * Decides which "marks" and "notices" a node's copies of volumes must have. A copy that another has replaced loses its
+ * mark, and gets a notice that names that successor. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { isRelocating } from '../../../model/volume/activity.js';

@@ -1,8 +1,7 @@
 /**
- * A volume move or a backup briefly stops the tasks that use the volume. If such a task is a member of a
- * quorum group (a clustered database such as etcd), this gate delays the stop while another member is unavailable. A
- * `VolumeOperationRun` is the running move or backup, and a `HoldGate` is a condition that must be met before it stops
- * ("holds") the tasks.
+ * A volume move or a backup briefly stops the tasks that use the volume. If such a task is a member of a quorum group,
+ * this gate delays the stop while another member is unavailable. A `VolumeOperationRun` is the running move or backup,
+ * and a `HoldGate` is a condition that must be met before it stops ("holds") the tasks.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -69,8 +68,8 @@ export class QuorumGate implements HoldGate {
   }
 
   /**
-   * Decides whether the tasks on the volumes' authoritative copies (their true copies) may stop. `awaited` is the
-   * unavailable member that they must wait for, if any.
+   * Decides whether the tasks on the volumes' true copies may stop. `awaited` is the unavailable member that they must
+   * wait for, if any.
    */
   #decide(): StopDecision {
     const { view, clock, volume, volumes, operation } = this.#operationRun;

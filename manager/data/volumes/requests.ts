@@ -58,10 +58,9 @@ const MAY_HAVE_MORE_DATA = 'may have data that the true copy lacks';
 /**
  * Serves the users' requests about local volumes, of which several nodes may each have a copy.
  *
- * A volume's record in the cluster store names its "true copy": the authoritative one. It also lists the other copies,
- * which are stale (replaced), split (diverged) or `copied` (by a user). Its `generation` rises whenever the data is
- * replaced, and its field `missing` has the value 'present' while the node really has the true copy. A "mark" is a
- * random id in a file beside a copy's data, which identifies that copy. A "survey" asks a node about its volumes.
+ * A volume's record in the cluster store names its true copy. It also lists the other copies, which are stale, split or
+ * `copied` (by a user). Its `generation` rises whenever the data is replaced, and its field `missing` has the value
+ * 'present' while the node really has the true copy. A "survey" asks a node about its volumes.
  */
 export class VolumeApi {
   readonly #options: VolumeApiOptions;
@@ -343,8 +342,7 @@ function explainCopyNeeded(view: StoreView, owner: CopyOwner | undefined): strin
 }
 
 /**
- * Records that a user has given the volume other data, unless the cluster's feature level (version) is too low for that
- * field.
+ * Records that a user has given the volume other data, unless the cluster's feature level is too low for that field.
  */
 const withReplacement = (view: StoreView, volume: Volume, replacement: Volume['replacement']): Volume =>
   getClusterLevel(view) < REPLACEMENTS_LEVEL ? volume : { ...volume, replacement };

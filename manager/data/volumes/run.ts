@@ -3,8 +3,7 @@
  * operation's steps report progress, stop the volume's tasks for a limited time (a "hold"), and update the volume's
  * record in the cluster store.
  *
- * A volume may have copies on several nodes, and tasks use only the authoritative "true copy". The record's
- * `generation` rises whenever that data is replaced.
+ * The record's `generation` rises whenever that data is replaced.
  */
 import { must } from '../../../lib/assert.js';
 import {

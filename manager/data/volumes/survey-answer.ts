@@ -2,10 +2,9 @@
  * The leader asks nodes which volumes they have (a "survey"). This file applies one node's answer, which has a
  * "finding" for each volume, to the managers' record of a volume. Pure.
  *
- * The record names the node with the "true copy" (the authoritative one), and lists stale (replaced) and split
- * (diverged) copies. A "mark" is a random id beside the files that identifies the true copy. The record's `survey` is
- * 'due' while the nodes are still to be asked, and 'after_recovery' after the managers were restored from a backup. A
- * volume's "bound" services are those that it ties to its node.
+ * The record names the node with the true copy, and lists stale and split copies. The record's `survey` is 'due' while
+ * the nodes are still to be asked, and 'after_recovery' after the managers were restored from a backup. A volume's
+ * "bound" services are those that it ties to its node.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

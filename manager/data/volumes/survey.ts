@@ -1,9 +1,9 @@
 /**
  * Several nodes may have a local volume of the same name. This file evaluates a "survey", in which the nodes report
- * whether they have it, to decide which copy is the "true copy" that tasks use. Other copies with data become "split"
- * (diverged). A volume's `survey` is 'due' if one is requested, and 'after_recovery' if the managers were restored from
- * a backup. Each copy may have a "mark": an id beside its files, which for a database contains an epoch that rises with
- * each new primary. Pure.
+ * whether they have it, to decide which copy is the true copy. Other copies with data become "split". A volume's
+ * `survey` is 'due' if one is requested, and 'after_recovery' if the managers were restored from a backup. Each copy
+ * may have a "mark": an id beside its files, which for a database contains an epoch that rises with each new primary.
+ * Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';

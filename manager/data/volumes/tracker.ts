@@ -6,7 +6,7 @@
  *   `bypassed`. The tasks of `services` must run on the node with the data. `spread_services` once had to, but now run
  *   several tasks. `bypassed` is true if all tasks of the `spread_services` are on other nodes.
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
- *   cluster's feature level (version), since `tracksVolumes` is false until all managers support the records.
+ *   cluster's feature level, since `tracksVolumes` is false until all managers support the records.
  * - Writes: volumes.
  * - Never: changes which node's copy is authoritative for one of a record's `services`.
  */

@@ -111,8 +111,7 @@ export class VolumeTransfer {
 
   /**
    * Puts the staging volume in place. Returns the name under which the new node has set aside its existing volume (or
-   * ""), and the mark that it has stored (or ""). A mark is a random id beside the files that identifies the
-   * authoritative copy.
+   * ""), and the mark that it has stored (or "").
    */
   async adopt(mark: string): Promise<AdoptionResult> {
     const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };

@@ -172,7 +172,7 @@ export class NoLeaderAlerter {
     const { store, clock } = this.#options;
     const minutes = Math.round((clock.now() - since) / 60_000);
     // Waits for the new leader to record the outage, which may have begun before this manager was started. Leaders do
-    // that from the feature level (cluster version) OUTAGES_LEVEL on.
+    // that from the feature level OUTAGES_LEVEL on.
     if (getClusterLevel(store.view) >= OUTAGES_LEVEL) await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
     const durationText =

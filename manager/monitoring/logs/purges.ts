@@ -1,8 +1,7 @@
 /**
  * A user can purge (delete) the logs that the nodes have stored for a service. The cluster object then gets a purge
  * record, which says that the service's log lines up to a time are deleted. This file adds such records, and finds what
- * they hide: in log searches, and in the timeline (the cluster's event history), which keeps the last log lines of
- * failed tasks. Pure.
+ * they hide: in log searches, and in the timeline, which keeps the last log lines of failed tasks. Pure.
  */
 import { DAY, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

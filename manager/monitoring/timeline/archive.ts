@@ -1,7 +1,6 @@
 /**
- * Stores this manager's copy of the timeline (the cluster's event history) in a local database. New entries are
- * buffered, and then written in compressed blocks ("pages"). `append` never touches the disk, and a failing disk never
- * fails the manager.
+ * Stores this manager's copy of the timeline in a local database. New entries are buffered, and then written in
+ * compressed blocks ("pages"). `append` never touches the disk, and a failing disk never fails the manager.
  *
  * Each entry belongs to one of two retention classes (called "budgets" in type names), `changes` or the less valuable
  * `activity`. Each class has its own limits of age and size, and its own partition of the database. Entries arrive in

@@ -1,7 +1,7 @@
 /**
  * Notifies the other managers when a user works in a container (a "visit", such as an exec), so that `swarm events`
- * shows it on every manager at once. Also adds it to the timeline (the cluster's event history), as a "note": an entry
- * that is written explicitly, since no stored object changes.
+ * shows it on every manager at once. Also adds it to the timeline, as a "note": an entry that is written explicitly,
+ * since no stored object changes.
  *
  * Owns: a connection to each other manager, opened when needed.
  * Never: waits for a response, or retries.

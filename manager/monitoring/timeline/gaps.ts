@@ -1,8 +1,8 @@
 /**
- * Fills the gaps in this manager's copy of the timeline (the cluster's event history) from other managers. Gaps arise
- * from a raft snapshot, a crash, or the loss of the timeline's database. A gap is a range of raft commits (a "span")
- * whose entries are missing. Entries belong to one of two retention classes ("budgets"), which are stored and filled
- * separately. A gap that no manager can fill is retried later, since a manager that has the entries may return.
+ * Fills the gaps in this manager's copy of the timeline from other managers. Gaps arise from a raft snapshot, a crash,
+ * or the loss of the timeline's database. A gap is a range of raft commits (a "span") whose entries are missing.
+ * Entries belong to one of two retention classes ("budgets"), which are stored and filled separately. A gap that no
+ * manager can fill is retried later, since a manager that has the entries may return.
  *
  * Never: calls a manager while there is no gap; fetches beyond the commits that this manager has applied.
  */

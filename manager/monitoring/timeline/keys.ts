@@ -1,7 +1,7 @@
 /**
- * Keys of the entries in the timeline (the cluster's event history), and positions between them. Both sort as text. A
- * key is "EPOCH-RAFTINDEX-N" in hexadecimal, where N numbers the entries of one commit. A restored backup reuses raft
- * indexes, so each recovery of the cluster raises the epoch.
+ * Keys of the entries in the timeline, and positions between them. Both sort as text. A key is "EPOCH-RAFTINDEX-N" in
+ * hexadecimal, where N numbers the entries of one commit. A restored backup reuses raft indexes, so each recovery of
+ * the cluster raises the epoch.
  */
 import type { Cluster } from '../../../proto/types.js';
 import { getTimelineEpoch } from '../../store/origin.js';

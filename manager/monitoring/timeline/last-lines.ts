@@ -1,6 +1,6 @@
 /**
- * A loop that adds the last log lines of a failed task to the timeline (the cluster's event history), since the task's
- * container is soon removed. It writes them as a "note", a timeline entry that records no change of a stored object.
+ * A loop that adds the last log lines of a failed task to the timeline, since the task's container is soon removed. It
+ * writes them as a "note", a timeline entry that records no change of a stored object.
  *
  * It skips tasks that were lost with their node or engine (`status.unheard`). It never delays a task's restart or
  * removal, and makes only one attempt to read a task's lines.

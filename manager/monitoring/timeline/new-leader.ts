@@ -1,6 +1,6 @@
 /**
- * Adds to the timeline (the cluster's event history) that this manager has begun to lead. The entry cannot be derived
- * from commits, since the store does not record who leads.
+ * Adds to the timeline that this manager has begun to lead. The entry cannot be derived from commits, since the store
+ * does not record who leads.
  */
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { writeNotes } from '../../store/origin.js';

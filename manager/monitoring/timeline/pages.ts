@@ -1,7 +1,7 @@
 /**
- * A page is a sequence of entries of the timeline (the cluster's event history) that is compressed and encrypted as one
- * database record. Neighbouring entries are similar, and encrypted data does not compress, so a record for each entry
- * would take several times the space.
+ * A page is a sequence of entries of the timeline that is compressed and encrypted as one database record. Neighbouring
+ * entries are similar, and encrypted data does not compress, so a record for each entry would take several times the
+ * space.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';

@@ -1,7 +1,7 @@
 /**
- * Stores one part of the timeline (the cluster's event history) on disk, in compressed pages of entries. Entries are
- * divided into classes, called "budgets", and each has its own limits of age and size, and its own partition. A "span"
- * is a range of raft commits, from `after` (exclusive) to `through`. Entry keys and the ends of spans sort as text.
+ * Stores one part of the timeline on disk, in compressed pages of entries. Entries are divided into classes, called
+ * "budgets", and each has its own limits of age and size, and its own partition. A "span" is a range of raft commits,
+ * from `after` (exclusive) to `through`. Entry keys and the ends of spans sort as text.
  *
  * A manager may have missed some commits. So the partition also stores `known`, the spans that it has seen, and each
  * write changes the pages and `known` together. It never stores an entry twice, and no page reaches across commits that

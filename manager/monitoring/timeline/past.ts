@@ -1,5 +1,5 @@
 /**
- * Reads past entries of the timeline (the cluster's event history) in order.
+ * Reads past entries of the timeline in order.
  *
  * Entries are stored in two retention classes, called budgets: one for rare changes, one for frequent activity. A
  * `BudgetSnapshot` has the headers of its pages on disk (`heads`), the entries that are still in memory (`unwritten`),

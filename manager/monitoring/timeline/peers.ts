@@ -1,6 +1,5 @@
 /**
- * Client and server of the gRPC call with which managers copy the timeline (the cluster's event history) from each
- * other.
+ * Client and server of the gRPC call with which managers copy the timeline from each other.
  *
  * `Fetch` asks for the entries of one retention class (`budget`) within a range of raft commits (`span`). The other
  * manager may have gaps, so it returns only the first contiguous part of that range that it has, with the `span` of

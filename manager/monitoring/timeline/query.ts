@@ -1,7 +1,7 @@
 /**
- * Filters the entries of the timeline (the cluster's event history) by a request, and by what its caller may see. Each
- * entry has a key that sorts in the order of the history. An entry may also carry an event in the format of `docker
- * events`. An entry of the type `touched` exists only to carry such an event, and is not shown in the history. Pure.
+ * Filters the entries of the timeline by a request, and by what its caller may see. Each entry has a key that sorts in
+ * the order of the history. An entry may also carry an event in the format of `docker events`. An entry of the type
+ * `touched` exists only to carry such an event, and is not shown in the history. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -1,7 +1,4 @@
-/**
- * Streams the timeline (the cluster's event history) to one client: the past entries, then a message with `synced`,
- * then each new entry.
- */
+/** Streams the timeline to one client: the past entries, then a message with `synced`, then each new entry. */
 import { parseTime, formatRfc3339, type Cancel, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

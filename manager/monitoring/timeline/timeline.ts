@@ -1,6 +1,6 @@
 /**
- * The timeline (the cluster's event history) of one manager, derived from the commits of the cluster store. It runs on
- * every manager, not only on the leader.
+ * The timeline of one manager, derived from the commits of the cluster store. It runs on every manager, not only on the
+ * leader.
  *
  * Owns: the archive (a local database of the entries), fetching missed entries from other managers, and the clients
  * that follow new entries.

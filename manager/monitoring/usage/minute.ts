@@ -1,7 +1,7 @@
 /**
  * Aggregates the resource usage samples of one minute into means and peaks. A `UsageFrame` is one sample of a node and
  * its tasks, and a `Use` has a value for each resource, such as CPU and memory. `TalliesByVersion` are counts of HTTP
- * requests, separately for a service's regular tasks and its canaries (tasks that try a new version). Pure.
+ * requests, separately for a service's regular tasks and its canaries. Pure.
  */
 import type { Millis } from '../../../lib/clock.js';
 import {

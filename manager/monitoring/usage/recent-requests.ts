@@ -1,7 +1,7 @@
 /**
  * Counts, in the leader's memory, the HTTP requests that the reverse proxies of all nodes have served in the last
- * minutes. Each node reports one sample for each sampling period. Canaries (tasks of a new version on trial) are
- * counted separately from the stable tasks; a "tally" has the counts of one of these two versions.
+ * minutes. Each node reports one sample for each sampling period. Canaries are counted separately from the stable
+ * tasks; a "tally" has the counts of one of these two versions.
  *
  * Owns: each routed service's sums for each sampling period, and its counters.
  * Writes: nothing.

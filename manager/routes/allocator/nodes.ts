@@ -12,10 +12,7 @@ import type { AddressTable } from './address-table.js';
 import { isClosedExtension, type AddressDraft } from './draft.js';
 import type { AwaitedResource } from './wait-list.js';
 
-/**
- * Checks the node's feature level (its version), since an older node would mistake an extension for the ingress network
- * itself.
- */
+/** Checks the node's feature level, since an older node would mistake an extension for the ingress network itself. */
 export const supportsExtensions = (node: Node): boolean => getNodeLevel(node) >= EXTENSIONS_LEVEL;
 
 /** An instance serves the nodes of one pass of the allocator. */

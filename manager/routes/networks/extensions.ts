@@ -24,8 +24,7 @@ const LISTED_NODES_MAX = 10;
 export function toExtension(view: StoreView, requested: Network): Network {
   const ingress = findIngress(view.networks.values());
   if (!ingress || ingress.pending_delete) throw swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
-  // A node without a description has just joined, and has not reported its feature level (which options its version
-  // knows) yet.
+  // A node without a description has just joined, and has not reported its feature level yet.
   const outdatedNodes = [...view.nodes.values()].filter(
     (node) => node.description && getNodeLevel(node) < EXTENSIONS_LEVEL,
   );

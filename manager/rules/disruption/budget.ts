@@ -1,8 +1,7 @@
 /**
- * The disruption budget of quorum groups, like a Kubernetes PodDisruptionBudget. A quorum group is the tasks
- * ("members") of a clustered database such as etcd. No member is stopped on purpose while another member is
- * unavailable. Every voluntary stop goes through `decideStop`: stops by the orchestrator, for a volume move or a
- * backup, and for a reboot. Pure.
+ * The disruption budget of quorum groups, like a Kubernetes PodDisruptionBudget. No member is stopped on purpose while
+ * another member is unavailable. Every voluntary stop goes through `decideStop`: stops by the orchestrator, for a
+ * volume move or a backup, and for a reboot. Pure.
  */
 import {
   findUnavailableMember,

@@ -48,7 +48,7 @@ function isStarting(task: Task, view: StoreView): boolean {
 
 /**
  * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby server or the
- * service that archives its write-ahead log (WAL receiver).
+ * service that archives its WAL.
  */
 export const hasClients = ({ spec }: Service): boolean =>
   !isJob(spec) && !isStandby(spec.labels) && !isWalReceiver(spec.labels);
@@ -95,9 +95,8 @@ const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
   action === 'update' || action === 'rollback' || action === 'move';
 
 /**
- * Counts the members of the service's quorum group (the tasks of a clustered database such as etcd, which needs a
- * majority), and how many of them would be unavailable. Members that are already down count only for actions that do
- * not wait for them.
+ * Counts the members of the service's quorum group, and how many of them would be unavailable. Members that are already
+ * down count only for actions that do not wait for them.
  */
 function countQuorumMembers(
   view: StoreView,

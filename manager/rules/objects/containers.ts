@@ -34,7 +34,7 @@ export function findContainer(view: StoreView, ref: string): TaskContainer | und
   if (service && found.length > 1) return undefined;
   // Several tasks may match, since the tasks of a slot share their name. Prefer a running task that should also run,
   // because a node that is down may have last reported an old task as running. Among those, prefer one that is not a
-  // canary (a task that tries a new version beside the old one).
+  // canary.
   const running = found.filter(isRunning);
   const desired = running.filter(isDesiredToRun);
   const task = desired.findLast(({ canary }) => !canary) ?? desired.at(-1) ?? running.at(-1) ?? found.at(-1);

@@ -8,7 +8,7 @@ import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { Config, Network, Node, Secret, Service, Task } from '../../../proto/types.js';
 import { getNodeName } from './resolve.js';
 
-/** Keys whose values must all match (`filterMatchLabels` of swarmkit). */
+/** Keys whose values must all match ("filterMatchLabels" of swarmkit). */
 const MATCH_ALL_KEYS: ReadonlySet<string> = new Set(['label', 'node.label']);
 
 /** Whether `object` matches one value of a key. */

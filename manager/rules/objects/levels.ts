@@ -1,6 +1,5 @@
 /**
- * Rules about feature levels. A feature level is a number that says which features a version of swarm-ts supports. The
- * cluster's level is the lowest of its managers, and no feature above it may be stored.
+ * Rules about feature levels. The cluster's level is the lowest of its managers, and no feature above it may be stored.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';

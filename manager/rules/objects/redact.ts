@@ -105,9 +105,7 @@ export const redactStackRevision = (revision: StackRevision): StackRevision => (
   former_logins: {},
 });
 
-/**
- * Redacts the revision (the record of one deploy), and also removes the specifications, which make up most of its size.
- */
+/** Redacts the revision, and also removes the specifications, which make up most of its size. */
 export const summarizeStackRevision = (revision: StackRevision): StackRevision => ({
   ...redactStackRevision(revision),
   services: [],

@@ -21,7 +21,7 @@ type TombstoneContent = Partial<Pick<RemovedObject, 'service' | 'secret' | 'conf
 
 /**
  * Returns the write that creates the removed object's tombstone, to be committed with the removal. Returns nothing if
- * the object needs no tombstone, or if the cluster's feature level (version) does not support tombstones.
+ * the object needs no tombstone, or if the cluster's feature level does not support tombstones.
  */
 export function buildTombstoneWrites(view: StoreView, content: TombstoneContent): StoreChange[] {
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');

@@ -231,8 +231,8 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /**
-   * Finds holders on the node with the true copy of each volume: the authoritative one, which tasks use. The task waits
-   * for that copy, rather than starting with an empty volume on another node.
+   * Finds holders on the node with the true copy of each volume. The task waits for that copy, rather than starting
+   * with an empty volume on another node.
    */
   #findOnTrueCopies(): DirectoryHolder[] {
     const view = this.#view;

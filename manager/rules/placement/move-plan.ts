@@ -160,7 +160,7 @@ function checkVolumeCanLeave(view: StoreView, volume: Volume): void {
  * Returns why the volume cannot leave its node, or "" if it can. `volume.missing` is 'present' while that node has the
  * data. `volume.survey` is the state of the managers' check of which nodes have the volume; it is 'after_recovery' if
  * the managers were restored from a backup. The stack file key `x-shared` makes all tasks of a service use one copy of
- * the volume. A standby is a second PostgreSQL server that replicates the data.
+ * the volume.
  */
 function explainUnmovableVolume(view: StoreView, volume: Volume): string {
   const { has_driver, survey, has_data, services, in_use, node_id } = volume;

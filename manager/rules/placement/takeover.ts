@@ -59,7 +59,7 @@ export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId:
 
 /**
  * Returns the volume with a forced failover operation, which the leader then begins. The failover is only allowed if
- * the primary's data (the "true copy") is lost, and all nodes have reported which copies of the volume they have (the
+ * the primary's data (the true copy) is lost, and all nodes have reported which copies of the volume they have (the
  * `survey`). Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
  */
 export function withForcedFailover(

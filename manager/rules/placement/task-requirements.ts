@@ -33,8 +33,8 @@ import { requireCurrentData } from './older-data-requirement.js';
  * does not have. A rejected node is counted for the first filter that rejects it.
  *
  * `requireOwnerNode` keeps a task on the node of the task whose network namespace it joins. `requireOptIns` needs a
- * node whose administrator allows the task's privileged options. The "feature level" is a number that says which
- * options a node's version knows. An "extension" is a network that adds addresses to the ingress network.
+ * node whose administrator allows the task's privileged options. An "extension" is a network that adds addresses to the
+ * ingress network.
  */
 const FILTERS: readonly PlacementFilter[] = [
   requireAvailableNode,

@@ -2,10 +2,10 @@
  * Decides on which nodes a task may run because of its local volumes, and how assigning it to a node changes the stored
  * records of those volumes. Pure.
  *
- * A volume may have copies on several nodes. Its record names the node with the authoritative one, the true copy. Other
- * copies are 'stale' (replaced), 'split' (diverged) or 'copied' (by `volume cp`). While a record has a `hold` (for a
- * move, backup or restore), all tasks must stay off the volume. A service is "bound" to a volume if its tasks must run
- * on the node with the true copy. A task with `run` set is a one-off task from `swarm run`.
+ * A volume may have copies on several nodes. Its record names the node with the true copy. Other copies are 'stale'
+ * (replaced), 'split' (diverged) or 'copied' (by `volume cp`). While a record has a `hold`, all tasks must stay off the
+ * volume. A service is "bound" to a volume if its tasks must run on the node with the true copy. A task with `run` set
+ * is a one-off task from `swarm run`.
  */
 import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
@@ -195,8 +195,8 @@ export class VolumePlacement {
   }
 
   /**
-   * Returns which volumes must already exist on the node, and their marks. A mark is a random id that identifies the
-   * true copy; the node must find it in the volume or write it there. `writes` are the writes of the assignment.
+   * Returns which volumes must already exist on the node, and their marks. The node must find the mark in the volume or
+   * write it there. `writes` are the writes of the assignment.
    */
   getVolumeExpectations(
     nodeId: string,

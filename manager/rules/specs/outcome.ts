@@ -26,7 +26,7 @@ export function computeFinalOutcome(clusterState: StoreMoment, service: Service)
 }
 
 /**
- * Judges a version that stays in use. If the result has `again`, the caller must judge again at that time, since the
+ * Judges a version that stays in use. If the result has `recheckAt`, the caller must judge again at that time, since the
  * outcome may then change without any event.
  */
 export function computeCurrentOutcome(

@@ -49,8 +49,8 @@ export function computeRollbackTo(
   isAutomatic = false,
 ): SpecChange & Pick<Service, 'auto_update_status'> {
   const spec = withLatestCredentials(viewAndTime.view, stored, earlier);
-  // The current specification is dropped if it has failed, or if only its canaries (trial tasks that await promotion)
-  // have run it. Otherwise a second rollback would put that version into all slots.
+  // The current specification is dropped if it has failed, or if only its canaries have run it. Otherwise a second
+  // rollback would put that version into all slots.
   const previous_spec =
     getVersionOutcome(viewAndTime, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
   const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';

@@ -1,7 +1,6 @@
 /**
  * Defines the input of the leader's decisions, and `ReconcilePlan`, which collects the task and service changes of one
- * reconciliation of a service. A "canary" is a task of a new version that runs beside the old ones until it is
- * promoted. A task is "prepared ahead" if an update has created it before its slot's turn.
+ * reconciliation of a service. A task is "prepared ahead" if an update has created it before its slot's turn.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,9 +1,8 @@
 /**
- * Decides which version of a service a slot (a replica's position) runs. Pure.
+ * Decides which version of a service a slot runs. Pure.
  *
  * Usually that is the current version. But the earlier version stays in use while an update is paused, is deferred
- * until other services are ready, or tries canaries (tasks of the new version beside the old ones). Its lost tasks are
- * then replaced, and it can be moved and scaled.
+ * until other services are ready, or tries canaries. Its lost tasks are then replaced, and it can be moved and scaled.
  *
  * A version is represented as a copy of the service with that version's specification. Past versions are stored as
  * revisions, whose outcome is `well` if they have run stably.

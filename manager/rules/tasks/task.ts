@@ -43,7 +43,7 @@ export const wasStoppedWithService = (task: Task | undefined): boolean =>
 
 /**
  * Whether the task currently cannot be placed: the scheduler found no node, or the allocator no address. Waiting for a
- * volume hold (a pause for a move, backup or restore) does not count, since a hold ends by itself.
+ * volume hold does not count, since a hold ends by itself.
  */
 export function isUnschedulable({ status }: Task): boolean {
   const { state, err } = status;

@@ -56,8 +56,7 @@ export function judgeCurrentVersion({ view, now }: StoreMoment, service: Service
     service.update_status?.state === 'updating' && !isUpdateOnlyMonitoring(service) ? hasRunStably : hasRunSuccessfully;
   let record: TrackRecord = 'untried';
   for (const task of view.tasks.byService(service.id)) {
-    // A healthy canary (a task that tries the new version beside the old ones) proves nothing before its promotion. A
-    // failing canary pauses the update.
+    // A healthy canary proves nothing before its promotion. A failing canary pauses the update.
     if (task.canary || isTaskOutdated(task, service, view)) continue;
     if (task.ran_well || (!isFailingChecks(task) && isSuccessful(task, service, now))) return 'well';
     // The crashed tasks themselves may already be deleted.
@@ -130,8 +129,8 @@ export function buildStatusAfterFailedPull({ auto_update_status: status }: Servi
 
 /**
  * Returns how long a task of the current version must run before old tasks are stopped and the next batch begins.
- * Returns 0 once any task has run that long, and for a rollback, whose version has run before. A task's head start (the
- * time before the engine confirms its health) does not count, nor does a task that is `withdrawn` from load balancing.
+ * Returns 0 once any task has run that long, and for a rollback, whose version has run before. A task's head start does
+ * not count, nor does a task that is `withdrawn` from load balancing.
  */
 export function computeTrialPeriod({ view, now }: StoreMoment, service: Service): Millis {
   if (service.update_status?.state === 'rollback_started') return 0;

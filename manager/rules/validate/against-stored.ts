@@ -26,8 +26,8 @@ export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =
 
 /**
  * Throws unless the service's specification is compatible with the stored objects. A "foreign template" is a `{{ name
- * }}` that is meant for another program, and needs a minimum feature level (version) of the cluster. Variables are
- * values that the cluster stores for a stack. A pod is a group of services whose tasks share a network namespace.
+ * }}` that is meant for another program, and needs a minimum feature level of the cluster. Variables are values that
+ * the cluster stores for a stack. A pod is a group of services whose tasks share a network namespace.
  */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;

@@ -1,7 +1,4 @@
-/**
- * Validates the canary settings of a service. A canary is a task of the new version that runs beside the old tasks
- * until it is promoted.
- */
+/** Validates the canary settings of a service. */
 import { limits } from '../../../lib/limits.js';
 import { isMeshPort, getPublishedPorts } from '../../../model/network/needs.js';
 import { listRoutePorts } from '../../../model/route/ports.js';

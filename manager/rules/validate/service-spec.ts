@@ -38,9 +38,8 @@ export function validateServiceSpec(spec: ServiceSpec): void {
 /**
  * Like `validateServiceSpec`, but skips the references to secrets and configs, which may not be stored yet.
  *
- * Beyond Docker's settings, it checks canaries (trial tasks of a new version), quorum groups (members of a replicated
- * database, which stop one at a time), HTTP routes, the service whose network namespace this one shares (its network
- * owner), and PostgreSQL standbys.
+ * Beyond Docker's settings, it checks canaries, quorum groups, HTTP routes, the service whose network namespace this
+ * one shares (its network owner), and PostgreSQL standbys.
  */
 export function validateSpecWithoutReferences(spec: ServiceSpec): void {
   checkName(spec.name);

@@ -1,8 +1,8 @@
 /**
- * Rejects changes after which the password of one backup target (a storage location for restic repositories) would
- * protect both the backups of the managers' state and the volumes of workers. Workers get the password of their
- * volumes' target, and must not be able to read the managers' backups. A target's `password_known_to` is 'managers',
- * 'workers', or 'unrecorded' in a cluster of an older version.
+ * Rejects changes after which the password of one backup target would protect both the backups of the managers' state
+ * and the volumes of workers. Workers get the password of their volumes' target, and must not be able to read the
+ * managers' backups. A target's `password_known_to` is 'managers', 'workers', or 'unrecorded' in a cluster of an older
+ * version.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';

@@ -94,7 +94,7 @@ export function applyVariableSettings(
   checkCount('stored variables', [...values], limits.stack_variables_max);
   /**
    * The variables of imported files that users have removed since the import. They are stored only if the cluster's
-   * feature level (its version) supports that.
+   * feature level supports that.
    */
   const removedImportedNames = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
     const { file } = splitVariableName(name);

@@ -1,7 +1,7 @@
 /**
  * Pure updates of the status of a database's WAL archive, which is part of its volume's record. A "receiver" streams
- * the WAL to another node, from where it is stored in the backup target (S3, SFTP or a folder). A "chain" is one
- * unbroken history of WAL. It can be restored once it has a base backup.
+ * the WAL to another node, from where it is stored in the backup target. A "chain" is one unbroken history of WAL. It
+ * can be restored once it has a base backup.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -1,7 +1,4 @@
-/**
- * Finds the node that has the local volumes of a slot (one replica of a service), so that the slot's next task can run
- * there. Pure.
- */
+/** Finds the node that has the local volumes of a slot, so that the slot's next task can run there. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';

@@ -1,7 +1,6 @@
 /**
  * Finds volume records (the `Volume` objects in the store), and the tasks that use them. A record names the node with
- * the "true copy", the authoritative copy of a local volume. One volume name can have several records if services keep
- * separate data under it.
+ * the true copy. One volume name can have several records if services keep separate data under it.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -80,9 +79,8 @@ export const hasStarted = ({ running_since, status: { state } }: Task): boolean 
   running_since !== '' || state === 'starting' || state === 'complete';
 
 /**
- * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark (a
- * random id stored beside the files) tells them apart. A volume without a mark ("") cannot tell, so any task that
- * started on its node counts.
+ * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark tells
+ * them apart. A volume without a mark ("") cannot tell, so any task that started on its node counts.
  */
 export function hasUsedTrueCopy(task: Task, { name, node_id, mark }: Volume): boolean {
   if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;

@@ -1,8 +1,7 @@
 /**
  * Derives from the volume records which data a task needs. The scheduler and the orchestrator apply the same rules. A
- * record names the node with the "true copy" (the authoritative copy of a local volume), and a "hold" temporarily stops
- * the volume's tasks for a move, backup or restore. A volume is "relocating" during a move or a restore. A task of a
- * job has a `job_iteration`. Pure.
+ * record names the node with the true copy, and a "hold" temporarily stops the volume's tasks for a move, backup or
+ * restore. A volume is "relocating" during a move or a restore. A task of a job has a `job_iteration`. Pure.
  */
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';

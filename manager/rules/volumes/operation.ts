@@ -31,10 +31,7 @@ export function listOperationVolumes(view: StoreView, { id, operation }: Volume)
     .filter((volume) => volume.operation?.id === operation.id);
 }
 
-/**
- * Returns the mark for the copy of the volume that the operation's current attempt fills. A mark is an id that is
- * stored beside a copy's files, and tells the copies apart.
- */
+/** Returns the mark for the copy of the volume that the operation's current attempt fills. */
 export const getAttemptMark = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
 /**

@@ -1,9 +1,9 @@
 /**
  * Reconciles the cluster's records of one volume name with the services and tasks that mount it. Local volumes of the
  * same name may hold different data on different nodes, so each body of data has its own record, which names the node
- * with its "true copy" (the authoritative one). A service is "bound" to a record if its tasks must run on that node. A
- * service with several tasks is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged
- * from the true copy. `survey: 'due'` makes the leader ask the nodes which of them have the volume. Pure.
+ * with its true copy. A service is "bound" to a record if its tasks must run on that node. A service with several tasks
+ * is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged from the true copy. `survey:
+ * 'due'` makes the leader ask the nodes which of them have the volume. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';

@@ -2,9 +2,9 @@
  * Decides what a task's local volumes mean for a task that already has a node: whether it must stop, wait for its node,
  * or be kept in a scale-down. The scheduler handles tasks without a node. Pure.
  *
- * A volume may have copies on several nodes. Its record in the cluster store names the node with the authoritative one,
- * the true copy. `listVolumeNeeds` returns the volumes whose location determines the task's node, with `isStrict` set
- * if the task must not start without the true copy.
+ * A volume may have copies on several nodes. Its record in the cluster store names the node with the true copy.
+ * `listVolumeNeeds` returns the volumes whose location determines the task's node, with `isStrict` set if the task must
+ * not start without the true copy.
  */
 import {
   createSharedWriterError,
@@ -33,9 +33,8 @@ import { createNodeDownError, createReplacedCopyError, createHoldStopError } fro
 import { isStandbyInSync } from '../../../model/volume/standby.js';
 
 /**
- * Returns why a volume requires stopping the task at once: the task is on the wrong copy, or the volume has a hold (a
- * pause for a move, backup or restore). A hold does not stop the task of a job (`job_iteration`). Returns undefined if
- * the task may run.
+ * Returns why a volume requires stopping the task at once: the task is on the wrong copy, or the volume has a hold. A
+ * hold does not stop the task of a job (`job_iteration`). Returns undefined if the task may run.
  */
 export function findVolumeStopReason(task: Task, service: Service, view: StoreView): TaskError | undefined {
   if (task.node_id === '' || hasTerminated(task)) return undefined;

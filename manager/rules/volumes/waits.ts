@@ -1,7 +1,6 @@
 /**
- * Builds the errors of tasks that wait for a local volume, with the commands that end the wait. A volume may have
- * copies on several nodes, and tasks may only use the authoritative one, the "true copy". A "hold" stops a volume's
- * tasks during a move, backup or restore. Pure.
+ * Builds the errors of tasks that wait for a local volume, with the commands that end the wait. A "hold" stops a
+ * volume's tasks during a move, backup or restore. Pure.
  */
 import { formatSpan } from '../../../lib/format.js';
 import { capitalize } from '../../../lib/human.js';

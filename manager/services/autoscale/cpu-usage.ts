@@ -15,7 +15,7 @@ import type { RecentUsage } from '../../monitoring/usage/recent-usage.js';
 import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
-/** Agents of this feature level (the number that says which features a version has) and above send samples. */
+/** Agents of this feature level and above send samples. */
 const SAMPLES_LEVEL = 3;
 
 /** How many CPUs each task keeps busy, by task id. */

@@ -1,9 +1,8 @@
 /**
- * A "backup set" is the backup of a whole stack. This file copies its artifacts between its tar file and this manager's
- * disk: filesets (the files that a deploy has uploaded for tasks to mount), and the layers of images that come from no
- * registry. The backup's manifest lists its services and images. `StackOperationRun` is the context of a running backup
- * or restore. Its `cache` is this manager's image cache, in which an image is "complete" if all its layers are stored,
- * and `cache.layerSupply` transfers layers between it and the nodes' engines.
+ * This file copies its artifacts between its tar file and this manager's disk: filesets, and the layers of images that
+ * come from no registry. The backup's manifest lists its services and images. `StackOperationRun` is the context of a
+ * running backup or restore. Its `cache` is this manager's image cache, in which an image is "complete" if all its
+ * layers are stored, and `cache.layerSupply` transfers layers between it and the nodes' engines.
  */
 import type { TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { AddFile } from '../../../engine/archives/write-tar.js';

@@ -1,6 +1,6 @@
 /**
- * Before a backup set (the backup of a whole stack) is restored, checks on the nodes that the sources of its bind
- * mounts exist, so that the restore does not replace a running stack by one that cannot start.
+ * Before a backup set is restored, checks on the nodes that the sources of its bind mounts exist, so that the restore
+ * does not replace a running stack by one that cannot start.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';

@@ -1,7 +1,7 @@
 /**
- * Lists backup sets (backups of whole stacks). The cluster does not store them: each backup set is a snapshot of restic
- * (the backup program) in a backup target, and the snapshot's tags describe it. A target is a place off the nodes (S3,
- * SFTP or a folder), which is read through a call to a node.
+ * Lists backup sets. The cluster does not store them: each backup set is a snapshot of restic in a backup target, and
+ * the snapshot's tags describe it. A target is a place off the nodes (S3, SFTP or a folder), which is read through a
+ * call to a node.
  *
  * In a backup set, `release` is the name of the stack's revision, and `suspect` means that data had shrunk or was
  * replaced. `ancestors` are the clusters from whose backup sets the stack was once restored, and `fork_times` the times
@@ -121,7 +121,7 @@ export async function listBackupSets(
 
 /**
  * Returns the targets to search: the requested one, that of the stack's backup policy, or else all that have a recovery
- * key (the key that encrypts the secrets in backup sets). Throws NOT_FOUND, MISSING_FIELD.
+ * key. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
   const targetName = target || findStackBackupPolicy(view.services.byStack(stack))?.target;

@@ -1,7 +1,7 @@
 /**
- * Chooses the backup set (the backup of a whole stack) that a restore request refers to. A backup storage (`target`)
- * can have backup sets of one stack from several clusters, for example after a move to a new cluster, or after a drill
- * (a test restore in another cluster).
+ * Chooses the backup set that a restore request refers to. A backup storage (`target`) can have backup sets of one
+ * stack from several clusters, for example after a move to a new cluster, or after a drill (a test restore in another
+ * cluster).
  *
  * A backup set's `ancestors` are the clusters from which its data was restored. If an ancestor kept making backup sets
  * afterwards, the history has forked. A backup set is `suspect` if its data had shrunk or was replaced. Pure.

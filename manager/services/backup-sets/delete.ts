@@ -1,8 +1,7 @@
 /**
- * Deletes the backup sets (backups of the whole stack) of a removed stack, and the backups of its volumes. The sets and
- * each volume have their own restic repository in a backup target (a storage location, such as an S3 bucket), and a
- * PostgreSQL volume may also have a WAL archive. No progress is stored: after an interruption, a repeated request finds
- * what is left.
+ * Deletes the backup sets of a removed stack, and the backups of its volumes. The sets and each volume have their own
+ * restic repository in a backup target, and a PostgreSQL volume may also have a WAL archive. No progress is stored:
+ * after an interruption, a repeated request finds what is left.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -144,8 +143,8 @@ const createInUseError = (stack: string, why: string): Error => swarmError('BACK
 
 /**
  * Throws if the stack or its volumes are still in use. A running backup, restore or move must block this deletion
- * whenever it would block deleting the volume's data. So this asks whether that is allowed ('removal of the true copy',
- * which is the authoritative copy of a volume).
+ * whenever it would block deleting the volume's data. So this asks whether that is allowed ('removal of the true
+ * copy').
  */
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
   if (hasStack(view, stack))
@@ -160,9 +159,9 @@ function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[
 }
 
 /**
- * Returns a node that may still archive the volume's write-ahead log (WAL), or undefined. Archiving continues for some
- * seconds after the database has stopped. `left_nodes` are the nodes that still have the volume in which they have
- * received that WAL earlier.
+ * Returns a node that may still archive the volume's WAL, or undefined. Archiving continues for some seconds after the
+ * database has stopped. `left_nodes` are the nodes that still have the volume in which they have received that WAL
+ * earlier.
  */
 function findReceiverNode(volume: Volume | undefined): string | undefined {
   const { node_id = '', left_nodes = [] } = volume?.backup_status.archive ?? {};

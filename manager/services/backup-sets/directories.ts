@@ -1,8 +1,7 @@
 /**
- * Checks the plan for restoring a stack from a backup set (the backup of a whole stack), before any service stops. Two
- * rules protect data directories (volumes or host folders in which a database keeps its files): no second database
- * server may start on a directory, and no service may switch to a directory with older data unless the user has agreed
- * to that (`accept_older_data`).
+ * Checks the plan for restoring a stack from a backup set, before any service stops. Two rules protect data directories
+ * (volumes or host folders in which a database keeps its files): no second database server may start on a directory,
+ * and no service may switch to a directory with older data unless the user has agreed to that (`accept_older_data`).
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';

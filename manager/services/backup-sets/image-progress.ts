@@ -1,7 +1,7 @@
 /**
- * Reports the progress of copying images into a backup set (the backup of a whole stack), which may take much longer
- * than backing up the stack's volumes. The progress is written to the stored record of the running backup operation, so
- * that clients can display it.
+ * Reports the progress of copying images into a backup set, which may take much longer than backing up the stack's
+ * volumes. The progress is written to the stored record of the running backup operation, so that clients can display
+ * it.
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';

@@ -1,7 +1,6 @@
 /**
- * Warns when a backup set (the backup of a whole stack) from another, lost cluster is restored, and that cluster has
- * archived PostgreSQL WAL after the set was made. The restore does not replay that WAL, although it may hold a whole
- * day of commits.
+ * Warns when a backup set from another, lost cluster is restored, and that cluster has archived PostgreSQL WAL after
+ * the set was made. The restore does not replay that WAL, although it may hold a whole day of commits.
  */
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -15,7 +14,7 @@ import type { RestoredVolumePlacement } from './plan-volumes.js';
 
 /**
  * Backup sets of this cluster get no warning, since going back in time is then the purpose of the restore. Throws the
- * errors of the backup target (the storage, such as an S3 bucket).
+ * errors of the backup target.
  */
 export async function listLaterWalWarnings(
   view: StoreView,

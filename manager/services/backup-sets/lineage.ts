@@ -1,7 +1,7 @@
 /**
- * Tracks how the backup sets (backups of a whole stack) of several clusters descend from each other. When one cluster
- * restores a backup set of another, that other cluster becomes one of the `ancestors` of its future backup sets.
- * `fork_times` has, for each ancestor, the time of the backup set that was restored. Pure.
+ * Tracks how the backup sets of several clusters descend from each other. When one cluster restores a backup set of
+ * another, that other cluster becomes one of the `ancestors` of its future backup sets. `fork_times` has, for each
+ * ancestor, the time of the backup set that was restored. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';

@@ -1,6 +1,6 @@
 /**
- * When a user deletes the backup sets (backups of the whole stack) of a removed stack, this decides for each backed-up
- * volume whether its backups belong to that stack, and are deleted too. If that is unclear, they are kept. Pure.
+ * When a user deletes the backup sets of a removed stack, this decides for each backed-up volume whether its backups
+ * belong to that stack, and are deleted too. If that is unclear, they are kept. Pure.
  */
 import { isRemoval } from '../../../model/revision/stack-history.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';

@@ -1,8 +1,7 @@
 /**
- * Plans the networks, secrets, configs and variables that the services of a backup set (the backup of a whole stack)
- * need when it is restored in this cluster. Matching objects are reused and missing ones are created; an existing
- * object is never changed. Variables are the values, as in a .env file, that the cluster keeps for a stack, and each is
- * stored as a secret. Pure.
+ * Plans the networks, secrets, configs and variables that the services of a backup set need when it is restored in this
+ * cluster. Matching objects are reused and missing ones are created; an existing object is never changed. Variables are
+ * the values, as in a .env file, that the cluster keeps for a stack, and each is stored as a secret. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -53,10 +53,9 @@ interface Options {
 type RequestContext = Pick<ClusterCall, 'author' | 'signal'>;
 
 /**
- * Serves the users' requests to create, list, restore and delete backup sets (backups of whole stacks). A backup or
- * restore is only stored as an operation here; the leader's loop runs it. The backup sets are stored in a backup target
- * (S3, SFTP or a folder). A restore can also write an isolated copy of the stack under another name; a restore test
- * (rehearsal) makes such a copy and removes it again.
+ * Serves the users' requests to create, list, restore and delete backup sets. A backup or restore is only stored as an
+ * operation here; the leader's loop runs it. The backup sets are stored in a backup target. A restore can also write an
+ * isolated copy of the stack under another name; a restore test (rehearsal) makes such a copy and removes it again.
  */
 export class BackupSetApi {
   readonly #options: Options;

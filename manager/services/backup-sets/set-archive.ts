@@ -1,7 +1,6 @@
 /**
- * Reads the tar file of a backup set (the backup of a whole stack) from its backup target (the storage, such as S3),
- * through a call to a node. The encrypted (sealed) manifest, which describes the stack, is the first entry. So planning
- * a restore need not download the images.
+ * Reads the tar file of a backup set from its backup target, through a call to a node. The encrypted (sealed) manifest,
+ * which describes the stack, is the first entry. So planning a restore need not download the images.
  */
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';

@@ -1,6 +1,6 @@
 /**
- * Asks the nodes whether the bind mounts in a backup set (the backup of a whole stack) contain sockets, before the set
- * is restored as an isolated copy under another stack name. A socket could give the copy access to the original.
+ * Asks the nodes whether the bind mounts in a backup set contain sockets, before the set is restored as an isolated
+ * copy under another stack name. A socket could give the copy access to the original.
  */
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';

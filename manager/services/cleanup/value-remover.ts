@@ -1,8 +1,7 @@
 /**
  * The leader's loop that deletes unused old values of stack variables. The cluster stores variables for a stack, and
  * keeps each value in a secret whose name contains the stack's name. An old value stays as long as a rollback may need
- * it: while a revision (an earlier version of a stack or service) or a removed service refers to it. The loop's keys
- * are stack names.
+ * it: while a revision or a removed service refers to it. The loop's keys are stack names.
  *
  * - Owns: which values are kept.
  * - Watches: the variables of stacks (`variable_set`); removals of services, tasks and revisions that refer to values;

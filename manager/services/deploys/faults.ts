@@ -168,8 +168,7 @@ export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision,
 
 /**
  * Returns the stack's active services with routes. Includes services that the deploy has not changed, since a change of
- * any service may break those with routes. Returns none while the cluster's feature level (the version number of its
- * features) is too low to record faults.
+ * any service may break those with routes. Returns none while the cluster's feature level is too low to record faults.
  */
 function listRoutedServices({ view }: StoreMoment, { stack }: StackRevision): Service[] {
   if (getClusterLevel(view) < FAULTS_LEVEL) return [];

@@ -1,9 +1,9 @@
 /**
- * Decides which files each writable project folder gets in a revision (one stored deploy or rollback) of a stack. A
- * project folder is a volume that a deploy fills with files from the user's project, the folder with the stack file. A
- * digest identifies each version of those files. If the deploy fails, a folder is reverted to its `former_digest`,
- * where "" means that it is not reverted. A folder with `is_data` gets no files from the project. A "migration" is a
- * job that other services wait for. Pure.
+ * Decides which files each writable project folder gets in a revision of a stack. A project folder is a volume that a
+ * deploy fills with files from the user's project, the folder with the stack file. A digest identifies each version of
+ * those files. If the deploy fails, a folder is reverted to its `former_digest`, where "" means that it is not
+ * reverted. A folder with `is_data` gets no files from the project. A "migration" is a job that other services wait
+ * for. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';

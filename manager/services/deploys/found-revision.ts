@@ -1,7 +1,6 @@
 /**
- * A stack's services may have been changed outside of a deploy, so that no revision (the stored record of a deploy)
- * describes them. Before the next deploy, such a state is stored as a revision with the cause `found`, so that a
- * rollback can return to it. Pure.
+ * A stack's services may have been changed outside of a deploy, so that no revision describes them. Before the next
+ * deploy, such a state is stored as a revision with the cause `found`, so that a rollback can return to it. Pure.
  */
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { evaluateConvergence } from '../../../model/convergence/converge.js';

@@ -23,7 +23,7 @@ import { getStepSpec } from './steps.js';
 export interface DeployObservation {
   /** The result, once the deploy has ended. */
   end?: DeployEnd;
-  /** Whether the deploy only waits for a user to promote canaries (trial tasks of the new version). */
+  /** Whether the deploy only waits for a user to promote canaries. */
   isOnHold?: boolean;
   /** The names of the services whose update has not finished. */
   unsettled?: ReadonlySet<string>;

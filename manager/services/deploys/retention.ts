@@ -1,7 +1,6 @@
 /**
- * Decides which revisions of a stack are kept, and which are deleted. Revisions are the stack's history of deploys, to
- * which a rollback can return. The removal of a stack is recorded as a revision too, whose `target` is the revision
- * that an undo restores. Pure.
+ * Decides which revisions of a stack are kept, and which are deleted. The removal of a stack is recorded as a revision
+ * too, whose `target` is the revision that an undo restores. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -42,7 +41,7 @@ function isRemovedWithoutRecord(view: StoreView, history: History): boolean {
   return last.services.some(({ name }) => !neverCreated.has(name));
 }
 
-/** Returns the revisions to delete. If `again` is set, there may be more at that time, even if no event occurs. */
+/** Returns the revisions to delete. If `recheckAt` is set, there may be more at that time, even if no event occurs. */
 export function findSurplusRevisions(
   { view, now }: StoreMoment,
   history: History,

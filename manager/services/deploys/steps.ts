@@ -1,7 +1,7 @@
 /**
- * Applies the steps of a stack's revision (the stored record of a deploy), each of which removes, creates or updates
- * one service. Uses as few transactions as the waits between steps allow. A rollback is a revision that `restores` an
- * earlier one. A confinement is the restrictions on a service that a user with the role `deploy` has deployed. Pure.
+ * Applies the steps of a stack's revision, each of which removes, creates or updates one service. Uses as few
+ * transactions as the waits between steps allow. A rollback is a revision that `restores` an earlier one. A confinement
+ * is the restrictions on a service that a user with the role `deploy` has deployed. Pure.
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime, type Millis } from '../../../lib/clock.js';
@@ -40,7 +40,7 @@ export interface StepContext extends StoreMoment {
 }
 
 /**
- * Returns the next transaction for a revision in the state `applying`, or in `again` the time at which to call again.
+ * Returns the next transaction for a revision in the state `applying`, or in `recheckAt` the time at which to call again.
  * After the last step, the revision becomes `converging`: it waits for its tasks. Throws if a service is invalid.
  *
  * The transaction also writes the revision, so it is rejected if another deploy has superseded this one.

@@ -1,8 +1,7 @@
 /**
  * Handles stored variables: values that the cluster keeps for the `${VAR}` references in a stack's files, and that a
- * deploy sets with `--set-env`. Each value is stored as a secret, in the same transaction as the revision (the deploy's
- * entry in the stack's history). A revision lists these values in `deployed_values`, so that a rollback can restore
- * them. Pure.
+ * deploy sets with `--set-env`. Each value is stored as a secret, in the same transaction as the revision. A revision
+ * lists these values in `deployed_values`, so that a rollback can restore them. Pure.
  */
 import type { Random } from '../../../lib/random.js';
 import { validateStackName } from '../../../model/stack/name.js';

@@ -96,10 +96,7 @@ export function listImageNeeds(view: StoreView): Map<string, ImageNeed> {
   return needs;
 }
 
-/**
- * Returns the images that are never pulled, and that only retained revisions (earlier versions of stacks and services,
- * kept for rollbacks) need.
- */
+/** Returns the images that are never pulled, and that only retained revisions need. */
 export function listRevisionImages(view: StoreView): string[] {
   const specs = [
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),

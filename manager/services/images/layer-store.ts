@@ -42,7 +42,7 @@ export interface LayerStoreOptions {
 
 /**
  * The eviction priority of a layer, by what needs it. The layers of services are evicted last, after those that only a
- * revision (an earlier version of a stack or service, kept for rollbacks) needs.
+ * revision needs.
  */
 export const LAYER_RANKS = { nothing: 0, revision: 1, service: 2 } as const;
 

@@ -1,7 +1,4 @@
-/**
- * A client for the images in a node's engine, which a manager reaches through a tunnel (a connection that the node
- * opens on request).
- */
+/** A client for the images in a node's engine, which a manager reaches through a tunnel. */
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient, type UrlQuery } from '../../../engine/client.js';

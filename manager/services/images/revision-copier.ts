@@ -1,7 +1,6 @@
 /**
- * The leader's loop that copies the images of retained revisions (earlier versions of stacks and services) to a new or
- * returning manager, so that a rollback still works after all managers were replaced. It also recovers from workers the
- * images that no manager has.
+ * The leader's loop that copies the images of retained revisions to a new or returning manager, so that a rollback
+ * still works after all managers were replaced. It also recovers from workers the images that no manager has.
  *
  * This concerns only images that were sent to the cluster, and are never pulled from a registry. No deploy waits for
  * this loop. Another loop, the distributor, copies the images that services need now. An image is "cached" if the

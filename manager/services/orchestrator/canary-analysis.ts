@@ -1,7 +1,7 @@
 /**
- * Canary analysis: compares the HTTP responses (`answers`) of a service's canaries (trial tasks of a new version) with
- * those of its stable tasks, to allow a promotion or abort the update. The counts come from the nodes' reverse proxies
- * in periodic reports (samples), so only services with routes have them. Pure, apart from reading those samples.
+ * Canary analysis: compares the HTTP responses of a service's canaries with those of its stable tasks, to
+ * allow a promotion or abort the update. The counts come from the nodes' reverse proxies in periodic reports (samples),
+ * so only services with routes have them. Pure, apart from reading those samples.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { listRoutePorts } from '../../../model/route/ports.js';

@@ -1,11 +1,11 @@
 /**
- * Reconciles an update with canaries (tasks of the new version that run beside the old tasks) until the version is
- * promoted. Then update.ts continues. The phases are `starting`, `holding` (all canaries serve, and wait for their
- * promotion), `switched` (only canaries get traffic; only if every slot has one) and `promoted`.
+ * Reconciles an update with canaries until the version is promoted. Then update.ts continues. The phases are
+ * `starting`, `holding` (all canaries serve, and wait for their promotion), `switched` (only canaries get traffic; only
+ * if every slot has one) and `promoted`.
  *
- * The canaries of a slot (a replica's number) are reconciled like a separate slot that runs the new version, while the
- * slot's other tasks keep the stable version (slot-version.ts). So each side is restarted and moved by the usual rules,
- * and neither is ever stopped for the other. The phase is stored, so a new leader continues it.
+ * The canaries of a slot are reconciled like a separate slot that runs the new version, while the slot's other tasks
+ * keep the stable version (slot-version.ts). So each side is restarted and moved by the usual rules, and neither is
+ * ever stopped for the other. The phase is stored, so a new leader continues it.
  *
  * `plan` collects the writes of one transaction, until it `isFull`. `plan.waits` is set while new tasks must wait for
  * `depends_on`.

@@ -4,10 +4,9 @@
  * does not begin. Once one task of the version has left the state `new`, only restarts may wait again (outage.ts). A
  * rollback to a version that has run before never waits.
  *
- * A migration is a job whose completion other services wait for. Revisions are the stored versions of a service, or the
- * deploys of a stack. A `StoreMoment` is a view of the cluster store together with the current time. `plan` collects
- * the writes of one transaction. `plan.waits` is the result of `findDependencyBlocker`, and a change of any service in
- * `plan.watchedServices` triggers another reconciliation.
+ * A migration is a job whose completion other services wait for. A `StoreMoment` is a view of the cluster store
+ * together with the current time. `plan` collects the writes of one transaction. `plan.waits` is the result of
+ * `findDependencyBlocker`, and a change of any service in `plan.watchedServices` triggers another reconciliation.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';

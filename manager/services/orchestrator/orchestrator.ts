@@ -1,7 +1,7 @@
 /**
  * The orchestrator: the leader's loop that creates the tasks that services and jobs need, and stops those that are no
  * longer wanted. `reconcileServiceById` makes all decisions, as a pure function of the stored state, the time and the
- * HTTP response counts (`answers`) of canaries, which are trial tasks of a new version. This file enqueues the services
+ * HTTP response counts of canaries. This file enqueues the services
  * that an event concerns, commits the decisions, and repeats them until no change is left.
  *
  * - Of tasks, it writes: new tasks (`pending`, or `new` while they wait for addresses or other services), the step from

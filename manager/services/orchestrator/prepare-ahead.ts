@@ -1,6 +1,6 @@
 /**
  * Creates the tasks of a rolling update's next batch while the current batch is still being checked, so that their
- * images, networks and containers exist when the update reaches their slots (replica positions). Pure.
+ * images, networks and containers exist when the update reaches their slots. Pure.
  *
  * A prepared task has the desired state `ready` and the flag `prepared_ahead`. It is omitted from its `TaskSlot`, so no
  * other decision sees it: it cannot start, stop an old task or fail an update. The flag is cleared only when the update

@@ -53,9 +53,9 @@ export function findTasksToReap(view: StoreView, ref: SlotRef): Task[] {
 
 /**
  * Returns the tasks that later decisions about restarts, updates and moves need. Those decisions look separately at a
- * slot's canaries (tasks that try a new version beside the old one) and at its other tasks. These two groups are the
- * slot's "sides". The "update evidence" is the old tasks from which a rolling update judges whether the new version
- * works. `keepsStableVersion` means that the new version has only run as a canary so far.
+ * slot's canaries and at its other tasks. These two groups are the slot's "sides". The "update evidence" is the old
+ * tasks from which a rolling update judges whether the new version works. `keepsStableVersion` means that the new
+ * version has only run as a canary so far.
  */
 function listNeededTasks(
   service: Service,

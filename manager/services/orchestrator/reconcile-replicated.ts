@@ -11,8 +11,8 @@ import { rankSlotByData } from '../../rules/volumes/slot-volumes.js';
 import { fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /**
- * Keeps as many slots (replica numbers) active as the service has replicas. Returns the slots that are kept. `plan`
- * collects the writes of one transaction, until it `isFull`. The `true` lets `reconcileSlot` replace a slot's tasks.
+ * Keeps as many slots active as the service has replicas. Returns the slots that are kept. `plan` collects the writes
+ * of one transaction, until it `isFull`. The `true` lets `reconcileSlot` replace a slot's tasks.
  */
 export function reconcileReplicated(plan: ReconcilePlan, service: Service, replicas: number): TaskSlot[] {
   const active: NumberedSlot[] = [];
@@ -37,8 +37,8 @@ export interface NumberedSlot extends TaskSlot {
 }
 
 /**
- * Returns the slots that have tasks, sorted by number. Two kinds of tasks are omitted: canaries (trial tasks of a new
- * version), and tasks that an update has created before their slot's turn (`prepared_ahead`).
+ * Returns the slots that have tasks, sorted by number. Two kinds of tasks are omitted: canaries, and tasks that an
+ * update has created before their slot's turn (`prepared_ahead`).
  */
 export function listNumberedSlots({ view }: StoreMoment, service: Service): NumberedSlot[] {
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);

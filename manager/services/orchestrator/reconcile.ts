@@ -1,6 +1,5 @@
 /**
- * Reconciles one service: computes the changes that bring its tasks toward its spec. A slot is the position of one
- * replica, or one node of a global service. The parts are:
+ * Reconciles one service: computes the changes that bring its tasks toward its spec. The parts are:
  * - reconcile-replicated.ts, reconcile-global.ts and reconcile-jobs.ts: which slots should exist
  * - slot.ts: the tasks of one slot
  * - dependencies.ts: whether new tasks may start
@@ -81,8 +80,8 @@ export function reconcileServiceById(
     plan.watchedServices.push(
       ...new Set([...service.spec.depends_on.map((dependency) => dependency.service), ...plan.waits.services]),
     );
-  // Also watch the members of the service's quorum group (a clustered database such as etcd). If one of them is
-  // waiting, this service may have to start before its dependencies: see `isDependencyDeadlock`.
+  // Also watch the members of the service's quorum group. If one of them is waiting, this service may have to start
+  // before its dependencies: see `isDependencyDeadlock`.
   if (plan.waits) plan.watchedServices.push(...listGroupServices(view, service).map(({ spec }) => spec.name));
   plan.watchedServices.push(...listPodServiceNames(service, view));
   if (isJobService(service)) reconcileJob(plan, service);

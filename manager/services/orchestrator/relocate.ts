@@ -12,8 +12,8 @@
  * deadline.
  *
  * `plan` collects the writes of one transaction. With `plan.watchesOwnTasks` set, changes of the service's tasks
- * trigger another reconciliation. `stopVoluntarily` stops a task unless its quorum group (a clustered database such as
- * etcd) cannot spare it. A task's port is overdue if the port for its HTTP routes has not opened in time.
+ * trigger another reconciliation. `stopVoluntarily` stops a task unless its quorum group cannot spare it. A task's port
+ * is overdue if the port for its HTTP routes has not opened in time.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';

@@ -154,9 +154,8 @@ function createSlotTask(
   const mustWait = !blocker && findStartingDependencies(plan, service) !== undefined;
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   /**
-   * Quick checks are health checks ahead of their interval. A canary (a trial task of a new version) gets none.
-   * `extra_start_time` gives a slow starter longer to become healthy. `data_node_id` is the node with the slot's volume
-   * data.
+   * Quick checks are health checks ahead of their interval. A canary gets none. `extra_start_time` gives a slow starter
+   * longer to become healthy. `data_node_id` is the node with the slot's volume data.
    */
   const settings = {
     desired_state: startAfter !== undefined || old || hasWriter || mustWait ? 'ready' : 'running',

@@ -1,8 +1,8 @@
 /**
  * Reconciles a service that a user has stopped. Its tasks are stopped but stay stored, so that their logs can be read
- * and each slot finds its data again. Its rolling update, job schedule and canaries (trial tasks of a new version) are
- * suspended. If services that depend on it are stopping too, its tasks stop after theirs. When the service is started,
- * the usual rules fill the empty slots. Pure: it only adds writes to `plan`, which holds one transaction.
+ * and each slot finds its data again. Its rolling update, job schedule and canaries are suspended. If services that
+ * depend on it are stopping too, its tasks stop after theirs. When the service is started, the usual rules fill the
+ * empty slots. Pure: it only adds writes to `plan`, which holds one transaction.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { isJobService } from '../../../model/service/job-runs.js';

@@ -1,7 +1,7 @@
 /**
- * Computes how far a rolling update has come in each slot (replica position), from the stored tasks. At most
- * `parallelism` slots are updated at once: each of them "takes a turn". A `StoreMoment` is a view of the cluster store
- * together with the current time.
+ * Computes how far a rolling update has come in each slot, from the stored tasks. At most `parallelism` slots are
+ * updated at once: each of them "takes a turn". A `StoreMoment` is a view of the cluster store together with the
+ * current time.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { isPortOverdue } from '../../../model/task/readiness.js';

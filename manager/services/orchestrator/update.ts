@@ -1,9 +1,9 @@
 /**
- * Reconciles a service's rolling update: decides which slots (replica positions) get a task of the current spec next,
- * and when the update is complete, paused or rolled back. At most `parallelism` slots are updated at once; each holds
- * one "turn" until its new task has run or failed, and the update's delay has passed. `plan` collects the writes of one
- * transaction. In a slot's progress, `first` is the update's first task there, `settledAt` is when that task began to
- * run (or exited before it ran), and `isNew` marks a slot that a scale-up has added since.
+ * Reconciles a service's rolling update: decides which slots get a task of the current spec next, and when the update
+ * is complete, paused or rolled back. At most `parallelism` slots are updated at once; each holds one "turn" until its
+ * new task has run or failed, and the update's delay has passed. `plan` collects the writes of one transaction. In a
+ * slot's progress, `first` is the update's first task there, `settledAt` is when that task began to run (or exited
+ * before it ran), and `isNew` marks a slot that a scale-up has added since.
  *
  * All input is stored, so a new leader continues where the last one stopped. If a command changes the spec during an
  * update, it clears `update_status` (manager/control), and a new update begins. A change that creates no new version,

@@ -1,8 +1,7 @@
 /**
  * Every update, rollback, drain and rebalance stops a serving task through this file, which acts like a disruption
- * budget. A quorum group is the tasks of a clustered data store, such as etcd. One of its members is not stopped while
- * another member is unavailable, and `Task.awaited_member` shows that wait to users. `plan` collects the writes of one
- * transaction. Pure.
+ * budget. One of its members is not stopped while another member is unavailable, and `Task.awaited_member` shows that
+ * wait to users. `plan` collects the writes of one transaction. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import {

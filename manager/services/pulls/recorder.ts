@@ -4,8 +4,8 @@
  * the service's credentials for this image. The leader asks the registry at once, since the credentials of a CI job
  * expire with that job. The loop's keys are service ids.
  *
- * - Watches: services whose image has a digest, and the cluster's feature level (a version number), since older
- *   managers do not know these records.
+ * - Watches: services whose image has a digest, and the cluster's feature level, since older managers do not know these
+ *   records.
  * - Writes: `Service.pulled_images`.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';

@@ -1,6 +1,6 @@
 /**
- * Makes sure that a node has the image of restic (the backup tool) before each call from the manager that runs restic
- * there. Supplying the image only after a failure would not work, since a call with an upload cannot be repeated.
+ * Makes sure that a node has the image of restic before each call from the manager that runs restic there. Supplying
+ * the image only after a failure would not work, since a call with an upload cannot be repeated.
  */
 import type { NodeCallName, NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';

@@ -48,8 +48,8 @@ const formatServiceNames = (tasks: readonly Task[]): string =>
   formatShortList([...new Set(tasks.map(({ service_name }) => service_name))].sort());
 
 /**
- * Decides whether the node's tasks may stop with the node. A member of a quorum group (a replicated data store such as
- * etcd) may have to wait for another member, which the result names in `awaited`.
+ * Decides whether the node's tasks may stop with the node. A member of a quorum group may have to wait for another
+ * member, which the result names in `awaited`.
  */
 export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
   decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
@@ -87,8 +87,7 @@ function findWorkBlocker(view: StoreView, node: Node): string | undefined {
 
 /**
  * Returns the volumes of running databases that have their primary or standby server on the node, or a copy that a
- * switchover may have left there. A volume's `node_id` is the node of the primary, which has the authoritative data
- * (the true copy).
+ * switchover may have left there. A volume's `node_id` is the node of the primary, which has the true copy.
  */
 const listDatabasesOnNode = (view: StoreView, { id }: Node): Volume[] =>
   [...view.volumes.values()].filter(

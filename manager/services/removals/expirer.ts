@@ -1,7 +1,7 @@
 /**
- * The leader's loop that finally deletes removed stacks. Its keys are stack names. A stack's revisions are its history
- * of deploys, and its removal is recorded as one more revision. Each removed service, network, secret or config is kept
- * as a `RemovedObject` (a tombstone). All this is kept for some hours, so that a rollback can undo the removal.
+ * The leader's loop that finally deletes removed stacks. Its keys are stack names. Each removed service, network,
+ * secret or config is kept as a `RemovedObject` (a tombstone). All this is kept for some hours, so that a rollback can
+ * undo the removal.
  *
  * - Owns: `hours_left` of removals.
  * - Watches: revisions of stacks, and removed objects.

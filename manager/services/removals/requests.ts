@@ -1,8 +1,8 @@
 /**
  * Serves the users' requests about removed stacks: recovering their objects for a rollback, and purging them. After a
- * stack is removed, the cluster keeps its revisions (its history of deploys) for a while, and a tombstone (a copy from
- * which it can be recreated) for each of its networks, secrets and configs. A running backup or restore of the stack
- * may block these requests, as it does a deploy.
+ * stack is removed, the cluster keeps its revisions for a while, and a tombstone (a copy from which it can be
+ * recreated) for each of its networks, secrets and configs. A running backup or restore of the stack may block these
+ * requests, as it does a deploy.
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

@@ -57,10 +57,7 @@ export function* previewServiceChanges(
   }
   const runWithServiceNameInErrors = <T>({ name }: ServiceSpec, check: () => T): T =>
     request.specs.length > 1 ? withServiceContext(name, check) : check();
-  /**
-   * The specifications, validated and in the form in which they would be stored. A backup target is the storage for
-   * backups, variables are values that the cluster stores for a stack, and a standby is a PostgreSQL standby server.
-   */
+  /** The specifications, validated and in the form in which they would be stored. */
   const specs = yield* mapInSteps(request.specs, (input) => {
     const requested = withNormalizedHostIps(makeServiceSpec(input));
     const checked = runWithServiceNameInErrors(requested, () => {

@@ -1,6 +1,6 @@
 /**
- * Validates a user's request to promote a service's canaries (trial tasks of a new version), so that this version
- * replaces the stable one. Returns the write to the cluster store. Pure.
+ * Validates a user's request to promote a service's canaries, so that this version replaces the stable one. Returns the
+ * write to the cluster store. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';

@@ -103,7 +103,7 @@ export class ServiceApi {
     );
   }
 
-  /** Returns the service's revisions (its stored versions), oldest first. Throws FEATURE_UNAVAILABLE. */
+  /** Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE. */
   listRevisions(ref: string): ServiceRevision[] {
     const { view } = this.#store;
     const { id } = resolveService(view, ref);
@@ -130,8 +130,8 @@ export class ServiceApi {
 }
 
 /**
- * Lets the update in progress stop members of a quorum group (a clustered database such as etcd) even while others are
- * unavailable. This ends with that update, and does not apply to drains, reboots and restores.
+ * Lets the update in progress stop members of a quorum group even while others are unavailable. This ends with that
+ * update, and does not apply to drains, reboots and restores.
  */
 function ignoreQuorum(stored: Service): StoreChange {
   const { spec, update_status: status } = stored;

@@ -36,10 +36,10 @@ export async function setStopped(
 }
 
 /**
- * Returns the service as started. A service may have been changed while it was stopped. If it uses canaries (tasks that
- * try a new version first), its start then begins a canary update. Otherwise it starts in the new version without an
- * update, and is only monitored: an update could pause after a failure, and the remaining tasks would then start in the
- * old version, perhaps on data that the new version has already upgraded.
+ * Returns the service as started. A service may have been changed while it was stopped. If it uses canaries, its start
+ * then begins a canary update. Otherwise it starts in the new version without an update, and is only monitored: an
+ * update could pause after a failure, and the remaining tasks would then start in the old version, perhaps on data that
+ * the new version has already upgraded.
  */
 function toStarted(storeAtTime: StoreMoment, stored: Service): Service {
   const service = { ...stored, stopped: false };

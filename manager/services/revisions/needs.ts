@@ -1,7 +1,4 @@
-/**
- * Collects the secrets, configs and images that retained revisions (stored versions of stacks and services, kept for
- * rollbacks) refer to, so that cleanups can spare them. Pure.
- */
+/** Collects the secrets, configs and images that retained revisions refer to, so that cleanups can spare them. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
 import { listReferencedIds } from '../../store/references.js';

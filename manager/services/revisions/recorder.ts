@@ -1,6 +1,6 @@
 /**
- * Maintains the revision history of each service. A revision is a stored version, to which a rollback can return. Its
- * outcome says whether its version has run stably (`well`), has `failed`, or is `untried`.
+ * Maintains the revision history of each service. Its outcome says whether its version has run stably (`well`), has
+ * `failed`, or is `untried`.
  *
  * - Owns: the outcome and the registry login of a service's current revision; which revisions of services are kept.
  * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, and the cluster's feature
@@ -61,7 +61,7 @@ export class RevisionRecorder extends KeyedLoop {
   };
 }
 
-/** Returns the changes to the service's revisions, and in `again` the time of the next check, if one is needed. */
+/** Returns the changes to the service's revisions, and in `recheckAt` the time of the next check, if one is needed. */
 function decideHistoryChanges(
   storeAtTime: StoreMoment,
   serviceId: string,

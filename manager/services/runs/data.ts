@@ -2,8 +2,8 @@
  * `swarm run` starts a one-off task (a "run") with a service's settings. This file finds the node that has the
  * service's data, and who else may write to that data. Pure.
  *
- * A local volume may have copies on several nodes. The managers' record of the volume names the node with the
- * authoritative copy, and an outdated copy is `stale`.
+ * A local volume may have copies on several nodes. The managers' record of the volume names the node with the true
+ * copy, and an outdated copy is `stale`.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { isSchedulable } from '../../../model/node/schedulable.js';
@@ -32,15 +32,15 @@ export const isPersistentMount = ({ type, source }: Mount): boolean => type !== 
 
 /**
  * Where a run must be placed. The node rejects the task if one of `expected_volumes` is missing there, or lacks its
- * mark in `volume_marks`. A mark is a random id stored beside the files, by which a node recognizes the right copy.
+ * mark in `volume_marks`.
  */
 export type RunPlacement = Pick<Task, 'slot' | 'node_id' | 'expected_volumes' | 'volume_marks'>;
 
 export const ANY_NODE: RunPlacement = { slot: 1, node_id: '', expected_volumes: [], volume_marks: {} };
 
 /**
- * Returns where a run finds the service's data: on the node with the authoritative copies of its volumes, or else where
- * one of its tasks has run. `task` is the task whose data the user wants to work on, if the user has named one. Throws
+ * Returns where a run finds the service's data: on the node with the true copies of its volumes, or else where one of
+ * its tasks has run. `task` is the task whose data the user wants to work on, if the user has named one. Throws
  * RUN_WITHOUT_DATA if the run would get an empty volume, or one whose state is uncertain, or one whose tasks are
  * stopped for a move, backup or restore (`hold`).
  */

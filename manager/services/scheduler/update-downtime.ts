@@ -50,7 +50,7 @@ export function predictUpdateDowntime(
   action: UpdateAction,
 ): ServiceDowntime[] {
   const { restarted, stopped, leaving, added } = taskChanges;
-  // Canaries (trial tasks of the new version) start beside the old tasks, and serve while the others are replaced.
+  // Canaries start beside the old tasks, and serve while the others are replaced.
   if (added.length === 0 || (action === 'update' && service.spec.canary)) return [];
   const stopping = new Set(stopped);
   const serving = listExpectedTasks(state.view, service).filter((task) => !stopping.has(task));

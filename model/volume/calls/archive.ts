@@ -1,8 +1,8 @@
 /**
- * Calls from a manager to a node that archive a database's write-ahead log (WAL) in a backup target (external storage,
- * such as S3). A receiver service streams WAL segments into a spool volume, which is stored as restic snapshots, called
- * parts. A chain is one unbroken history of the database. A fingerprint is a checksum of the WAL up to a position, and
- * proves that two copies have the same history.
+ * Calls from a manager to a node that archive a database's WAL in a backup target. A receiver service streams WAL
+ * segments into a spool volume, which is stored as restic snapshots, called parts. A chain is one unbroken history of
+ * the database. A fingerprint is a checksum of the WAL up to a position, and proves that two copies have the same
+ * history.
  */
 import type { RepositoryName } from '../repository.js';
 import type { ContainerExecRequest, PooledRequest, ResticRepository } from './backup.js';

@@ -56,9 +56,9 @@ export interface BaseBackup {
 
 export type BackupSource =
   /**
-   * The files of a volume, which must be the copy identified by `mark` (a random id that the node keeps beside the
-   * files). With `atRest`, the call fails if a running container mounts the volume. With `frozenCopy`, the files are
-   * read from the volume's private copy, and the call throws FREEZE_DISTURBED unless that has this id (freeze.ts).
+   * The files of a volume, which must be the copy identified by `mark`. With `atRest`, the call fails if a running
+   * container mounts the volume. With `frozenCopy`, the files are read from the volume's private copy, and the call
+   * throws FREEZE_DISTURBED unless that has this id (freeze.ts).
    */
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string; frozenCopy?: string }
   /** The output of a command, which must print something and exit with 0. */

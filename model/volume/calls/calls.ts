@@ -1,9 +1,8 @@
 /**
- * The protocol by which a manager has a node work on volumes and logs, through a tunnel (a connection that the node
- * opens on request). A call is `POST /calls/NAME`. The first line of the body is the request in JSON, and the rest is
- * the call's upload, if any. Bytes that the node streams back are its download. Each line of the response is a
- * `CallLine`, and the last one has a result or an error. When the connection closes, the node stops the work, so no
- * work outlives the leader that requested it.
+ * The protocol by which a manager has a node work on volumes and logs, through a tunnel. A call is `POST /calls/NAME`.
+ * The first line of the body is the request in JSON, and the rest is the call's upload, if any. Bytes that the node
+ * streams back are its download. Each line of the response is a `CallLine`, and the last one has a result or an error.
+ * When the connection closes, the node stops the work, so no work outlives the leader that requested it.
  */
 import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { NodeLogCalls } from '../../logs/calls.js';

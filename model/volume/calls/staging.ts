@@ -14,9 +14,8 @@ export interface StagingCalls {
    * another volume, whose name is returned in `setAside` ("" if there was no data). Throws IN_USE while a running
    * container mounts the volume.
    *
-   * `mark` is a random id that the node then stores beside the files, to identify the authoritative copy of the volume.
-   * The result repeats it, unless the node is too old to store one. `seed` is the record of which of the files came
-   * from a deploy's upload.
+   * The node then stores `mark` beside the files. The result repeats it, unless the node is too old to store one.
+   * `seed` is the record of which of the files came from a deploy's upload.
    */
   'staging-adopt': {
     request: {

@@ -11,9 +11,9 @@ export interface StandbyCalls {
    * another volume, whose name is returned in `setAside`. The call is idempotent, so it can be retried after any
    * interruption.
    *
-   * The volume gets `mark`: an id stored beside the files, which identifies the authoritative copy. It includes an
-   * epoch, which rises with each new primary. The result is `refused` if the clone is gone or cannot be marked, if the
-   * command exits with REFUSED_EXIT_CODE, or if the volume's mark already has that epoch or a higher one.
+   * The volume gets `mark`: an id stored beside the files, which identifies the true copy. It includes an epoch, which
+   * rises with each new primary. The result is `refused` if the clone is gone or cannot be marked, if the command exits
+   * with REFUSED_EXIT_CODE, or if the volume's mark already has that epoch or a higher one.
    */
   'standby-promote': {
     request: {

@@ -1,6 +1,5 @@
 /**
  * Calls from a manager to a node that find out which volumes the node has (a survey), and that mark or remove a volume.
- * A mark is a random id beside a volume's files, which identifies the authoritative copy.
  */
 import type { CopySuccessor } from '../../../proto/types.js';
 

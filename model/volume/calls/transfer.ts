@@ -32,8 +32,7 @@ export interface TransferCalls {
   'transfer-open': { request: TransferRef; result: { root: ContainerRootIds; freeBytes: number } };
   /**
    * On the old node: finds what the next pass must transfer. For the `last` pass, no running container may mount the
-   * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark` (a random id that the node keeps
-   * beside the files).
+   * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark`.
    */
   'transfer-scan': { request: TransferRef & { last: boolean; mark?: string }; result: TransferChanges };
   /**

@@ -1,8 +1,8 @@
 /**
  * One of the methods by which a volume can be backed up (`method: postgres`). It stores base backups of PostgreSQL, and
- * archives its write-ahead log (WAL) through a receiver service, which streams the WAL to another node. This file has
- * the method's options, validation and texts. `max_log_size` limits the WAL that PostgreSQL retains for the receiver,
- * and 0 means the default.
+ * archives its WAL through a receiver service, which streams the WAL to another node. This file has the method's
+ * options, validation and texts. `max_log_size` limits the WAL that PostgreSQL retains for the receiver, and 0 means
+ * the default.
  */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';

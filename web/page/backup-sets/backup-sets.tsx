@@ -1,8 +1,6 @@
 /**
- * The Backup sets view. A backup set is a backup of a whole stack at one moment. The view covers all stacks, including
- * stacks that exist only in a backup target (the storage for backups, such as an S3 bucket) and not in this cluster. A
- * `ProtectedStack` is one whose stack file configures backup sets, with the key `x-backup`. A target's recovery key is
- * the password that encrypts the secrets in its sets.
+ * The Backup sets view. The view covers all stacks, including stacks that exist only in a backup target and not in this
+ * cluster. A `ProtectedStack` is one whose stack file configures backup sets, with the key `x-backup`.
  */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack } from '../../protocol/backup-sets.js';

@@ -1,7 +1,4 @@
-/**
- * Shows the backups, restores and restore tests of stacks that are in progress. A "backup set" is the backup of a whole
- * stack.
- */
+/** Shows the backups, restores and restore tests of stacks that are in progress. */
 import type { BackupSetOperation } from '../../protocol/backup-sets.js';
 import { ActionButton } from '../actions/action-button.js';
 import { OperationProgress } from '../volumes/operations.js';

@@ -1,8 +1,8 @@
 /**
- * Lists the backup sets (backups of whole stacks) that are stored in the backup target, such as an S3 bucket. The list
- * is loaded only on request, since a node must start restic to read it.
- * A set is `suspect` if its data has shrunk so much that it does not count as a good backup. Its `revision` is the
- * number of the stack's version that was backed up, and `release` is the name that a user gave to that version.
+ * Lists the backup sets that are stored in the backup target, such as an S3 bucket. The list is loaded only on request,
+ * since a node must start restic to read it. A set is `suspect` if its data has shrunk so much that it does not count
+ * as a good backup. Its `revision` is the number of the stack's version that was backed up, and `release` is the name
+ * that a user gave to that version.
  */
 import { ArchiveRestore, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';

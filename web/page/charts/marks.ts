@@ -1,7 +1,4 @@
-/**
- * Converts events of the timeline (the cluster's event history) to marks on a time axis, and groups the marks that
- * would overlap. Pure.
- */
+/** Converts events of the timeline to marks on a time axis, and groups the marks that would overlap. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import type { TimelineEvent } from '../../protocol/timeline.js';
 import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';

@@ -1,7 +1,6 @@
 /**
- * Shows the rollout of a stack's revision (the version that a deploy has stored) until it ends. If the revision is
- * rolled back, the rollback's progress appears below it. A `tone` is a status colour, and `share` is the completed
- * fraction.
+ * Shows the rollout of a stack's revision until it ends. If the revision is rolled back, the rollback's progress
+ * appears below it. A `tone` is a status colour, and `share` is the completed fraction.
  */
 import './stacks.css';
 import { parseTime } from '../../../lib/clock.js';

@@ -1,7 +1,6 @@
 /**
  * The status colour (`tone`) and label (`word`) of a stack and of its revisions, and other texts about stacks. A
- * revision is a version of the stack that a deploy or a rollback has stored. A problem group is a set of health
- * problems with one cause.
+ * problem group is a set of health problems with one cause.
  */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { StackRevisionSummary } from '../../protocol/stacks.js';

@@ -1,6 +1,6 @@
 /**
  * The Stacks view: lists all stacks, each with its status and its last deploy. Services that are in no stack have the
- * stack name "", and are left out. A backup set is the backup of a whole stack.
+ * stack name "", and are left out.
  */
 import './stacks.css';
 import { Layers, Upload } from 'lucide-preact';

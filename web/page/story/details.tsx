@@ -1,7 +1,6 @@
 /**
- * The expanded part of a row in the timeline (the cluster's event history): the event's changed settings, its log lines
- * and its sub-events (`parts`), links to related objects, and the changes that preceded a failure. An event with the
- * tone `bad` is a failure.
+ * The expanded part of a row in the timeline: the event's changed settings, its log lines and its sub-events (`parts`),
+ * links to related objects, and the changes that preceded a failure. An event with the tone `bad` is a failure.
  */
 import { Boxes, HardDrive, Layers, ScrollText, SearchCode, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';

@@ -1,9 +1,9 @@
 /**
  * Components that the list of volumes and the view of a single volume share.
  *
- * Several nodes may have a copy of a local volume. Tasks use the authoritative one, the "true copy". `home` is the node
- * that has it, and `home.standing` is that node's state: up, down or removed. This state does not matter for a volume
- * with a driver or driver options (`hasDriver`), since every node may reach such a volume.
+ * Several nodes may have a copy of a local volume. Tasks use the true copy. `home` is the node that has it, and
+ * `home.standing` is that node's state: up, down or removed. This state does not matter for a volume with a driver or
+ * driver options (`hasDriver`), since every node may reach such a volume.
  */
 import type { DataOperationSummary, VolumeNodeLocation, VolumeSummary } from '../../protocol/volumes.js';
 import { urls } from '../router.js';
@@ -11,10 +11,6 @@ import { findProblemStatus } from '../ui/object-status.js';
 import { StatusBadge } from '../ui/status.js';
 import type { DisplayStatus } from '../ui/tone.js';
 
-/**
- * A switchover is the planned promotion of a database's standby server, and a failover its promotion after the primary
- * has failed.
- */
 export const OPERATION_LABELS: Record<DataOperationSummary['kind'], { noun: string; doing: string }> = {
   move: { noun: 'Move', doing: 'Moving' },
   switchover: { noun: 'Switchover', doing: 'Switching over' },

@@ -1,7 +1,6 @@
 /**
  * The web UI's actions for `swarm service rollback` and `swarm stack rollback`. Each returns a plan for the user to
- * confirm, and a function that runs it. A revision is a numbered, stored version of a service or a stack. `isNeedless`
- * and `isNothing` mean that the rollback would change nothing.
+ * confirm, and a function that runs it. `isNeedless` and `isNothing` mean that the rollback would change nothing.
  */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';

@@ -1,7 +1,6 @@
 /**
  * Reduces nodes, services and tasks to the summaries that every browser tab of the web UI keeps. `MirrorState` is the
- * server's cache of the cluster state. A "canary" is a task that tries a new version beside the old tasks, until it is
- * promoted.
+ * server's cache of the cluster state.
  */
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { formatFamiliarImage } from '../../../lib/human.js';

@@ -1,6 +1,6 @@
 /**
  * Handles the calls of a service's view in the web UI. A live query responds again whenever its result changes, and
- * 'view' is the lowest role that may make it. Revisions are the stored versions of the service's spec.
+ * 'view' is the lowest role that may make it.
  */
 import * as v from 'valibot';
 import type { ServiceCalls } from '../../protocol/services.js';

@@ -50,10 +50,7 @@ export function buildServiceTaskDetails(
   };
 }
 
-/**
- * Returns the key under which a task is grouped with its predecessors: its slot. A canary (a task of a new version that
- * runs beside the old task) is grouped separately.
- */
+/** Returns the key under which a task is grouped with its predecessors: its slot. A canary is grouped separately. */
 const getHistoryKey = (task: Task): string => `${getSlotKey(task)}${task.canary ? '/canary' : ''}`;
 const getTaskImage = ({ spec }: Task): string => formatFamiliarImage(spec.container_spec.image);
 const getEndTime = ({ status, updated_at }: Task): string =>

@@ -1,7 +1,7 @@
 /**
- * Streams the progress of a stack's revision (the version that a deploy or a rollback has stored) to the web UI until
- * its rollout ends, as `swarm stack deploy` shows it. A revision has one step for each service that it changes, and a
- * `verdict` says how far a service has converged. A `faulty` revision has succeeded, but went wrong later.
+ * Streams the progress of a stack's revision to the web UI until its rollout ends, as `swarm stack deploy` shows it. A
+ * revision has one step for each service that it changes, and a `verdict` says how far a service has converged. A
+ * `faulty` revision has succeeded, but went wrong later.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';

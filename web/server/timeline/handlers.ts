@@ -1,8 +1,8 @@
 /**
- * Handles the web UI's calls for the timeline (the cluster's event history). `timeline.story` streams the latest
- * events, whose number is limited by the field `most`. `timeline.before` finds the changes that preceded a failure.
- * `timeline.charts` returns the resource usage charts. An empty `subject` or `kind` selects all, and the kind `edits`
- * selects changes without routine work such as backups. `role: 'view'` is the lowest user role that may make the call.
+ * Handles the web UI's calls for the timeline. `timeline.story` streams the latest events, whose number is limited by
+ * the field `most`. `timeline.before` finds the changes that preceded a failure. `timeline.charts` returns the resource
+ * usage charts. An empty `subject` or `kind` selects all, and the kind `edits` selects changes without routine work
+ * such as backups. `role: 'view'` is the lowest user role that may make the call.
  */
 import * as v from 'valibot';
 import { limits } from '../../../lib/limits.js';

@@ -1,7 +1,7 @@
 /**
  * Shared by `swarm stack env set`, `import` and `rm`. The cluster stores variables for each stack, which its stack file
  * can refer to. These commands store a change of those variables, and deploy it to the services. With --stage they only
- * store it. A stored variable is either sealed (only tasks get its value) or plain (not secret).
+ * store it. A stored variable is either sealed or plain (not secret).
  */
 import type { Command } from 'commander';
 import { formatShortList } from '../../../../lib/short-list.js';

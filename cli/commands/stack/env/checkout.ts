@@ -1,8 +1,7 @@
 /**
- * The cluster can store the variables of a stack, in place of a .env file. A stored variable is either sealed (only
- * tasks get its value) or plain (readable, so that any key of a stack file can use it). This module checks a request to
- * change variables against the local stack files, if there are any: they show where each variable is used, and so
- * whether it can be sealed.
+ * The cluster can store the variables of a stack, in place of a .env file. A stored variable is either sealed or plain
+ * (readable, so that any key of a stack file can use it). This module checks a request to change variables against the
+ * local stack files, if there are any: they show where each variable is used, and so whether it can be sealed.
  *
  * In a request, `set` lists the variables to set. The visibility 'as_before' keeps a variable sealed or plain as it is,
  * and seals a new one. The request's `checkout` describes the user's working copy: the services as the local stack

@@ -2,9 +2,9 @@
  * `swarm stack env import`: stores the variables of an env file in the cluster, so that deploys of the stack no longer
  * need the file.
  *
- * A stored variable is either sealed (only tasks get its value) or plain (it can be used anywhere in a stack file).
- * With the visibility 'as_before', an existing variable stays sealed or plain, and a new one is sealed. The command
- * also reads the local stack files, to find the variables that must be plain.
+ * A stored variable is either sealed or plain (it can be used anywhere in a stack file). With the visibility
+ * 'as_before', an existing variable stays sealed or plain, and a new one is sealed. The command also reads the local
+ * stack files, to find the variables that must be plain.
  */
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';

@@ -1,8 +1,8 @@
 /**
  * `swarm stack env set`: stores variables of a stack in the cluster, and deploys the change. A stored variable is
- * sealed (only tasks get its value) or plain (any key of a stack file can use it). With the visibility 'as_before', an
- * existing variable stays sealed or plain, and a new variable is sealed. If the stack's files exist on this machine,
- * they are read to find out which variables must be plain.
+ * sealed or plain (any key of a stack file can use it). With the visibility 'as_before', an existing variable stays
+ * sealed or plain, and a new variable is sealed. If the stack's files exist on this machine, they are read to find out
+ * which variables must be plain.
  */
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';

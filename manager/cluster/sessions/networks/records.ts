@@ -152,8 +152,8 @@ export function isServing(task: Task, view: StoreView): boolean {
 }
 
 /**
- * Whether the volumes on the task's node are still the authoritative copies. Writes would be lost once a copy on
- * another node begins to replace them: by a move, a restore, or the promotion of a database's standby.
+ * Whether the volumes on the task's node are still the true copies. Writes would be lost once a copy on another node
+ * begins to replace them: by a move, a restore, or the promotion of a database's standby.
  */
 function hasAuthoritativeVolumes(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);

@@ -1,6 +1,6 @@
 /**
- * The leader's loop that continuously archives the write-ahead log (WAL) of databases to their backup targets (the
- * places that store backups). For each database it runs a "receiver", a service that streams the WAL to another node.
+ * The leader's loop that continuously archives the WAL of databases to their backup targets. For each database it runs
+ * a "receiver", a service that streams the WAL to another node.
  *
  * - Owns: `backup_status.archive` of a volume, and the service and the secret of its receiver.
  * - Watches: volumes with an archive; their tasks; receivers; nodes.

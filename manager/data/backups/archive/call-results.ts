@@ -1,8 +1,8 @@
 /**
- * Part of the leader's loop that archives a database's write-ahead log (WAL): decides the step that follows the result
- * or the failure of a call to a node. A "receiver" service streams the WAL to another node, which ships it to the
- * backup target (the storage for backups) in pieces ("parts"). A "chain" is one unbroken history of WAL, and a
- * "fingerprint" is a checksum that proves that history. Pure.
+ * Part of the leader's loop that archives a database's WAL: decides the step that follows the result or the failure of
+ * a call to a node. A "receiver" service streams the WAL to another node, which ships it to the backup target in pieces
+ * ("parts"). A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
+ * Pure.
  */
 import { parseTime } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';

@@ -1,7 +1,7 @@
 /**
- * Part of the continuous backup of PostgreSQL. A "chain" is one unbroken history of a database's write-ahead log (WAL)
- * in the backup target. This file decides whether the database continues its volume's chain, and starts a new chain if
- * not. `status` is the stored state of the chain, and `report` is what the database has just said about itself. Pure.
+ * Part of the continuous backup of PostgreSQL. A "chain" is one unbroken history of a database's WAL in the backup
+ * target. This file decides whether the database continues its volume's chain, and starts a new chain if not. `status`
+ * is the stored state of the chain, and `report` is what the database has just said about itself. Pure.
  */
 import { formatRfc3339 } from '../../../../lib/clock.js';
 import { generateBase36 } from '../../../../lib/id.js';

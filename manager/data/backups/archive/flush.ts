@@ -1,8 +1,7 @@
 /**
- * Asks nodes to store a database's write-ahead log (WAL) in its backup target (the storage for backups). Used by the
- * continuous archiving and by restores. The WAL comes from the "receiver", a service that streams it from the database
- * into a spool volume. The archive's `chain` names the current unbroken history of WAL, and its `fingerprint` is a
- * checksum that proves that history.
+ * Asks nodes to store a database's WAL in its backup target. Used by the continuous archiving and by restores. The WAL
+ * comes from the "receiver", a service that streams it from the database into a spool volume. The archive's `chain`
+ * names the current unbroken history of WAL, and its `fingerprint` is a checksum that proves that history.
  */
 import { formatRfc3339, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';

@@ -1,9 +1,8 @@
 /**
- * Decides the next step in archiving a PostgreSQL database's write-ahead log (WAL). A "receiver" service streams the
- * WAL into a spool volume on another node. That node uploads ("ships") it to the backup storage (the "target"), as
- * restic snapshots called "parts". A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that
- * proves that history. The archive belongs to one `generation` of the volume, which rises whenever its data is
- * replaced.
+ * Decides the next step in archiving a PostgreSQL database's WAL. A "receiver" service streams the WAL into a spool
+ * volume on another node. That node uploads ("ships") it to the backup storage (the "target"), as restic snapshots
+ * called "parts". A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
+ * The archive belongs to one `generation` of the volume, which rises whenever its data is replaced.
  *
  * Each rule returns a step until its part of the state is as desired, so the reconciliation may safely stop after any
  * step. Pure: reconcile.ts executes the steps, and call-results.ts handles the results of calls.

@@ -1,8 +1,7 @@
 /**
- * Defines the WAL receiver of a PostgreSQL database: a service that streams the write-ahead log (WAL) into a spool
- * volume on another node, from where it is shipped to backup storage (the "backup target"). This file chooses the
- * receiver's node, and builds its service and the secret with its password. A database is identified by the id of its
- * data volume. Pure.
+ * Defines the WAL receiver of a PostgreSQL database: a service that streams the WAL into a spool volume on another
+ * node, from where it is shipped to backup storage (the "backup target"). This file chooses the receiver's node, and
+ * builds its service and the secret with its password. A database is identified by the id of its data volume. Pure.
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../../lib/errors.js';
@@ -101,8 +100,8 @@ export function listReceiverTasks(view: StoreView, volumeId: string, nodeId: str
 
 /**
  * Chooses the receiver's node: a node other than the database's, if one is eligible. The receiver stays where it is,
- * unless that is the database's node. A node must have the feature level (version) for archives, and must not still
- * have the spool of an earlier receiver (`left_nodes`). Throws ARCHIVE_FAILED.
+ * unless that is the database's node. A node must have the feature level for archives, and must not still have the
+ * spool of an earlier receiver (`left_nodes`). Throws ARCHIVE_FAILED.
  */
 export function chooseReceiverNode(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = getArchiveStatus(volume);

@@ -1,9 +1,9 @@
 /**
- * Reconciles the write-ahead log (WAL) archive of one PostgreSQL database. In a loop, it decides the next step, commits
- * the step's changes to the cluster store, makes the step's remote call to a node, and commits the result. A "receiver"
- * service streams the WAL into a spool volume on another node. That node uploads the WAL in pieces ("parts") to the
- * backup target, which is storage such as S3. A "chain" is one unbroken history of WAL. The decisions are in
- * next-step.ts and call-results.ts.
+ * Reconciles the WAL archive of one PostgreSQL database. In a loop, it decides the next step, commits the step's
+ * changes to the cluster store, makes the step's remote call to a node, and commits the result. A "receiver" service
+ * streams the WAL into a spool volume on another node. That node uploads the WAL in pieces ("parts") to the backup
+ * target, which is storage such as S3. A "chain" is one unbroken history of WAL. The decisions are in next-step.ts and
+ * call-results.ts.
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { getErrorMessage, SwarmError, swarmError } from '../../../../lib/errors.js';

@@ -1,6 +1,6 @@
 /**
- * The types for the loop that archives a PostgreSQL database's write-ahead log (WAL): the state of one reconciliation,
- * and the steps that change it.
+ * The types for the loop that archives a PostgreSQL database's WAL: the state of one reconciliation, and the steps that
+ * change it.
  *
  * A "receiver" service streams the WAL to another node, which uploads ("ships") it to the backup storage (the "target")
  * in batches called "parts". A "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum by which that

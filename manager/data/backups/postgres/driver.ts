@@ -1,8 +1,8 @@
 /**
- * The leader's side of backing up a PostgreSQL volume with base backups and an archive of the write-ahead log (WAL). A
- * stack file selects this as the backup method `postgres`. A "receiver" service streams the WAL to another node. A
- * "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum of the WAL's end, by which the leader
- * recognizes that history later.
+ * The leader's side of backing up a PostgreSQL volume with base backups and an archive of the WAL. A stack file selects
+ * this as the backup method `postgres`. A "receiver" service streams the WAL to another node. A "chain" is one unbroken
+ * history of WAL, and a "fingerprint" is a checksum of the WAL's end, by which the leader recognizes that history
+ * later.
  */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';

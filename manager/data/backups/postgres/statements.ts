@@ -1,8 +1,7 @@
 /**
- * Builds the psql input for the scripts in scripts.ts, which set up and examine the archiving of the write-ahead log
- * (WAL). The "receiver" is the service that streams the WAL from the database, to archive it. A "fingerprint" is a
- * checksum of a piece of WAL, by which the leader recognizes the same history later. All statements are idempotent.
- * Pure.
+ * Builds the psql input for the scripts in scripts.ts, which set up and examine the archiving of the WAL. The
+ * "receiver" is the service that streams the WAL from the database, to archive it. A "fingerprint" is a checksum of a
+ * piece of WAL, by which the leader recognizes the same history later. All statements are idempotent. Pure.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';

@@ -1,6 +1,6 @@
 /**
- * Checks whether a PostgreSQL primary still has the write-ahead log (WAL) that the leader has seen at an earlier check,
- * that is, has not gone back in time. Pure.
+ * Checks whether a PostgreSQL primary still has the WAL that the leader has seen at an earlier check, that is, has not
+ * gone back in time. Pure.
  */
 import {
   formatFingerprint,

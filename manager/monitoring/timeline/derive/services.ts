@@ -1,8 +1,8 @@
 /**
  * Turns changes in the cluster store into entries of the cluster's event history (the timeline). This file covers
- * services, their updates and their tasks, and the deploys of stacks. An entry's `facts` are its details. A revision is
- * a stored version of a service. A stack revision records one deploy, which is carried out in `steps`. For a rollback,
- * `restores` is the number of the revision that it returns to.
+ * services, their updates and their tasks, and the deploys of stacks. An entry's `facts` are its details. A stack
+ * revision records one deploy, which is carried out in `steps`. For a rollback, `restores` is the number of the
+ * revision that it returns to.
  */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { withNetworkNames } from '../../../../model/network/targets.js';
