@@ -1,6 +1,7 @@
 import { generatedDocs } from './docs/generated.js';
 import { checkAssertions } from './tidy/assertions.js';
 import { checkCalls } from './tidy/calls.js';
+import { checkCommentedNames } from './tidy/comments.js';
 import { checkGeneratedDocs, checkGeneratedTypes } from './tidy/generated.js';
 import { checkNamedFiles } from './tidy/named-files.js';
 import { checkImports } from './tidy/imports.js';
@@ -26,6 +27,7 @@ const checks = [
   checkImports,
   checkShape,
   checkNames,
+  checkCommentedNames,
   checkCalls,
   checkAssertions,
   checkMessages,
