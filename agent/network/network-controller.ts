@@ -77,7 +77,7 @@ export class NodeNetworkController {
    */
   readonly #tunnels: TunnelController;
   readonly #applier: NetworkApplier;
-  /** Checks whether this host can run overlay networks and WireGuard. A change is reported through `onAbility`. */
+  /** Checks whether this host can run overlay networks and WireGuard. A change is reported through `onCapabilitiesChange`. */
   readonly #capabilities: NetworkCapabilityChecker;
   readonly #standaloneTracker: StandaloneContainerTracker;
   readonly #recordReconciler: RecordReconciler;
@@ -134,7 +134,7 @@ export class NodeNetworkController {
       wireguard: this.#wireguard,
       applier: this.#applier,
       onChange: () => {
-        options.onAbility?.();
+        options.onCapabilitiesChange?.();
         const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
         if (isEncrypting && this.#wireguard.problem === '') void this.check();
       },

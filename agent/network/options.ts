@@ -46,7 +46,7 @@ export interface NetworksOptions extends PathProbeOptions {
    * Called when this node's ability to run overlay networks may have changed: its WireGuard key, the reasons why tasks
    * cannot start in such networks, or the programs installed on the host.
    */
-  onAbility?: () => void;
+  onCapabilitiesChange?: () => void;
   /** Called when the status of the encryption of this node's overlay traffic has changed. */
   onEncryption?: () => void;
   /** Called when the subnets that the host itself uses have changed. */

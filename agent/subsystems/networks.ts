@@ -114,13 +114,13 @@ export class NetworkSubsystem {
       onFaults: onChange,
       onHostSubnets: onChange,
       onPaths: onChange,
-      onAbility: () => {
+      onCapabilitiesChange: () => {
         onChange();
         onHostChange();
       },
       onRepaired: onHostChange,
       onAttached: (containers) => this.sessionHandler.reportAttached(containers),
-      onAvoided: () => this.sessionHandler.updateAvoidedTasks(),
+      onAvoidedTasksChange: () => this.sessionHandler.updateAvoidedTasks(),
       onLeft: (containerId) => tasks.handleNetworkDisconnect(containerId),
     });
   }
@@ -140,7 +140,7 @@ export class NetworkSubsystem {
           return id === undefined ? [] : ((await engine.inspectContainer(id)).nameservers ?? []);
         },
       },
-      besides: async (source, name, isStandalone) =>
+      lookUpEngineName: async (source, name, isStandalone) =>
         !isStandalone && forwardsInternalQueries(this.#deps.engine.lastInfo?.version ?? '')
           ? []
           : engineNames.findAddresses(source, name),

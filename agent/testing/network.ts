@@ -91,7 +91,7 @@ export function node(t: TestContext) {
   const listening = new Set<string>();
   const attached: AttachedContainer[][] = [];
   let addr = '192.168.0.100';
-  /** The problems at each call of `onAbility`. */
+  /** The problems at each call of `onCapabilitiesChange`. */
   const abilities: NodeNetworkController['problems'][] = [];
   /** Number of calls of `onRepaired`. */
   const repairs = { count: 0 };
@@ -106,7 +106,7 @@ export function node(t: TestContext) {
       ...paths,
       onLeft: () => undefined,
       onAttached: (containers) => attached.push(containers),
-      onAbility: () => abilities.push(networks.problems),
+      onCapabilitiesChange: () => abilities.push(networks.problems),
       onRepaired: () => void repairs.count++,
       clock,
       random: new SeededRandom(1),

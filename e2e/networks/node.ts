@@ -83,7 +83,7 @@ const networks = new NodeNetworkController({
     clock,
     random,
     log,
-    besides: (source, name) => engineNames.findAddresses(source, name),
+    lookUpEngineName: (source, name) => engineNames.findAddresses(source, name),
   }),
   clock,
   random,

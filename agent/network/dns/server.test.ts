@@ -66,9 +66,9 @@ async function setUp(t: TestContext) {
     ofContainer: (id) => Promise.resolve(ofContainer.get(id) ?? [FRONT]),
   };
   const random = new SeededRandom(1);
-  const besides = (_source: string, name: string): Promise<string[]> =>
+  const lookUpEngineName = (_source: string, name: string): Promise<string[]> =>
     Promise.resolve(name === 'cache' ? ['172.18.0.3', 'fd00::7'] : []);
-  const server = new NameServer({ clock, random, log: silentLog, servers, besides, resolvConf, port: PORT });
+  const server = new NameServer({ clock, random, log: silentLog, servers, lookUpEngineName, resolvConf, port: PORT });
   server.update(some, 'self');
   t.after(async () => {
     await server.close();

@@ -50,7 +50,7 @@ export class NameServer {
 
   /**
    * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
-   * - `besides` finds the engine's names for containers that query us instead of their engine: standalone ones
+   * - `lookUpEngineName` serves the containers that query us instead of their engine: standalone ones
    *   (`docker run`), and tasks that are only in internal networks.
    * - `port` is for tests. It replaces our own port and that of the upstream servers.
    */
@@ -59,11 +59,11 @@ export class NameServer {
     random: Random;
     log: Log;
     servers?: TaskNameServers;
-    besides?: EngineNameLookup;
+    lookUpEngineName?: EngineNameLookup;
     resolvConf?: string;
     port?: number;
   }) {
-    this.#lookUpEngineName = options.besides ?? (() => Promise.resolve([]));
+    this.#lookUpEngineName = options.lookUpEngineName ?? (() => Promise.resolve([]));
     const { clock, random, log, servers = NO_UPSTREAM_SERVERS, resolvConf = '/etc/resolv.conf', port } = options;
     this.#random = random;
     this.#log = log;

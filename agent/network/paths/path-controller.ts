@@ -30,7 +30,7 @@ export interface PathProbeOptions {
   /** Called when `status` or `mtu` has changed. */
   onPaths?: () => void;
   /** Called when `avoidedTasks` have changed because of a probe's result, and not because of a change in `records`. */
-  onAvoided?: () => void;
+  onAvoidedTasksChange?: () => void;
 }
 
 interface PathControllerOptions extends PathProbeOptions {
@@ -103,13 +103,13 @@ export class PathController {
   }
 
   #avoidPaths(paths: readonly PeerPath[]): void {
-    const { records, applier, networks, onAvoided } = this.#options;
+    const { records, applier, networks, onAvoidedTasksChange } = this.#options;
     const destinations = paths.flatMap(({ peer: { node_id }, networkIds }) =>
       networkIds.map((network_id) => ({ node_id, network_id })),
     );
     records.setUnreachable(destinations, applier.dirty);
     void networks.waitUntilApplied();
-    onAvoided?.();
+    onAvoidedTasksChange?.();
   }
 }
 
