@@ -18,7 +18,7 @@ import { AlertDeliveryLoop } from './monitoring/channels/deliverer.js';
 import { createChannelSender } from './monitoring/channels/send.js';
 import { LastLinesLoop } from './monitoring/timeline/last-lines.js';
 import { NewLeaderLoop } from './monitoring/timeline/new-leader.js';
-import type { NodeAccess } from './node-access.js';
+import type { NodeClients } from './node-clients.js';
 import type { ManagerOptions } from './options.js';
 import { createAcmeConnector } from './routes/certificates/acme/connect.js';
 import { CertificateLoop } from './routes/certificates/certificate-loop.js';
@@ -53,7 +53,7 @@ interface LeaderLoopDependencies {
   /** Options for loops, with a cluster store that accepts writes only while `term` is current. */
   asLeader: LoopOptions;
   term: LeaderTerm;
-  nodes: NodeAccess;
+  nodes: NodeClients;
   /** Knows when this manager last had a leader, and so when an outage of the cluster began. */
   leaderContact: LeaderContactTracker;
   /** Tracks for how long the leader has seen each health problem. */

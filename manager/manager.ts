@@ -54,7 +54,7 @@ import { createTimelineCopyHandlers } from './monitoring/timeline/peers.js';
 import type { UsageHistory } from './monitoring/usage/history/history.js';
 import { createUsageCopyHandlers } from './monitoring/usage/history/peers.js';
 import type { RecentUsage } from './monitoring/usage/recent-usage.js';
-import { createNodeAccess, type NodeAccess } from './node-access.js';
+import { createNodeClients, type NodeClients } from './node-clients.js';
 import type { ManagerOptions, ManagerRaftStatus } from './options.js';
 import { checkStateReadable } from './rules/objects/levels.js';
 import { LayerUploads } from './services/images/uploads.js';
@@ -96,7 +96,7 @@ export class Manager {
   readonly #noLeaderAlert: NoLeaderAlerter;
   /** Records when this manager last had a leader, so that a new leader can report how long the cluster had none. */
   readonly #leaderContactTracker: LeaderContactTracker;
-  readonly #nodes: NodeAccess;
+  readonly #nodes: NodeClients;
   readonly #logs: LogBroker;
   readonly #leaderLink: LeaderLink;
   #stopWatchingCluster: Cancel = () => undefined;
@@ -142,7 +142,7 @@ export class Manager {
       onFatal,
     });
     const problemTracker = new ProblemTracker();
-    const nodes = createNodeAccess(options, foundation, agents);
+    const nodes = createNodeClients(options, foundation, agents);
     const loops = createLeaderLoops(options, {
       ...{ foundation, agents, nodes, asLeader, term, leaderContact, problemTracker },
       backup: () => this.backup(),

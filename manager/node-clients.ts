@@ -11,7 +11,7 @@ import { createPullEngines, type PullEngines } from './services/pulls/engines.js
 import { withResticImage } from './services/pulls/restic-image.js';
 import { ImageSources } from './services/pulls/sources.js';
 
-export interface NodeAccess {
+export interface NodeClients {
   callNode: CallNode;
   images: ImageComponents;
   /** Pulls images on nodes, and copies them from other nodes if the registry fails. */
@@ -19,11 +19,11 @@ export interface NodeAccess {
   filesets: FilesetReplicator;
 }
 
-export function createNodeAccess(
+export function createNodeClients(
   options: ManagerOptions,
   { store, barrier }: ManagerFoundation,
   { dial, auditEvents }: AgentServices,
-): NodeAccess {
+): NodeClients {
   const { transport: dialer, disk, registry, clock, random, log, onFatal } = options;
   const { nodeId } = dialer.identity.current;
   const pacer = new TransferPacer(clock);
