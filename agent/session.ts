@@ -243,8 +243,8 @@ export class SessionClient {
     this.#options.log.info({ manager: connection.addr }, 'session begun');
   }
   /**
-   * Records why a connection has failed, and schedules the next attempt. `duration` is 0 if the connection never became a
-   * session. NODE_COPIED means that this machine is a clone of a node that is already connected.
+   * Records why a connection has failed, and schedules the next attempt. `duration` is 0 if the connection never became
+   * a session. NODE_COPIED means that this machine is a clone of a node that is already connected.
    */
   #handleFailure(outcome: ConnectionOutcome, logMessage: string): void {
     const { clock, log, handlers } = this.#options;

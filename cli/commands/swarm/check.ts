@@ -1,7 +1,7 @@
 /**
  * `swarm check`: diagnoses this host, its daemon, its connections to other nodes and, on a manager, the backups. Each
- * result is a `HostCheckFinding`, whose `found` says what was observed, and whose `level` is 'good', 'poor' (a warning), 'bad'
- * (a failure) or 'unknown'.
+ * result is a `HostCheckFinding`, whose `found` says what was observed, and whose `level` is 'good', 'poor' (a
+ * warning), 'bad' (a failure) or 'unknown'.
  */
 import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';

@@ -26,8 +26,8 @@ export function computeFinalOutcome(clusterState: StoreMoment, service: Service)
 }
 
 /**
- * Judges a version that stays in use. If the result has `recheckAt`, the caller must judge again at that time, since the
- * outcome may then change without any event.
+ * Judges a version that stays in use. If the result has `recheckAt`, the caller must judge again at that time, since
+ * the outcome may then change without any event.
  */
 export function computeCurrentOutcome(
   clusterState: StoreMoment,

@@ -40,8 +40,9 @@ export interface StepContext extends StoreMoment {
 }
 
 /**
- * Returns the next transaction for a revision in the state `applying`, or in `recheckAt` the time at which to call again.
- * After the last step, the revision becomes `converging`: it waits for its tasks. Throws if a service is invalid.
+ * Returns the next transaction for a revision in the state `applying`, or in `recheckAt` the time at which to call
+ * again. After the last step, the revision becomes `converging`: it waits for its tasks. Throws if a service is
+ * invalid.
  *
  * The transaction also writes the revision, so it is rejected if another deploy has superseded this one.
  *
