@@ -156,6 +156,7 @@ export class Agent {
     await removeAllContainers(engine, nodeId, log);
     const leftovers = await this.#networks.remove();
     await runBestEffort(log, 'cannot remove the folder of files of tasks', () => this.#taskFiles.remove());
+    await runBestEffort(log, 'cannot remove the private copies', async () => this.#tunnels?.freezes?.removeCopies());
     return leftovers;
   }
 

@@ -7,6 +7,7 @@
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskRuntime } from './backups/deps.js';
 import type { DirectoryProbe } from './directories/directory-probe.js';
+import type { FreezeService } from './freeze/service.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
@@ -38,6 +39,8 @@ export interface AgentTunnels {
   readonly keptVolumes?: Pick<VolumeRetainer, 'withRetention'>;
   /** Finds the anonymous volumes to which a container has written. */
   readonly anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'>;
+  /** Keeps the private copies of the backup method `freeze`. */
+  readonly freezes?: Pick<FreezeService, 'removeCopies'>;
   close(): void;
 }
 

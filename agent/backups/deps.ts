@@ -10,6 +10,7 @@ import type { Random } from '../../lib/random.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
 import type { TaskFileStore } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
+import type { FreezeService } from '../freeze/service.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { ImagePuller } from '../task/images.js';
 import type { StagingVolumeManager } from '../volumes/staging.js';
@@ -47,6 +48,8 @@ export interface BackupServiceOptions extends TaskRuntime {
   volumeGuard: VolumeGuard;
   /** Creates the temporary volumes that a restore fills before they replace the real ones. */
   staging: StagingVolumeManager;
+  /** Keeps the private copies of the method `freeze`. */
+  freezes: FreezeService;
   /** Provides the files that were uploaded with a stack, for the containers that mount them. */
   projectMounts?: TaskProjectMounts;
   /** Whether the container belongs to one of this node's tasks. */

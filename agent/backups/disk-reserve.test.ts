@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock, sleep } from '../../lib/clock.js';
-import { withDiskReserve } from './disk-reserve.js';
+import { withDiskReserve, type DiskShortage } from './disk-reserve.js';
+import { createNoSpaceError } from './restore.js';
 
 const GIB = 2 ** 30;
 
 function filling(bytes: number) {
   const [clock, disk] = [new SimClock(), { size: 10 * GIB, free: 3 * GIB }];
-  const options = { clock, space: () => disk, bytes, signal: new AbortController().signal };
+  const createError = (shortage: DiskShortage): Error => createNoSpaceError(bytes, shortage);
+  const options = { clock, space: () => disk, bytes, createError, signal: new AbortController().signal };
   return { clock, disk, done: withDiskReserve(options, (signal) => sleep(clock, 60_000, signal)) };
 }
 

@@ -10,6 +10,7 @@ import { existsSync } from 'node:fs';
 import { syncToDisk } from '../../engine/archives/volume-folder.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import { formatRepositoryFolder } from '../../model/volume/repository.js';
@@ -21,7 +22,7 @@ import { Restic } from './restic.js';
 import { RESTORE_ROOT, createStagingMount, type BackupRestorer } from './restorer.js';
 import { restoreSeed } from './seed-file.js';
 import { toStoredBackups, type ResticSnapshot } from './snapshots.js';
-import { withDiskReserve } from './disk-reserve.js';
+import { withDiskReserve, type DiskShortage } from './disk-reserve.js';
 
 const restoreFiles: BackupRestorer = async (job) => {
   const { restic, backup, context } = job;
@@ -55,19 +56,25 @@ export function restoreBackup(
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
       return { ...restored, bytes: backup.bytes };
     });
+  const createError = (shortage: DiskShortage): Error => createNoSpaceError(request.backup.bytes, shortage);
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
     const [{ clock }, { signal }, isAccessible] = [deps, context, existsSync(folder)];
     // A restore test (`request.test`) only proves that the backup is usable. Its data is discarded, so it need not be
     // flushed to disk.
     if (request.test && isAccessible)
       return withDiskReserve(
-        { clock, signal, bytes: request.backup.bytes, space: () => readDiskSpace(folder) },
+        { clock, signal, bytes: request.backup.bytes, space: () => readDiskSpace(folder), createError },
         restoreIntoStaging,
       );
     const result = await restoreIntoStaging(signal);
     await syncToDisk(clock, isAccessible ? folder : undefined);
     return result;
   });
+}
+
+export function createNoSpaceError(bytes: number, { free, reserve, hasBegun }: DiskShortage): Error {
+  const needed = hasBegun ? `more than ${formatBytes(free - reserve)}` : formatBytes(bytes);
+  return swarmError('RESTORE_TEST_NO_SPACE', { needed, free: formatBytes(free), reserve: formatBytes(reserve) });
 }
 
 /**

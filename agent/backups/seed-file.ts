@@ -8,7 +8,7 @@ import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { MovedSeed } from '../../model/project/calls.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
-import { exportSeed, importSeed, isVolumeAccessible } from '../project/seed-record.js';
+import { formatSeed, importSeed, isVolumeAccessible } from '../project/seed-record.js';
 import type { BackupDeps } from './deps.js';
 import type { Restic } from './restic.js';
 import { createNotLoadedError, type RestoreJob } from './restorer.js';
@@ -19,10 +19,11 @@ export const SEED_PATH = '/project.json';
  * Returns the volume's seed record as JSON, or "" if the volume was not seeded. The backup needs the record, because an
  * empty volume without one would be seeded again after a restore.
  */
-export async function readSeedJson({ volumeGuard }: BackupDeps, source: BackupSource): Promise<string> {
-  const volume = source.kind === 'files' ? await volumeGuard.engine.findVolume(source.volume) : undefined;
-  const seed = volume && exportSeed(volume);
-  return seed ? JSON.stringify(seed) : '';
+export async function readSeedJson({ volumeGuard, freezes }: BackupDeps, source: BackupSource): Promise<string> {
+  if (source.kind !== 'files') return '';
+  if (source.frozenCopy) return freezes.getFrozenCopy(source.volume, source.frozenCopy).seed;
+  const volume = await volumeGuard.engine.findVolume(source.volume);
+  return volume ? formatSeed(volume) : '';
 }
 
 /** Writes the record into the restic container, from where restic backs it up. "" means that there is no record. */

@@ -40,6 +40,7 @@ import { assertTaskContainer, streamCommandOutput, runHook } from './task-comman
 import { withLockRecovery } from './unlock.js';
 
 type BackupRequest = NodeCallRequest<'backup-store'>;
+type FilesSource = Extract<BackupSource, { kind: 'files' }>;
 type BackupResult = NodeCallResult<'backup-store'>;
 
 /**
@@ -77,7 +78,7 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
-  const mounts = source.kind === 'files' ? [createVolumeMount(source.volume)] : [];
+  const mounts = source.kind === 'files' ? [createDataMount(deps, source)] : [];
   const options = { pool, target: repository.target, signal, mounts, onCreated: checkEarly };
   try {
     return await deps.pools.use(options, async (container) => {
@@ -178,7 +179,7 @@ async function runResticBackup(
   }
   // A running program may remove a file after restic has listed it and before restic opens it.
   const isAcceptable: ResticRunOptions['isAcceptable'] = (failure, { hasOnlyVanishedFiles }) =>
-    !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && hasOnlyVanishedFiles;
+    !source.atRest && !source.frozenCopy && hasCode(failure, 'BACKUP_UNREADABLE') && hasOnlyVanishedFiles;
   // With `--group-by paths`, restic skips the files that are unchanged since the last snapshot of this path, confirmed
   // or not.
   const pathArgs = [
@@ -192,7 +193,11 @@ async function runResticBackup(
   return (await withLockRecovery(restic, SHARED_LOCK, run)).summary;
 }
 
-function createVolumeMount(volume: string): MountSettings {
+function createDataMount({ freezes }: BackupDeps, { volume, frozenCopy }: FilesSource): MountSettings {
+  if (frozenCopy) {
+    const { folder } = freezes.getFrozenCopy(volume, frozenCopy);
+    return { Type: 'bind', Source: folder, Target: SNAPSHOT_PATHS.files, ReadOnly: true };
+  }
   const Labels: Record<string, string> = { [ACCIDENTAL_VOLUME_LABEL]: '' };
   const VolumeOptions = { NoCopy: true, Labels };
   return {
@@ -207,16 +212,17 @@ function createVolumeMount(volume: string): MountSettings {
 /**
  * Checks that the volume exists and has the expected `mark`, a random id that tells it from other volumes of the same
  * name. With `atRest`, also checks that no container uses it. Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE.
- * `work.check` throws if an interrupted copy has left the volume incomplete.
+ * Also throws if an interrupted copy has left the volume incomplete, or if the frozen copy has changed.
  */
-async function checkVolume({ volumeGuard }: BackupDeps, source: BackupSource): Promise<void> {
+async function checkVolume({ volumeGuard, freezes }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;
-  const { volume: name, atRest, mark } = source;
+  const { volume: name, atRest, mark, frozenCopy } = source;
   await volumeGuard.check(name);
   const volume = await volumeGuard.engine.findVolume(name);
   if (!volume || volume.Labels?.[ACCIDENTAL_VOLUME_LABEL] !== undefined)
     throw swarmError('BACKUP_VOLUME_MISSING', { name });
   if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
+  if (frozenCopy) freezes.getFrozenCopy(name, frozenCopy);
   if (!atRest) return;
   const otherContainers = (await volumeGuard.engine.listContainers({ volume: name })).filter(
     (user) => !isBackupContainer(user),

@@ -92,6 +92,12 @@ export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   return { digest, manifest: serializeManifest(base), isSettled, taskPaths: [...taskPaths], pending };
 }
 
+/** Returns the record as JSON for a backup, or "" if there is none. */
+export function formatSeed(volume: EngineVolume): string {
+  const seed = exportSeed(volume);
+  return seed ? JSON.stringify(seed) : '';
+}
+
 /** Writes the record of a volume that was moved to this node or restored. */
 export const importSeed = async (
   volume: EngineVolume,

@@ -15,6 +15,7 @@ import { HostFolderCopier } from '../volumes/host-folders.js';
 import { VolumeRetainer } from '../volumes/retained-volumes.js';
 import { createFilesystemCheck, createHostPathHandlers } from '../host-paths/calls.js';
 import type { FaultTracker } from '../faults.js';
+import { FreezeService } from '../freeze/service.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
 import { SeededVolumeManager } from '../project/seeded-volumes.js';
@@ -80,6 +81,7 @@ export class NodeTunnels {
   /** Makes the user of a PostgreSQL standby's container the owner of its volume, which was cloned from the primary. */
   readonly chownClone: ChownClone;
   readonly directoryProbe: FileProbe;
+  readonly freezes: FreezeService;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: VolumeArchiveService;
@@ -119,10 +121,12 @@ export class NodeTunnels {
     });
     this.#staging = new StagingVolumeManager(volumeGuard, options);
     this.#sender = new VolumeSender(volumeGuard, options.clock);
+    this.freezes = new FreezeService({ ...options, volumeGuard });
     const dependencies = {
       client: this.#engine.client,
       volumeGuard,
       staging: this.#staging,
+      freezes: this.freezes,
       projectMounts: this.projectMounts,
     };
     this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
@@ -150,6 +154,7 @@ export class NodeTunnels {
       ...createLayerHandlers(this.#engine.client, builtImages),
       ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,
+      ...this.freezes.calls,
       ...createPromotionHandlers(volumeGuard, clock, this.#backups.calls),
       ...options.calls,
     };
@@ -184,6 +189,7 @@ export class NodeTunnels {
       mark: (...args) => volumeGuard.mark(...args),
       removeLeftovers: async () => {
         void this.keptVolumes.sweep(); // tasks need not wait for the sweep
+        await this.freezes.thawLeftovers();
         await volumeGuard.removeLeftovers();
         await this.#staging.removeLeftovers();
         await this.#backups.removeLeftovers();

@@ -30,29 +30,36 @@ export function parseCgroupMounts(mountinfo: string | undefined): CgroupMount[] 
 }
 
 /**
+ * Returns a container's cgroup in the hierarchy of a v1 `controller`, or for "" in that of v2.
+ *
  * `membership` is the content of /proc/PID/cgroup for the container's first process. Every driver puts the container's
  * id into the name of its cgroup. So a path without the id belongs to another process, and anything after the id was
  * created inside the container, for example by systemd.
  */
+export function findCgroupFolder(
+  id: string,
+  membership: string | undefined,
+  mounts: readonly CgroupMount[],
+  controller: string,
+): string | undefined {
+  const lines = (membership ?? '').split('\n').flatMap((line) => {
+    const [, controllers = '', path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
+    return path === undefined ? [] : [{ controllers: controllers.split(','), parts: path.split('/') }];
+  });
+  const parts = lines.find(({ controllers }) => controllers.includes(controller))?.parts ?? [];
+  const containerIndex = parts.findIndex((part) => part.includes(id));
+  if (containerIndex < 0 || parts.includes('..')) return undefined; // ".." is outside our cgroup namespace
+  const path = parts.slice(0, containerIndex + 1).join('/');
+  const mount = mounts.find(({ controllers, root }) => controllers.includes(controller) && path.startsWith(`${root}/`));
+  return mount && mount.folder + path.slice(mount.root.length);
+}
+
 export function findContainerCgroups(
   id: string,
   membership: string | undefined,
   mounts: readonly CgroupMount[],
 ): ContainerCgroups | undefined {
-  const lines = (membership ?? '').split('\n').flatMap((line) => {
-    const [, controllers = '', path] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
-    return path === undefined ? [] : [{ controllers: controllers.split(','), parts: path.split('/') }];
-  });
-  const findFolder = (controller: string): string | undefined => {
-    const parts = lines.find(({ controllers }) => controllers.includes(controller))?.parts ?? [];
-    const containerIndex = parts.findIndex((part) => part.includes(id));
-    if (containerIndex < 0 || parts.includes('..')) return undefined; // ".." is outside our cgroup namespace
-    const path = parts.slice(0, containerIndex + 1).join('/');
-    const mount = mounts.find(
-      ({ controllers, root }) => controllers.includes(controller) && path.startsWith(`${root}/`),
-    );
-    return mount && mount.folder + path.slice(mount.root.length);
-  };
+  const findFolder = (controller: string): string | undefined => findCgroupFolder(id, membership, mounts, controller);
   // A host with both versions has its controllers in v1.
   const cpuacct = findFolder('cpuacct');
   if (cpuacct !== undefined) return { version: 1, cpuacct, memory: findFolder('memory'), blkio: findFolder('blkio') };

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { BackupService } from '../../agent/backups/backups.js';
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
+import { FreezeService } from '../../agent/freeze/service.js';
 import { NodeCallServer } from '../../agent/server/calls.js';
 import { StagingVolumeManager } from '../../agent/volumes/staging.js';
 import { VolumeGuard } from '../../agent/volumes/volume-guard.js';
@@ -25,17 +26,19 @@ const basics = { clock, random: new SystemRandom(), log: createLog('info') };
 const client = new EngineClient(addr);
 const volumeGuard = new VolumeGuard(client, basics);
 const staging = new StagingVolumeManager(volumeGuard, basics);
+const freezes = new FreezeService({ ...basics, volumeGuard });
 const backups = new BackupService({
   ...basics,
-  ...{ nodeId, client, volumeGuard, staging, allowed: [] },
+  ...{ nodeId, client, volumeGuard, staging, freezes, allowed: [] },
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,
   isTaskContainer: (id) => existsSync(`${TASKS}/${id}`),
 });
+await freezes.thawLeftovers();
 await backups.removeLeftovers();
 
-const calls = new NodeCallServer({ ...backups.calls, ...staging.calls }, basics);
+const calls = new NodeCallServer({ ...backups.calls, ...staging.calls, ...freezes.calls }, basics);
 rmSync(SOCKET, { force: true });
 createServer({ requestTimeout: 0 }, (request, response) => {
   const name = request.url?.slice(CALLS_PATH.length) ?? '';

@@ -19,5 +19,6 @@ export const freezeErrors = {
     'cannot copy within {limit}, and a longer freeze risks an election in {group}. Use the method "dump"',
     'DEADLINE_EXCEEDED',
   ),
+  FREEZE_COPY_FAILED: defineError('cannot update the private copy: {detail}', 'ABORTED'),
   FREEZE_DISTURBED: defineError('the private copy of {name} is inconsistent: {why}', 'ABORTED'),
 };

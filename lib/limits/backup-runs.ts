@@ -17,6 +17,9 @@ export const backupRunLimits = {
   freeze_max_ms: 10_000,
   /** The longest freeze of a member of a quorum group. etcd's members, the least patient, vote after a silent second. */
   freeze_member_ms: 750,
+  /** What even a fast, idle host cannot exceed in a freeze: files listed twice, and bytes compared. */
+  freeze_files_per_second: 150_000,
+  freeze_bytes_per_second: 4e9,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
   /**
@@ -77,10 +80,10 @@ export const backupRunLimits = {
    * be retried.
    */
   restore_test_overdue_ms: 12 * 3600_000,
-  /** A restore test leaves this share of the disk free, or `disk_free_advised_bytes` if that is less. */
-  restore_test_free_share: 0.1,
-  /** How often a restore test checks the free space. A fast disk writes a few hundred megabytes in that time. */
-  restore_test_disk_ms: 250,
+  /** Restore tests and private copies leave this share of the disk free, or `disk_free_advised_bytes` if that is less. */
+  backup_free_share: 0.1,
+  /** How often they check the free space. A fast disk writes a few hundred megabytes in that time. */
+  backup_disk_check_ms: 250,
   /** The size of `test_query`, which is passed as an argument of a command. */
   restore_test_query_bytes_max: 16 * 1024,
   /**

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { ListedEntry } from './listing.js';
+import { isSettled, planPass, type CopyState } from './plan.js';
+import { computeHealthTolerance } from './writers.js';
+
+const MIB = 2 ** 20;
+const NOTHING = { removed: [], patched: [], cloned: [], compared: [], archived: [] };
+
+function file(inode: string, more: Partial<ListedEntry> = {}): ListedEntry {
+  const size = more.size ?? 10;
+  return { kind: 'file', inode, links: 1, size, bytes: size, attributes: 'f', ctime: '100.1', ...more };
+}
+const ROOT = file('1', { kind: 'folder' });
+
+type Files = Record<string, ListedEntry>;
+type Options = { state?: CopyState; canClone?: boolean };
+function plan(before: Files, after: Files, { state = 'settled', canClone = false }: Options = {}) {
+  const record = new Map(Object.entries(before).map(([path, entry]) => [path, { entry, state }]));
+  record.set('.', { entry: ROOT, state: 'settled' });
+  return planPass(record, new Map(Object.entries({ '.': ROOT, ...after })), { canClone });
+}
+
+test('freeze plan: a ctime that differs by a nanosecond is a change', () => {
+  const before = { './a': file('2', { ctime: '1800000000.0000000010' }) };
+  assert.deepEqual(plan(before, before), NOTHING);
+  const after = { './a': file('2', { ctime: '1800000000.0000000020' }) };
+  assert.deepEqual(plan(before, after), { ...NOTHING, removed: ['./a'], archived: ['.', './a'] });
+});
+
+test('freeze plan: a large file is patched in place, or cloned, unless it is mostly holes', () => {
+  const before = { './db': file('2', { size: 8 * MIB }) };
+  const after = { './db': file('2', { size: 8 * MIB, ctime: '200.1' }) };
+  assert.deepEqual(plan(before, after), { ...NOTHING, patched: ['./db'], archived: ['.'] });
+  assert.deepEqual(plan(before, after, { canClone: true }).cloned, ['./db']);
+  assert.deepEqual(plan({}, { './db': file('2', { size: 8 * MIB, bytes: 4096 }) }).archived, ['.', './db']);
+});
+
+test('freeze plan: an unsettled file is compared, and an incomplete one is written', () => {
+  const files = { './a': file('2') };
+  assert.deepEqual(plan(files, files, { state: 'unsettled' }), { ...NOTHING, compared: ['./a'] });
+  assert.deepEqual(plan(files, files, { state: 'incomplete' }).archived, ['.', './a']);
+});
+
+test('freeze plan: all names of a file are archived together', () => {
+  const linked = file('2', { links: 2 });
+  assert.deepEqual(plan({ './a': linked, './b': linked }, { './a': linked, './c': linked }).archived, [
+    '.',
+    './a',
+    './c',
+  ]);
+});
+
+test('freeze plan: a file is settled only if its next write must change its ctime', () => {
+  const check = (ctime: string, at: number, { open = '', mapped = '' } = {}): boolean =>
+    isSettled(file('2', { ctime }), { at, open: new Set([open]), mapped: new Set([mapped]) });
+  assert.deepEqual([check('100.100', 100_110), check('100.100', 100_200)], [false, true]);
+  assert.deepEqual([check('100.000', 101_000), check('100.000', 103_000)], [false, true]);
+  assert.deepEqual([check('100.1', 130_000, { open: '2' }), check('100.1', 170_000, { open: '2' })], [false, true]);
+  assert.equal(check('100.1', 9e9, { mapped: '2' }), false);
+});
+
+test('freeze: a container may be silent until all retries of its health check have timed out', () => {
+  assert.equal(computeHealthTolerance(), Infinity);
+  assert.equal(computeHealthTolerance({ Test: ['NONE'], Timeout: 1e9, Retries: 1 }), Infinity);
+  assert.equal(computeHealthTolerance({ Test: ['CMD', 'true'] }), 150_000);
+  assert.equal(computeHealthTolerance({ Test: ['CMD', 'true'], Timeout: 1e9, Interval: 2e9, Retries: 2 }), 4_000);
+});

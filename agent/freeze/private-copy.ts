@@ -1,0 +1,176 @@
+/**
+ * The private copy of one volume. It is in a folder beside the volume's data, so no task can mount it, it can share
+ * blocks with the volume, and the engine removes it with the volume.
+ *
+ * What it contains is recorded only in memory. After a restart, which may have been a power loss, it is made anew.
+ */
+import { constants, existsSync } from 'node:fs';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { EngineVolume } from '../../engine/archives/volume-folder.js';
+import { must } from '../../lib/assert.js';
+import type { Clock } from '../../lib/clock.js';
+import { readDiskSpace } from '../../lib/disk.js';
+import { swarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
+import { generateId } from '../../lib/id.js';
+import type { Random } from '../../lib/random.js';
+import type { PrivateCopySize } from '../../model/volume/calls/freeze.js';
+import { withDiskReserve, type DiskShortage } from '../backups/disk-reserve.js';
+import type { TreePath } from '../volumes/tree.js';
+import { removePaths, writePaths, type PassFolders } from './copy-files.js';
+import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
+import { findDifference, formatPath, isSameVersion, listTree, sumBytes, type Listing } from './listing.js';
+import { isSettled, listWritten, planPass, type CopyRecord, type OpenFiles, type PassPlan } from './plan.js';
+import { withSafeMount } from './safe-mount.js';
+import type { PassOptions } from './tools.js';
+import { hasStaleXattrs } from './xattrs.js';
+
+/** A copy that has the volume's files of one moment. */
+export interface FrozenState {
+  id: string;
+  /** The volume's list of project files at that moment (backups/seed-file.ts). */
+  seed: string;
+}
+
+export class PrivateCopy {
+  readonly volume: EngineVolume;
+  /** Each copy has a folder of its own, so that no container of restic still has an earlier one mounted there. */
+  readonly folderName: string;
+  readonly record: CopyRecord = new Map();
+  /** The paths that were updated in place since `checkXattrs`. */
+  readonly updatedPaths = new Set<TreePath>();
+  readonly canClone: boolean;
+  /** Unset as soon as a pass may write. */
+  frozen: FrozenState | undefined;
+
+  private constructor(volume: EngineVolume, folderName: string, canClone: boolean) {
+    this.volume = volume;
+    this.folderName = folderName;
+    this.canClone = canClone;
+  }
+
+  /** Replaces the volume's copy, if any, with an empty one. */
+  static async create(volume: EngineVolume, random: Random): Promise<PrivateCopy> {
+    const [parent, folderName] = [getCopiesFolder(volume), generateId(random)];
+    await removeCopiesFolder(volume);
+    // The copy gets the mode of the volume. An engine that remaps users must be able to reach it.
+    await mkdir(join(parent, folderName), { recursive: true, mode: 0o711 });
+    const probe = join(parent, 'probe');
+    await writeFile(probe, 'probe');
+    const [cloning] = await Promise.allSettled([copyFile(probe, `${probe}-clone`, constants.COPYFILE_FICLONE_FORCE)]);
+    return new PrivateCopy(volume, folderName, cloning.status === 'fulfilled');
+  }
+
+  get path(): string {
+    return join(getCopiesFolder(this.volume), this.folderName);
+  }
+  /** False if the volume was removed, even if another one has its name now. */
+  get exists(): boolean {
+    return existsSync(this.path);
+  }
+
+  open<Result>(clock: Clock, use: (updater: CopyUpdater) => Promise<Result>): Promise<Result> {
+    const { Name: name, Mountpoint: data } = this.volume;
+    return withSafeMount({ name, folder: dirname(data) }, (root) => {
+      const folders = { source: join(root, basename(data)), target: join(root, COPIES_FOLDER, this.folderName) };
+      return use(new CopyUpdater(this, folders, clock));
+    });
+  }
+}
+
+/** One comparison of the volume with its copy. */
+export interface Pass {
+  listing: Listing;
+  plan: PassPlan;
+  openFiles: OpenFiles;
+}
+
+export const measureCopy = ({ listing }: Pass): PrivateCopySize => ({
+  bytes: sumBytes(listing.values()),
+  files: listing.size,
+});
+
+/** Works on a private copy while it is open. */
+export class CopyUpdater {
+  readonly copy: PrivateCopy;
+  readonly #folders: PassFolders;
+  readonly #clock: Clock;
+
+  constructor(copy: PrivateCopy, folders: PassFolders, clock: Clock) {
+    this.copy = copy;
+    this.#folders = folders;
+    this.#clock = clock;
+  }
+
+  async plan(openFiles: OpenFiles, options: PassOptions): Promise<Pass> {
+    const listing = await listTree({ ...options, cwd: this.#folders.source });
+    return { listing, plan: planPass(this.copy.record, listing, this.copy), openFiles };
+  }
+
+  /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE and FREEZE_COPY_FAILED. */
+  async apply({ listing, plan, openFiles }: Pass, options: PassOptions): Promise<void> {
+    const { copy } = this;
+    const { record, frozen } = copy;
+    const written = listWritten(plan);
+    copy.frozen = undefined;
+    for (const path of plan.removed) record.set(path, { ...must(record.get(path), path), state: 'incomplete' });
+    await removePaths(plan.removed, this.#folders, options);
+    for (const path of plan.removed) record.delete(path);
+
+    const growth =
+      sumBytes(written.flatMap((path) => listing.get(path) ?? [])) -
+      sumBytes(written.flatMap((path) => record.get(path)?.entry ?? []));
+    const entries = [...written, ...plan.compared].map((path) => ({ path, entry: must(listing.get(path), path) }));
+    for (const path of written) if (record.has(path)) copy.updatedPaths.add(path);
+    for (const { path, entry } of entries) record.set(path, { entry, state: 'incomplete' });
+    const differingCount = await this.#withDiskReserve({ listing, growth }, options.signal, (signal) =>
+      writePaths(plan, this.#folders, { ...options, signal }),
+    );
+    for (const { path, entry } of entries)
+      record.set(path, { entry, state: isSettled(entry, openFiles) ? 'settled' : 'unsettled' });
+    if (written.length + differingCount === 0) copy.frozen = frozen;
+  }
+
+  /** Throws FREEZE_DISTURBED if the volume has changed since the pass, as by a writer that is not frozen. */
+  async checkVolumeUnchanged({ listing }: Pass, options: PassOptions): Promise<void> {
+    const path = findDifference(listing, await listTree({ ...options, cwd: this.#folders.source }), isSameVersion);
+    if (path === undefined) return;
+    const why = `${formatPath(path)} has changed during the freeze`;
+    throw swarmError('FREEZE_DISTURBED', { name: this.copy.volume.Name, why });
+  }
+
+  /** Throws FREEZE_COPY_FAILED unless the copy has the names, sizes, modes, owners and times of the pass. */
+  async checkCopy({ listing }: Pass, options: PassOptions): Promise<void> {
+    const copied = await listTree({ ...options, cwd: this.#folders.target });
+    const path = findDifference(listing, copied, (a, b) => a.attributes === b.attributes);
+    if (path !== undefined)
+      throw swarmError('FREEZE_COPY_FAILED', { detail: `the copy of ${formatPath(path)} differs` });
+  }
+
+  /** Throws FREEZE_COPY_FAILED if the copy has kept an extended attribute that the volume has lost. */
+  async checkXattrs(options: PassOptions): Promise<void> {
+    const { record, updatedPaths } = this.copy;
+    const select = (kind: string): TreePath[] =>
+      [...updatedPaths].filter((path) => record.get(path)?.entry.kind === kind);
+    if (await hasStaleXattrs({ folders: select('folder'), files: select('file') }, this.#folders, options))
+      throw swarmError('FREEZE_COPY_FAILED', { detail: 'an extended attribute was removed' });
+    updatedPaths.clear();
+  }
+
+  #withDiskReserve<Result>(
+    { listing, growth }: { listing: Listing; growth: number },
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    const { Name: name, Mountpoint: folder } = this.copy.volume;
+    /** Describes the whole copy, since a copy that cannot be updated is removed. */
+    const createError = ({ free, reserve }: DiskShortage): Error => {
+      const needed = sumBytes(listing.values());
+      const spare = Math.min(Math.max(0, free - reserve + needed - growth), needed);
+      return swarmError('FREEZE_NO_SPACE', { name, needed: formatBytes(needed), spare: formatBytes(spare) });
+    };
+    const space = () => readDiskSpace(folder);
+    return withDiskReserve({ clock: this.#clock, space, bytes: growth, signal, createError }, work);
+  }
+}

@@ -1,0 +1,212 @@
+/** The two steps of a round: a refresh of each private copy while the writers run, and then the freeze. */
+import { readFile } from 'node:fs/promises';
+import { findVolumeFolder, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { must } from '../../lib/assert.js';
+import { SECOND, type Millis } from '../../lib/clock.js';
+import { getErrorMessage, hasCode, swarmError } from '../../lib/errors.js';
+import { formatBytes, formatCount } from '../../lib/format.js';
+import { generateId } from '../../lib/id.js';
+import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
+import { isWithin } from '../../model/host-paths/binds.js';
+import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
+import type { FreezeVolume } from '../../model/volume/calls/freeze.js';
+import { isSameCopy } from '../../model/volume/marks.js';
+import { parseMountInfo } from '../host-paths/mount-table.js';
+import { formatSeed } from '../project/seed-record.js';
+import type { NodeCallContext } from '../server/calls.js';
+import { readMark } from '../volumes/marks.js';
+import { createBarrier, NO_BARRIER, type FreezeBarrier } from './barrier.js';
+import { removeCopiesFolder } from './copy-folder.js';
+import type { FreezeDeps } from './deps.js';
+import { whileFrozen } from './freeze.js';
+import { isGone, type Freezer } from './freezer.js';
+import { sumBytes } from './listing.js';
+import { measureCopy, PrivateCopy, type CopyUpdater, type Pass } from './private-copy.js';
+import { checkFreezable, listOpenFiles, listWriters, type Writer } from './writers.js';
+
+/** What both steps work with. */
+interface Round {
+  deps: FreezeDeps;
+  updaters: CopyUpdater[];
+  writers: Writer[];
+  freezers: Freezer[];
+  maxFreeze: Millis;
+  signal: AbortSignal;
+}
+
+/** After a longer pass, another one copies what has changed meanwhile. */
+const QUICK_PASS: Millis = SECOND;
+const LIVE_PASSES_MAX = 3;
+
+export function refreshCopy(
+  deps: FreezeDeps,
+  { volume, maxFreeze }: NodeCallRequest<'freeze-refresh'>,
+  { signal }: NodeCallContext,
+): Promise<NodeCallResult<'freeze-refresh'>> {
+  const refresh = () =>
+    withRound(deps, { volumes: [volume], maxFreeze, signal }, async (round) => {
+      const updater = must(round.updaters[0], 'the private copy');
+      const size = measureCopy(await runLivePasses(round, updater));
+      await updater.checkXattrs({ isLive: true, signal });
+      const { frozen, volume } = updater.copy;
+      return { ...size, ...(frozen?.seed === formatSeed(volume) && { unchanged: frozen.id }) };
+    });
+  const hadCopy = deps.copies.has(volume.name);
+  return refresh().catch((error: unknown) => {
+    // The copy was removed, and a new one may succeed.
+    if (hadCopy && hasCode(error, 'FREEZE_COPY_FAILED')) return refresh();
+    throw error;
+  });
+}
+
+export function freezeCopies(
+  deps: FreezeDeps,
+  { volumes, maxFreeze, coordinated }: NodeCallRequest<'freeze-copy'>,
+  context: NodeCallContext,
+): Promise<NodeCallResult<'freeze-copy'>> {
+  const { signal } = context;
+  const barrier = coordinated ? createBarrier(context, deps.clock) : NO_BARRIER;
+  return withRound(deps, { volumes, maxFreeze, signal }, async (round) => {
+    for (const updater of round.updaters) if (updater.copy.record.size === 0) await runLivePasses(round, updater);
+    await barrier.awaitAllReady();
+    const ids = round.writers.map(({ id }) => id);
+    const { result, pause } = await deps.containerMutex.run(ids, () => runFrozenPasses(round, barrier));
+    await checkSameWriters(round);
+    for (const { updater, pass } of result) {
+      await updater.checkCopy(pass, { isLive: true, signal });
+      await updater.checkXattrs({ isLive: true, signal });
+    }
+    const copies = result.map(({ updater, pass, seed }) => {
+      updater.copy.frozen = { id: generateId(deps.random), seed };
+      return { id: updater.copy.frozen.id, ...measureCopy(pass) };
+    });
+    return { copies, pause };
+  });
+}
+
+async function runLivePasses({ deps, freezers, maxFreeze, signal }: Round, updater: CopyUpdater): Promise<Pass> {
+  const options = { isLive: true, signal };
+  for (let count = 1; ; count++) {
+    const pass = await updater.plan(await listOpenFiles(freezers, deps.clock, signal), options);
+    // Only the last pass shows how much keeps changing. The others may have a file that was written once.
+    checkSize(updater.copy, pass, { maxFreeze, isLast: count === LIVE_PASSES_MAX });
+    const startedAt = deps.clock.monotonic();
+    await updater.apply(pass, options);
+    if (count === LIVE_PASSES_MAX || deps.clock.monotonic() - startedAt < QUICK_PASS) return pass;
+  }
+}
+
+async function runFrozenPasses({ deps, updaters, freezers, maxFreeze, signal }: Round, barrier: FreezeBarrier) {
+  const { clock } = deps;
+  const openFiles = await listOpenFiles(freezers, clock, signal);
+  return whileFrozen({ freezers, limit: maxFreeze, clock, signal }, async (signal) => {
+    const options = { isLive: false, signal };
+    await barrier.reportFrozen();
+    const results = [];
+    for (const updater of updaters) {
+      updater.copy.frozen = undefined;
+      const pass = await updater.plan(openFiles, options);
+      await updater.apply(pass, options).catch(async (error: unknown) => {
+        // A file that has vanished is no fault of the copy.
+        if (hasCode(error, 'FREEZE_COPY_FAILED')) await updater.checkVolumeUnchanged(pass, options);
+        throw error;
+      });
+      results.push({ updater, pass, seed: formatSeed(updater.copy.volume) });
+    }
+    // The check comes last, so that it covers the instant at which all nodes were frozen.
+    await barrier.awaitAllFrozen(signal);
+    for (const { updater, pass } of results) await updater.checkVolumeUnchanged(pass, options);
+    return results;
+  });
+}
+
+/** A container that has started meanwhile was not frozen, and may have written through a mapping. */
+async function checkSameWriters({ deps, updaters, writers }: Round): Promise<void> {
+  const names = updaters.map(({ copy }) => copy.volume.Name);
+  const added = (await listWriters(deps.volumeGuard.engine, names)).find(
+    ({ id, startedAt }) => !writers.some((known) => known.id === id && known.startedAt === startedAt),
+  );
+  if (added)
+    throw swarmError('FREEZE_DISTURBED', {
+      name: names.join(', '),
+      why: `${added.name} has started during the freeze`,
+    });
+}
+
+function checkSize(
+  { volume: { Name: name } }: PrivateCopy,
+  { listing, plan }: Pass,
+  { maxFreeze, isLast }: { maxFreeze: Millis; isLast: boolean },
+): void {
+  const [seconds, limit] = [maxFreeze / SECOND, formatMillis(maxFreeze)];
+  if (listing.size > seconds * limits.freeze_files_per_second)
+    throw swarmError('FREEZE_TOO_LARGE', { name, found: formatCount(listing.size, 'file'), limit });
+  const changing = sumBytes([...plan.patched, ...plan.archived].flatMap((path) => listing.get(path) ?? []));
+  if (isLast && changing > seconds * limits.freeze_bytes_per_second)
+    throw swarmError('FREEZE_TOO_LARGE', { name, found: `${formatBytes(changing)} of changing files`, limit });
+}
+
+async function withRound<Result>(
+  deps: FreezeDeps,
+  { volumes, maxFreeze, signal }: { volumes: FreezeVolume[]; maxFreeze: Millis; signal: AbortSignal },
+  work: (round: Round) => Promise<Result>,
+): Promise<Result> {
+  const found: EngineVolume[] = [];
+  for (const volume of volumes) found.push(await findVolume(deps, volume));
+  const names = volumes.map(({ name }) => name);
+  const writers = await listWriters(deps.volumeGuard.engine, names);
+  try {
+    const freezers = await Promise.all(writers.map((writer) => checkFreezable(writer, maxFreeze)));
+    return await withUpdaters(deps, found, (updaters) =>
+      work({ deps, updaters, writers, freezers, maxFreeze, signal }),
+    );
+  } catch (cause) {
+    const error = toRoundError(cause, names.join(', '));
+    // Such a copy would only waste space, or its record cannot be trusted.
+    if (COPY_ENDING_CODES.some((code) => hasCode(error, code)))
+      for (const volume of found) {
+        deps.copies.delete(volume.Name);
+        await removeCopiesFolder(volume);
+      }
+    throw error;
+  }
+}
+
+const COPY_ENDING_CODES = ['FREEZE_NO_SPACE', 'FREEZE_TOO_LARGE', 'FREEZE_UNSUPPORTED', 'FREEZE_COPY_FAILED'] as const;
+
+function toRoundError(cause: unknown, name: string): unknown {
+  if (!(cause instanceof Error && 'syscall' in cause)) return cause;
+  return isGone(cause)
+    ? swarmError('FREEZE_DISTURBED', { name, why: 'a container has exited during the round' }, { cause })
+    : swarmError('FREEZE_COPY_FAILED', { detail: getErrorMessage(cause) }, { cause });
+}
+
+/** Opens the private copies of the volumes, and creates those that are missing. */
+async function withUpdaters<Result>(
+  deps: FreezeDeps,
+  [volume, ...others]: readonly EngineVolume[],
+  use: (updaters: CopyUpdater[]) => Promise<Result>,
+): Promise<Result> {
+  if (!volume) return use([]);
+  const known = deps.copies.get(volume.Name);
+  const copy = known?.exists ? known : await PrivateCopy.create(volume, deps.random);
+  deps.copies.set(volume.Name, copy);
+  return copy.open(deps.clock, (first) => withUpdaters(deps, others, (rest) => use([first, ...rest])));
+}
+
+async function findVolume({ volumeGuard }: FreezeDeps, { name, mark }: FreezeVolume): Promise<EngineVolume> {
+  await volumeGuard.check(name);
+  const volume = await volumeGuard.engine.findVolume(name);
+  if (!volume) throw swarmError('BACKUP_VOLUME_MISSING', { name });
+  if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
+  const [user] = await volumeGuard.engine.listContainers({ volume: name }, true);
+  if (!(await findVolumeFolder(volumeGuard.engine.client, volume, user?.Id))) {
+    const why = 'that needs a volume without driver options, GNU tar, and an engine on this host that is not rootless';
+    throw swarmError('FREEZE_UNSUPPORTED', { name, why });
+  }
+  const mounts = parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));
+  const inner = mounts.find(({ point }) => isWithin(point, volume.Mountpoint));
+  if (inner) throw swarmError('FREEZE_UNSUPPORTED', { name, why: `a file system is mounted at ${inner.point}` });
+  return volume;
+}

@@ -1,0 +1,95 @@
+/** Finds the containers that can write to a volume, and the files that they use. */
+import { readFile } from 'node:fs/promises';
+import type { ContainerInspectInfo, HealthConfig } from 'dockerode';
+import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { formatMillis } from '../../lib/units.js';
+import { findCgroupFolder, parseCgroupMounts } from '../usage/cgroups.js';
+import type { VolumeEngine } from '../volumes/engine.js';
+import { Freezer, ignoreGone } from './freezer.js';
+import type { OpenFiles } from './plan.js';
+import { streamTool } from './tools.js';
+
+export interface Writer {
+  id: string;
+  name: string;
+  /** Tells a container from itself after a restart. */
+  startedAt: string;
+  healthCheck: HealthConfig | undefined;
+  /** Undefined if this process cannot see the container's cgroup. */
+  freezer: Freezer | undefined;
+}
+
+/** Includes containers that are no tasks. */
+export async function listWriters(engine: VolumeEngine, volumes: readonly string[]): Promise<Writer[]> {
+  const listed = await Promise.all(volumes.map((volume) => engine.listContainers({ volume })));
+  const inspect = (id: string) => engine.client.find<ContainerInspectInfo>(`/containers/${id}/json`);
+  const writers: Writer[] = [];
+  for (const id of new Set(listed.flat().map(({ Id }) => Id))) {
+    const container = await inspect(id);
+    if (!container?.State.Pid || !container.Mounts.some(({ Name = '', RW }) => RW && volumes.includes(Name))) continue;
+    const { Name, State, Config } = container;
+    const freezer = await findFreezer(id, State.Pid);
+    if (!freezer && (await inspect(id))?.State.Pid !== State.Pid) continue; // it has just exited
+    writers.push({ id, name: Name.slice(1), startedAt: State.StartedAt, healthCheck: Config.Healthcheck, freezer });
+  }
+  return writers;
+}
+
+async function findFreezer(id: string, pid: number): Promise<Freezer | undefined> {
+  const membership = await readFile(`/proc/${pid}/cgroup`, 'utf8').catch(ignoreGone);
+  const mounts = parseCgroupMounts(await readFile('/proc/self/mountinfo', 'utf8'));
+  // A host with both versions has its controllers in v1.
+  const v1 = findCgroupFolder(id, membership, mounts, 'freezer');
+  const folder = v1 ?? findCgroupFolder(id, membership, mounts, '');
+  return folder === undefined ? undefined : new Freezer({ version: v1 === undefined ? 2 : 1, folder });
+}
+
+/** The engine's defaults (Docker reference: "Dockerfile", HEALTHCHECK). */
+const HEALTH_DEFAULTS = { interval: 30e9, timeout: 30e9, retries: 3 };
+
+/** Returns how long a container may be silent until its health check has failed `Retries` times. */
+export function computeHealthTolerance({ Test = [], Interval, Timeout, Retries }: HealthConfig = {}): Millis {
+  if (Test.length === 0 || Test[0] === 'NONE') return Infinity;
+  const retries = Retries || HEALTH_DEFAULTS.retries;
+  const [timeout, interval] = [Timeout || HEALTH_DEFAULTS.timeout, Interval || HEALTH_DEFAULTS.interval];
+  return nanosToMillis(retries * timeout + (retries - 1) * interval);
+}
+
+/** Returns the writer's freezer. Throws FREEZE_UNSUPPORTED if a freeze would miss a process, or harm the container. */
+export async function checkFreezable({ name, healthCheck, freezer }: Writer, maxFreeze: Millis): Promise<Freezer> {
+  const refuse = (why: string): Error => swarmError('FREEZE_UNSUPPORTED', { name: `the container ${name}`, why });
+  if (!freezer) throw refuse('swarmd cannot find its cgroup');
+  if (await freezer.hasNestedCgroups()) throw refuse('it manages cgroups of its own');
+  if (computeHealthTolerance(healthCheck) <= maxFreeze)
+    throw refuse(
+      `a freeze of ${formatMillis(maxFreeze)} could make it unhealthy, unless its health check gets a longer timeout`,
+    );
+  return freezer;
+}
+
+/** A shared, writable mapping in /proc/PID/maps, with its inode. */
+const SHARED_MAPPING = /^\S+ .w.s \S+ \S+ (\d+)/gm;
+
+/** Has inodes of all file systems. A false match only costs a comparison. */
+export async function listOpenFiles(
+  freezers: readonly Freezer[],
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<OpenFiles> {
+  const at = clock.now();
+  const pids = (await Promise.all(freezers.map((freezer) => freezer.listProcesses()))).flat();
+  const mapped = new Set<string>();
+  for (const pid of pids) {
+    const maps = (await readFile(`/proc/${pid}/maps`, 'latin1').catch(ignoreGone)) ?? '';
+    for (const [, inode = ''] of maps.matchAll(SHARED_MAPPING)) mapped.add(inode);
+  }
+  let inodes = '';
+  if (pids.length > 0) {
+    // A file that cannot be examined, such as one on a FUSE mount, is not in the volume.
+    const script = String.raw`find -L "$@" -maxdepth 1 -type f -printf '%i\n' 2>/dev/null; true`;
+    const command = ['sh', '-c', script, 'sh', ...pids.map((pid) => `${pid}/fd`)] as const;
+    for await (const chunk of streamTool(command, { cwd: '/proc', isLive: false, signal })) inodes += chunk.toString();
+  }
+  return { at, mapped, open: new Set(inodes.split('\n')) };
+}
