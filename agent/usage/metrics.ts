@@ -25,12 +25,7 @@ const selectMeasure = (measure: UsageMeasure) => (slots: SlotTotals) =>
 export const HOST_METRICS = defineHostMetrics('swarm_host', []);
 export const TASK_METRICS: ScrapedMetric<SlotTotals>[] = [
   defineCounter('swarm_task_cpu_seconds_total', LABELS, 'Processor time', selectMeasure('cpu')),
-  defineGauge(
-    'swarm_task_memory_bytes',
-    LABELS,
-    'Memory in use, without the cache that the kernel can take back',
-    selectMeasure('memory'),
-  ),
+  defineGauge('swarm_task_memory_bytes', LABELS, 'Memory in use, without reclaimable cache', selectMeasure('memory')),
   defineCounter('swarm_task_network_receive_bytes_total', LABELS, 'Traffic from networks', selectMeasure('received')),
   defineCounter('swarm_task_network_transmit_bytes_total', LABELS, 'Traffic to networks', selectMeasure('sent')),
   defineCounter('swarm_task_disk_read_bytes_total', LABELS, 'Traffic from disks', selectMeasure('read')),

@@ -39,9 +39,7 @@ const listChannels = ({ alertChannels }: StoreView) =>
   [...alertChannels.values()].map(({ spec, status }) => ({ labels: { channel: spec.name, kind: spec.kind }, status }));
 
 export const LEADER_METRICS: ScrapedMetric<LeaderMetricsInput>[] = [
-  defineGauge('swarm_sessions', [], 'The number of agents that are connected', ({ sessions }) =>
-    withoutLabels(sessions.open),
-  ),
+  defineGauge('swarm_sessions', [], 'Connected agents', ({ sessions }) => withoutLabels(sessions.open)),
   defineCounter('swarm_sessions_opened_total', [], 'How often agents have connected', ({ sessions }) =>
     withoutLabels(sessions.opened),
   ),
@@ -63,7 +61,7 @@ export const LEADER_METRICS: ScrapedMetric<LeaderMetricsInput>[] = [
   defineGauge(
     'swarm_incidents_open',
     ['rule', 'severity'],
-    'The number of open incidents. A rule without any has no series',
+    'Open incidents. A rule without any has no series',
     ({ view }) =>
       [...groupBy([...view.incidents.values()], ({ rule }) => rule)].flatMap(([rule, incidents]) =>
         [...groupBy(incidents, ({ severity }) => severity)].map(
@@ -83,11 +81,8 @@ export const LEADER_METRICS: ScrapedMetric<LeaderMetricsInput>[] = [
     'Undelivered messages that were dropped',
     ({ view }) => listChannels(view).map(({ labels, status }) => [labels, status.lost]),
   ),
-  defineGauge(
-    'swarm_alert_messages_waiting',
-    [],
-    'The number of messages that not all channels have got yet',
-    ({ view }) => withoutLabels(view.notices.size),
+  defineGauge('swarm_alert_messages_waiting', [], 'Messages that not all channels have got yet', ({ view }) =>
+    withoutLabels(view.notices.size),
   ),
 ];
 export const NODE_USAGE_METRICS = defineHostMetrics('swarm_node', NODE_LABELS);

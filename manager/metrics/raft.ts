@@ -13,9 +13,7 @@ export const RAFT_METRICS: ScrapedMetric<RaftMetricsInput>[] = [
   defineGauge('swarm_manager_quorum', [], 'Whether this manager knows a leader that a majority follows', ({ leader }) =>
     withoutLabels(leader !== undefined),
   ),
-  defineGauge('swarm_raft_voters', [], 'The number of managers that vote', (raft) =>
-    withoutLabels(raft.membership.members.length),
-  ),
+  defineGauge('swarm_raft_voters', [], 'Voting managers', (raft) => withoutLabels(raft.membership.members.length)),
   defineGauge('swarm_raft_term', [], 'The number of the last election', ({ term }) => withoutLabels(term)),
   defineCounter('swarm_raft_leader_changes_total', [], 'How often it has seen another manager take the lead', (raft) =>
     withoutLabels(raft.leaderChanges),

@@ -15,17 +15,17 @@ import { NODE_LABELS, getNodeLabels, SERVICE_LABELS, getServiceLabels } from './
 
 export const STATE_METRICS: ScrapedMetric<StoreView>[] = [
   ...(['configs', 'networks', 'secrets', 'services'] as const).map((kind) =>
-    defineGauge(`swarm_manager_${kind}_total`, [], `The number of ${kind} in the cluster`, (view: StoreView) =>
+    defineGauge(`swarm_manager_${kind}_total`, [], `The cluster's ${kind}`, (view: StoreView) =>
       withoutLabels(view[kind].size),
     ),
   ),
-  defineGauge('swarm_manager_nodes', ['state'], 'The number of nodes in each state', ({ nodes }) =>
+  defineGauge('swarm_manager_nodes', ['state'], 'Nodes in each state', ({ nodes }) =>
     countByState(Object.keys(NODE_STATES), nodes.values()),
   ),
   defineGauge(
     'swarm_manager_tasks_total',
     ['state'],
-    'The number of tasks in each state, with those that have ended and are still kept',
+    'Tasks in each state, including ended ones that are still kept',
     ({ tasks }) => countByState(Object.keys(TASK_STATE_ORDER), tasks.values()),
   ),
   defineGauge('swarm_node_ready', NODE_LABELS, 'Whether a node is ready', ({ nodes }) =>
@@ -39,7 +39,7 @@ export const STATE_METRICS: ScrapedMetric<StoreView>[] = [
       node.manager_status ? [[getNodeLabels(node), node.manager_status.reachability === 'reachable']] : [],
     ),
   ),
-  defineGauge('swarm_node_cpu_capacity_cores', NODE_LABELS, 'The number of its processors', ({ nodes }) =>
+  defineGauge('swarm_node_cpu_capacity_cores', NODE_LABELS, 'Its processors', ({ nodes }) =>
     [...nodes.values()].map((node) => {
       const nanos = node.description?.resources.nano_cpus;
       return [getNodeLabels(node), nanos ? nanos / 1e9 : undefined];
@@ -58,10 +58,10 @@ export const STATE_METRICS: ScrapedMetric<StoreView>[] = [
   defineGauge(
     'swarm_service_tasks_desired',
     ['service'],
-    'The number of tasks that a service should have; jobs are left out',
+    'Tasks that a service should have; jobs are left out',
     (view) => listTaskCountSeries(view, 'desired_tasks'),
   ),
-  defineGauge('swarm_service_tasks_running', ['service'], 'The number of its tasks that run', (view) =>
+  defineGauge('swarm_service_tasks_running', ['service'], 'Its running tasks', (view) =>
     listTaskCountSeries(view, 'running_tasks'),
   ),
   defineGauge(

@@ -8,8 +8,8 @@ import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import { MEASURES, type UsageMeasure, type Use } from './use.js';
 
 const METRIC_DEFINITIONS: Record<UsageMeasure, [name: string, help: string]> = {
-  cpu: ['cpu_cores', 'Processors in use: 1.5 keeps one and a half of them busy'],
-  memory: ['memory_bytes', 'Memory in use, without the cache that the kernel can take back'],
+  cpu: ['cpu_cores', 'Processor cores in use'],
+  memory: ['memory_bytes', 'Memory in use, without reclaimable cache'],
   received: ['network_receive_bytes_per_second', 'Traffic from networks'],
   sent: ['network_transmit_bytes_per_second', 'Traffic to networks'],
   read: ['disk_read_bytes_per_second', 'Traffic from disks'],
