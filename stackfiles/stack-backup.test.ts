@@ -125,3 +125,12 @@ test('an override file changes single keys or ends the backups, and a template c
   const template = 'x-backup: &b {to: other, method: live}\n';
   assert.deepEqual([merged(KEY, template), merged(template, KEY)], [DEFAULTS, DEFAULTS]);
 });
+
+test('frequent backups of the stack or of a volume keep more by default, unless "keep" is given', () => {
+  const often = 'schedule: "*/5 * * * *"';
+  const readHourly = (stackKeys: string, volumeKeys: string) =>
+    specOf(`x-backup: {to: vault, ${stackKeys}}\n${stack(`x-backup: {method: live, ${volumeKeys}}`)}`).volumes[0]
+      ?.backup?.keep?.hourly;
+  assert.deepEqual([readHourly('', ''), readHourly(often, ''), readHourly('', often)], [0, 24, 24]);
+  assert.equal(readHourly(`${often}, keep: {last: 2}`, often), 0);
+});

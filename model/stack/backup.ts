@@ -3,7 +3,7 @@
  * schedules "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
  * repositories at a backup target (S3, SFTP or a folder). A policy is the stored form of backup settings. Pure.
  */
-import { makeBackupPolicy, makeBackupRetention, makeVolumePolicy } from '../../proto/blank.js';
+import { makeBackupPolicy, makeVolumePolicy } from '../../proto/blank.js';
 import type {
   BackupPolicy,
   BackupRetention,
@@ -13,17 +13,21 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import type { BackupMethodName } from '../volume/methods/method.js';
+import { buildDefaultRetention } from '../volume/retention.js';
 
 /**
  * The default retention of backup sets. It is shorter than that of a volume's own backups, since a database's WAL must
  * be kept for as long as the oldest backup set.
  */
-const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
+const DEFAULT_RETENTION = { last: 3, daily: 7, weekly: 4 };
 
 export const ADD_STACK_BACKUP_ADVICE = 'add "x-backup: {to: TARGET}" at the top of the stack file';
 
-export const getBackupSetRetention = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention =>
-  keep ?? DEFAULT_RETENTION;
+export const getBackupSetRetention = ({
+  keep,
+  schedule,
+}: Pick<StackBackupPolicy, 'keep' | 'schedule'>): BackupRetention =>
+  keep ?? buildDefaultRetention(DEFAULT_RETENTION, schedule);
 
 /**
  * Returns the backup policy of a stack, given its services. Each service's spec stores a copy of the policy. These

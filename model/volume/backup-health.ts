@@ -10,6 +10,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { computeNextScheduledTime } from '../service/schedule.js';
 import { getBackupActivity, type BackupActivity } from './activity.js';
+import { isFrequentSchedule } from './frequent-schedule.js';
 import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
 import { truncateToSecond } from './spans.js';
 import { formatSuspectBackupAdvice, describeSuspectBackup } from './suspect.js';
@@ -135,10 +136,7 @@ function listFreshnessProblems(
   const due = schedule === '' || since === '' ? Infinity : computeNextScheduledTime(schedule, parseTime(since));
   if (status.failure === '' && now <= due) return [];
   // The first backup takes long, and its failure usually means a wrong setting, so it is never treated as frequent.
-  const isFrequent =
-    status.last_good_at !== '' &&
-    due !== Infinity &&
-    computeNextScheduledTime(schedule, due) - due <= limits.backup_frequent_ms;
+  const isFrequent = status.last_good_at !== '' && isFrequentSchedule(schedule, parseTime(since));
   if (status.failure !== '') {
     const isTransient = isFrequent && now <= due + limits.backup_frequent_ms;
     return [

@@ -11,6 +11,7 @@ import { makeBackupRetention } from '../../proto/blank.js';
 import type { StackBackupPolicyInput } from '../../proto/gen/swarm/v1/StackBackupPolicy.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
+import type { BackupConfig } from '../schema/volume-policy.js';
 import { getClusterVolumeName } from './mounts.js';
 import { findPostgresVolumes } from './postgres-volumes.js';
 import { listVolumeKeys } from './volume-policies.js';
@@ -47,18 +48,20 @@ export function convertStackBackup(
  */
 export function withStackDefaults(project: Project): Project {
   if (!project.backup) return project;
-  const { to = '', keep, timeout = 0 } = project.backup;
-  const defaults = {
+  const { to = '', keep, schedule: stackSchedule = '', timeout = 0 } = project.backup;
+  const stackKeep = keep ? makeBackupRetention(keep) : null;
+  const withDefaults = (policy: BackupConfig): BackupConfig => ({
     to,
     schedule: '',
-    keep: getBackupSetRetention({ keep: keep ? makeBackupRetention(keep) : null }),
+    keep: getBackupSetRetention({ keep: stackKeep, schedule: policy.schedule || stackSchedule }),
     timeout,
-  };
+    ...policy,
+  });
   const databases = findPostgresVolumes(project);
   const volumes = Object.entries(project.volumes).map(([key, volume]) => {
     const service = databases.get(key);
     const policy = volume['x-backup'] ?? (service !== undefined && { method: 'postgres' as const, service });
-    return [key, policy ? { ...volume, 'x-backup': { ...defaults, ...policy } } : volume] as const;
+    return [key, policy ? { ...volume, 'x-backup': withDefaults(policy) } : volume] as const;
   });
   return { ...project, volumes: Object.fromEntries(volumes) };
 }

@@ -18,7 +18,7 @@ const policyKeys = record({
   schedule: field(schedule, 'When backup sets are made. `@never`: only on request. Default: `@daily`.'),
   keep: field(
     withZero(retention),
-    'Which sets stay. A set stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4}`.',
+    'A set stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4}`.',
   ),
   method: field(oneOf('freeze'), 'For volumes without their own method. Default: `stop`.'),
   max_pause: field(duration, 'The longest stop of the writers. Default: 2m.'),

@@ -133,7 +133,7 @@ const backupKeys = record({
   ),
   keep: field(
     withZero(retention),
-    'Which backups stay. A backup stays if any of these keys keeps it. Default: as the top-level `x-backup`. Without that, `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
+    'A backup stays if any of these keys keeps it. Default: as the top-level `x-backup`. Without that, `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
   ),
   method: field(method, 'How the data is read. It must be given.'),
   service: field(text, 'Whose task runs the commands. Needed if several services mount the volume.'),

@@ -89,3 +89,12 @@ test('frequent backups: the timeline gets one an hour unless they stop tasks, an
     assert.equal(world.cluster.volume().history[0]?.automatic, false);
   }
 });
+
+test('frequent backups: the default keeps those of the last hour, and one for each hour of the last day', async () => {
+  const keeps = [];
+  for (const schedule of ['*/5 * * * *', '*/15 9-17 * * 1-5', '@hourly', '@never', '']) {
+    const { last, hourly, daily } = (await startFrequentBackups(schedule)).nodes.requests('backup-confirm')[0]!.keep;
+    keeps.push([last, hourly, daily].join());
+  }
+  assert.deepEqual(keeps, ['12,24,7', '12,24,7', '3,0,7', '3,0,7', '3,0,7']);
+});

@@ -109,7 +109,7 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
         isNewRepository(previousStatus, repository),
         signal,
       );
-      const request = { repository, snapshot, keep: getRetention(spec.managers_keep) };
+      const request = { repository, snapshot, keep: getRetention(spec.managers_keep, spec.managers_schedule) };
       return callNode(localManager.nodeId, 'backup-confirm', request, { signal });
     });
     await this.#updateStatus(id, (status) => ({

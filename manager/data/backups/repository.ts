@@ -10,16 +10,16 @@ import { formatMillis } from '../../../lib/units.js';
 import { runWithTimeout, type TimeLimit } from '../../../lib/timeout.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { formatRepositoryAddress } from '../../../model/volume/repository.js';
-import { makeBackupRetention } from '../../../proto/blank.js';
+import { buildDefaultRetention } from '../../../model/volume/retention.js';
 import type { BackupRetention, BackupStatus, BackupTarget, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
-const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4, monthly: 6 });
+const DEFAULT_RETENTION = { last: 3, daily: 7, weekly: 4, monthly: 6 };
 
 /** Returns how many backups to keep. If `keep` is unset or all its counts are 0, the default applies. */
-export const getRetention = (keep: BackupRetention | null): BackupRetention =>
-  keep && Object.values(keep).some((count) => count > 0) ? keep : DEFAULT_RETENTION;
+export const getRetention = (keep: BackupRetention | null, schedule: string): BackupRetention =>
+  keep && Object.values(keep).some((count) => count > 0) ? keep : buildDefaultRetention(DEFAULT_RETENTION, schedule);
 
 export const getClusterId = (view: StoreView): string => must(view.cluster(), 'the cluster').id;
 

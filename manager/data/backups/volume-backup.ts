@@ -145,7 +145,7 @@ export class VolumeBackup {
       );
       return { ...size, snapshot, suspect };
     }
-    const keep = mayExpireOthers(this.run) ? getRetention(policy.keep) : makeBackupRetention();
+    const keep = mayExpireOthers(this.run) ? getRetention(policy.keep, policy.schedule) : makeBackupRetention();
     const request = { repository, snapshot, keep, suspect, ...(keptSets && { keptSets }) };
     const confirmed = await this.#callNode(volume.node_id, 'backup-confirm', request, { signal });
     this.warnings.push(...confirmed.warnings);
