@@ -1,13 +1,22 @@
 /** Servers from Debian packages, configured like the official images. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { programOf } from '../lab/debian.js';
 import { condaProgram } from './conda.js';
 import { unpacked } from './debian.js';
 import type { Image, ImageConfig } from './image.js';
 import { layerOf } from './layer.js';
 import { base, programs } from './programs.js';
 
-export const etcdImage = (name: string): Promise<Image> =>
-  serverImage(name, ['etcd-server', 'etcd-client'], ['etcd', 'etcdctl'], { Cmd: ['etcd'] });
+/** The etcd of Debian 13, since that of Debian 12 lacks etcdutl. Throws SoftwareUnavailable. */
+export async function etcdImage(name: string): Promise<Image> {
+  const [server, client] = [await programOf('etcd-server', 'trixie'), await programOf('etcd-client', 'trixie')];
+  const paths = {
+    'usr/local/bin/etcd': join(dirname(server), 'etcd'),
+    'usr/local/bin/etcdutl': join(dirname(server), 'etcdutl'),
+    'usr/local/bin/etcdctl': join(dirname(client), 'etcdctl'),
+  };
+  return { name, config: { Cmd: ['etcd'] }, layers: [await layerOf([...(await base()), ...(await programs(paths))])] };
+}
 
 export const caddyImage = (name: string): Promise<Image> =>
   serverImage(name, ['caddy'], ['caddy'], {
