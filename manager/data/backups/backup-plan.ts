@@ -8,6 +8,7 @@
 import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { FREEZE_LEVEL } from '../../../model/features/table.js';
 import { describeStoppedServices, shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
@@ -21,13 +22,14 @@ import type { PreviewedVolume } from '../../../proto/gen/swarm/v1/PreviewedVolum
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
 import { formatStoredVolumeRef, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { findReceiver } from './archive/receiver.js';
 import { computeFreezeLimit } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
-import { isNodeUp, explainRestartObstacle, explainUnsupportedMethod } from './nodes.js';
+import { isNodeUp, explainRestartObstacle } from './nodes.js';
 import { getOwnRepository } from './repository.js';
 
 export interface BackupPlan {
@@ -100,8 +102,9 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 
 function checkFreezable(view: StoreView, volume: Volume): void {
   const node = view.nodes.get(volume.node_id);
-  const reason = node && explainUnsupportedMethod(volume, node);
-  if (reason !== undefined) throw createImpossibleError(volume, `${reason}. Upgrade it, or use the method "stop"`);
+  if (!node || getNodeLevel(node) >= FREEZE_LEVEL) return;
+  const reason = `${formatNodeName(view, node.id)} runs an older version of swarm-ts. Upgrade it, or use the method "stop"`;
+  throw createImpossibleError(volume, reason);
 }
 
 /**

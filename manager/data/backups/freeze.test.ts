@@ -125,10 +125,12 @@ test('freeze: a member of a quorum group gets a shorter limit, and other advice'
   assert.equal(world.nodes.requests('freeze-copy')[0]?.maxFreeze, 750);
 });
 
-test('freeze: a node of an older version is not asked', async () => {
+test('freeze: a node of an older version makes no backup, but can restore one', async () => {
   const world = await open();
+  await world.backUp();
   await updateNode(world, { description: { ...world.cluster.view.nodes.get('h1')!.description, feature_level: 21 } });
   await assert.rejects(world.backUp(), /h1 runs an older version .* Upgrade it, or use the method "stop"/);
+  assert.match(await world.restore({ replace: true }), /^succeeded/);
 });
 
 test('freeze: the private copy goes with the method, also if its node is away and the leader changes', async () => {

@@ -95,10 +95,11 @@ export function explainUnusableNode(node: Node): string | undefined {
 }
 
 /**
- * Returns why the node is too old for the volume's backup method (how its backups are taken, such as `postgres`), or
- * undefined if it is not. Such a node would not see the backups made with that method, and would use older ones.
+ * Returns why the node is too old to restore backups of the volume's method. Such a node would not see those backups,
+ * and would use older ones.
  */
 export function explainUnsupportedMethod({ policy: { backup } }: Volume, node: Node): string | undefined {
+  if (backup?.method === 'freeze') return undefined; // its backups are plain files, as those of `stop`
   const [unknownFeature] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
   return unknownFeature && `${getNodeName(node)} runs an older version of swarm-ts, which lacks ${unknownFeature.name}`;
 }

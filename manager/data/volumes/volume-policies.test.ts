@@ -54,6 +54,7 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
     [db(backedUp({ schedule: 'nightly' })), /volume data: .*nightly/],
     [db(backedUp({ ...dump, load: [] })), /needs the commands "dump" and "load"/],
     [db(backedUp({ dump: ['pg_dump'] })), /the method "stop" has no use for "dump"/],
+    [db(backedUp({ method: 'freeze', before: ['sync'] })), /"freeze" runs no "before" or "after".*"stop" or "live"/],
     [db(backedUp(dump), { healthcheck: { test: ['NONE'] } }), /needs the command "ready"/],
     [db(backedUp({ ...dump, same_dump: true })), /"same_dump" needs backup sets/],
     [db(backedUp({ same_dump: true })), /the method "stop" has no use for "same_dump"/],
