@@ -13,12 +13,13 @@ import { getMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import { shortenSnapshotId, describeSuspectBackup } from '../../../model/volume/suspect.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { withOperationResult } from '../../rules/volumes/operation.js';
 import { QuorumGate } from '../volumes/quorum-gate.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { checkStoppable, getMaxPause, planBackup, getBackupTimeout } from './backup-plan.js';
 import { FreezeRound, isRoundGivenUp } from './freeze-round.js';
 import { withResticPool } from './pool.js';
-import { createBackupTimeLimit, withBackupStatus, withFailedBackup, withOperationResult } from './repository.js';
+import { createBackupTimeLimit, withBackupStatus, withFailedBackup } from './repository.js';
 import { VolumeBackup, type ConfirmedBackup } from './volume-backup.js';
 
 export const createBackupProcedure = (callNode: CallNode): VolumeProcedure => ({

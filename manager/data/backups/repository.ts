@@ -152,11 +152,6 @@ export async function checkRepository(
   }
 }
 
-export const withOperationResult = (volume: Volume, result: Partial<VolumeOperation>): Volume => ({
-  ...volume,
-  operation: volume.operation && { ...volume.operation, ...result },
-});
-
 export const withBackupStatus = (volume: Volume, status: Partial<BackupStatus>): Volume => ({
   ...volume,
   backup_status: { ...volume.backup_status, ...status },

@@ -23,6 +23,7 @@ import { spanCovers, computeRestorableSpan } from '../../../model/volume/spans.j
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupPolicy, BackupStatus, StackBackupPolicy, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { withOperationResult } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
@@ -38,7 +39,7 @@ import { prepareBackup } from './backup-barrier.js';
 import { FreezeRound, isRoundGivenUp, type CapturedCopy } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { withResticPool } from './pool.js';
-import { createBackupTimeLimit, withBackupStatus, withOperationResult } from './repository.js';
+import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
 export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({

@@ -73,6 +73,12 @@ export function withOperation(
 export const buildForcedMove = ({ operation, ...volume }: Volume): StoreChange =>
   buildVolumeUpdate({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
+/** Returns the volume with these results in its running operation. */
+export const withOperationResult = (volume: Volume, result: Partial<VolumeOperation>): Volume => ({
+  ...volume,
+  operation: volume.operation && { ...volume.operation, ...result },
+});
+
 /** Returns the volume without its hold, so that its tasks may run. The hold's duration is added to the operation. */
 export function withHoldReleased(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
