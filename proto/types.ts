@@ -22,6 +22,7 @@ import type { TaskSpec as TaskSpecMessage } from './gen/swarm/v1/TaskSpec.js';
 import type { Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
 import type { BackupTarget as BackupTargetMessage } from './gen/swarm/v1/BackupTarget.js';
 import type { ServiceRevision as ServiceRevisionMessage } from './gen/swarm/v1/ServiceRevision.js';
+import type { StackDefinition as StackDefinitionMessage } from './gen/swarm/v1/StackDefinition.js';
 import type { StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
 import type { Incident as IncidentMessage } from './gen/swarm/v1/Incident.js';
 import type { Notice as NoticeMessage } from './gen/swarm/v1/Notice.js';
@@ -73,6 +74,7 @@ export type ServiceRevision = Override<
   { spec: ServiceSpec }
 >;
 export type StackRevision = Override<WithNonNull<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
+export type StackDefinition = WithNonNull<StackDefinitionMessage, 'version' | 'files'>;
 /** A removed service, secret, config or network, kept so that a rollback can recover it. */
 export type RemovedObject = Override<
   WithNonNull<RemovedObjectMessage, 'version'>,

@@ -3,8 +3,11 @@
  * images. `project.source.variables` has the values of the environment variables that secrets are read from, by their
  * key path in the file.
  */
+import { formatBuiltRepository, isBuiltImageOfStack } from '../model/image/built.js';
 import { withTag } from '../model/image/reference.js';
+import { STACK_IMAGE_LABEL } from '../model/labels.js';
 import { listRouteSecrets } from '../model/route/secrets.js';
+import type { ServiceSpec } from '../proto/types.js';
 import { getClusterObjectName } from './convert/objects.js';
 import { convertRoutes } from './convert/routes.js';
 import type { Project } from './project.js';
@@ -70,6 +73,18 @@ function resolveBuildSecret(
   if (definition.external) return `the secret "${key}" is external, but a build needs its "file" or "environment"`;
   if (definition.file !== undefined) return { key, id, file: definition.file };
   return { key, id, value: project.source.variables.get(`secrets.${key}.environment`) ?? '' };
+}
+
+/** Returns the image of this build that one of the `deployed` services runs. */
+export function findDeployedImage(
+  stack: string,
+  { service }: ServiceBuild,
+  deployed: readonly ServiceSpec[],
+): string | undefined {
+  const repository = formatBuiltRepository(stack, service);
+  return deployed
+    .map(({ labels }) => labels[STACK_IMAGE_LABEL] ?? '')
+    .find((name) => isBuiltImageOfStack(stack, name) && name.startsWith(`${repository}:`));
 }
 
 /**

@@ -7,8 +7,10 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
 import { describeUndecodableValue } from '../model/variables/values.js';
+import type { StackFiles } from '../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
 import { readBuilds, type ServiceBuild } from './builds.js';
+import { captureStackFiles } from './capture.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
 import { removeResetValues } from './combine/merge.js';
@@ -86,6 +88,8 @@ export interface LoadInput {
    * warning.
    */
   isRemote?: boolean;
+  /** For files that the managers have stored: `StackFiles.omitted_contents`. */
+  omittedContents?: Readonly<Record<string, string>>;
 }
 
 export interface LoadedStack {
@@ -98,6 +102,8 @@ export interface LoadedStack {
   warnings: string[];
   /** This machine's values for variables that the cluster stores. Only `loadStackWithStoredVariables` sets this. */
   localValues?: LocalValue[];
+  /** Returns what the managers store of these files, or undefined if that is too large. Requires `toDeploy`. */
+  captureFiles: () => StackFiles | undefined;
 }
 
 /** The result of loading, with its problems. If there are any, the project is incomplete. */
@@ -145,10 +151,11 @@ function throwIfInvalid({
   problems,
   unset,
   warnings: otherWarnings,
+  captureFiles,
 }: ExaminedStack): LoadedStack {
   const warnings = [...(unset.size > 0 ? [formatUnsetWarning(...[...unset.keys()].sort())] : []), ...otherWarnings];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
-  return { project, builds, ...(name !== undefined && { name }), warnings };
+  return { project, builds, ...(name !== undefined && { name }), warnings, captureFiles };
 }
 
 /** Reads as much of a stack's files as possible, and returns their problems instead of throwing them. */
@@ -156,9 +163,14 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const { files, readFile, fileExists = () => false } = input;
   const problems = new ProblemCollector();
   const folder = resolve(input.workingDir ?? dirname(files[0]?.name ?? '.'));
+  const referencedFiles = new Map<string, string>();
   const context: ReadContext = {
     problems,
-    readFile,
+    readFile: (path) => {
+      const text = readFile(path);
+      referencedFiles.set(path, text);
+      return text;
+    },
     fileExists,
     skipInterpolation: input.skipInterpolation === true,
     isUploaded: input.isUploaded === true,
@@ -235,6 +247,9 @@ export function examineStack(input: LoadInput): ExaminedStack {
       seccompProfiles: context.seccompProfiles,
       isTemplate: context.skipInterpolation,
       readData: memoizeReads(input.readData ?? ((path) => Buffer.from(readFile(path)))),
+      isContentOmitted: (key, value) =>
+        input.omittedContents?.[key] === value &&
+        (key.endsWith('.file') ? !fileExists(value) : context.variables.get(key) === undefined),
     },
   };
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
@@ -260,6 +275,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     env: origin.env,
     unset: reader.unset,
     warningPositions: context.warningPositions,
+    captureFiles: () => captureStackFiles(input, { project, referencedFiles, env: origin.env }),
   };
 }
 

@@ -70,5 +70,10 @@ export interface ProjectSource {
   seccompProfiles: ReadonlyMap<string, string>;
   /** Whether interpolation was skipped. Then a `$` in a string may start a variable. */
   isTemplate: boolean;
-  readData(path: string): Uint8Array;
+  readData: (path: string) => Uint8Array;
+  /**
+   * Whether a secret or config keeps its deployed content, which the stored files omit. `key` is a YAML path such as
+   * "secrets.key.file", and `value` the file or variable that it names.
+   */
+  isContentOmitted: (key: string, value: string) => boolean;
 }

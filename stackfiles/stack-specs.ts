@@ -45,6 +45,11 @@ export interface StackSpecs {
   linkedDependencies?: Record<string, string[]>;
   /** By service name: its dependencies with `restart: true`, which a deploy does not follow. */
   restartsWith?: Record<string, string[]>;
+  /**
+   * The services that are deployed with `start-first`. Only set for a deploy without the project's files, which may
+   * have been the reason for that order.
+   */
+  deployedStartFirst?: string[];
 }
 
 /** A network in the stack's files. */
@@ -71,7 +76,10 @@ export interface StackObject {
   name: string;
   /** The object does not belong to the stack and must exist already. Only `kind`, `key` and `name` have a meaning. */
   external: boolean;
+  /** Empty if the stored files omit the content. */
   data: Buffer;
+  /** The stored version that has the omitted content. */
+  keptVersionId?: string;
   /** These include the label that marks everything that belongs to the stack. */
   labels: Record<string, string>;
   /** With "golang", `data` is a template. */

@@ -2,9 +2,8 @@
  * The build step of `stack deploy --build` and `stack plan --build`, which runs before the deploy's changes are
  * computed: builds the services' images on this machine, and sends them to the nodes.
  */
-import { formatBuiltRepository, isBuiltImageOfStack } from '../../model/image/built.js';
-import { STACK_IMAGE_LABEL } from '../../model/labels.js';
-import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
+import { formatBuiltRepository } from '../../model/image/built.js';
+import { findDeployedImage, type NamedBuild, type ServiceBuild } from '../../stackfiles/builds.js';
 import type { App } from '../app.js';
 import { fetchStackServices } from '../commands/stack/load.js';
 import { listNodes } from '../containers/node-engines.js';
@@ -31,13 +30,11 @@ export async function listCurrentImages(
   stack: string,
   builds: readonly ServiceBuild[],
 ): Promise<NamedBuild[]> {
-  const services = await fetchStackServices(app, stack);
-  return builds.map((build) => {
-    const repository = formatBuiltRepository(stack, build.service);
-    const names = services.map(({ spec }) => spec.labels[STACK_IMAGE_LABEL] ?? '');
-    const current = names.find((name) => isBuiltImageOfStack(stack, name) && name.startsWith(`${repository}:`));
-    return { build, name: current ?? `${repository}:unbuilt` };
-  });
+  const specs = (await fetchStackServices(app, stack)).map(({ spec }) => spec);
+  return builds.map((build) => ({
+    build,
+    name: findDeployedImage(stack, build, specs) ?? `${formatBuiltRepository(stack, build.service)}:unbuilt`,
+  }));
 }
 
 /** Builds all images before sending any, so that a failed build leaves the cluster unchanged. */

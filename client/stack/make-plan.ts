@@ -12,6 +12,7 @@ import { listChangedSourceWarnings } from '../../model/revision/sources.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import { isMigrationService } from '../../model/service/migration.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../stackfiles/convert/convert.js';
@@ -59,6 +60,8 @@ export interface DeployRequest {
   localValues?: readonly LocalValue[] | undefined;
   /** Describes the input, such as the stack files, from which the deploy was made. It is stored in the revision. */
   sources?: DeploySources;
+  /** The stack files, for the managers to store. Undefined if they are too large. */
+  stackFiles?: StackFiles | undefined;
   /** The caller's own warnings, which the plan shows first. */
   warnings?: readonly string[];
 }
@@ -76,6 +79,7 @@ export interface PlannedDeploy {
   filesets?: readonly LocalFileset[];
   /** Undefined if the plan was not made from stack files. */
   sources?: DeploySources | undefined;
+  stackFiles?: StackFiles | undefined;
   /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
   settings?: VariableSetting[];
 }
@@ -149,6 +153,7 @@ export async function planDeploy(
     credentials,
     filesets: request.files?.filesets ?? [],
     sources: request.sources,
+    stackFiles: request.stackFiles,
     settings,
   };
 }

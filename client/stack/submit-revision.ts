@@ -41,7 +41,7 @@ const ATTEMPTS_MAX = 12;
  */
 export async function submitRevision(
   context: DeployContext<'deployStack'>,
-  { plan, sources, settings = [], history: { revisions } }: PlannedDeploy,
+  { plan, sources, stackFiles, settings = [], history: { revisions } }: PlannedDeploy,
   operations: readonly ServiceOperation[],
   { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0, ...olderDataConsent }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
@@ -80,6 +80,7 @@ export async function submitRevision(
     lost_folders: plan.lostFolders ?? [],
     convert_folders: [...(plan.converted ?? [])],
     sources: sources ?? null,
+    files: stackFiles ?? null,
     set_variables: settings,
     name: message,
     timeout,

@@ -41,6 +41,8 @@ export const releaseLimits = {
    * variables that were not set. Above this size, it records no names.
    */
   deploy_sources_bytes_max: 32_768,
+  /** The stack files that are stored with a deploy. Each revision may have its own, and managers hold them in memory. */
+  stack_files_bytes_max: 256 * 1024,
   /**
    * The most variables that the cluster stores for one stack, for use in its stack files. The env files of large apps
    * have some hundreds.

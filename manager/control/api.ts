@@ -57,6 +57,7 @@ import { redactClusterForWorker, redactTask } from '../rules/objects/redact.js';
 import { listRecoverableObjects } from '../rules/objects/tombstones.js';
 import { resolveNode } from '../rules/objects/resolve.js';
 import { BackupSetApi } from '../services/backup-sets/requests.js';
+import { readDefinition } from '../services/deploys/definitions.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type ImageRegistry } from '../services/images/digests.js';
 import { ImageInspector } from '../services/images/inspector.js';
@@ -238,6 +239,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       revisions: stacks.listRevisions(request),
       recoverable: listRecoverableObjects(store.view, request.stack),
     }),
+    getStackDefinition: ({ stack }) => ({ definition: readDefinition(store.view, stack) }),
     recoverObjects: (request) => recoverObjects(options, request),
     purgeStack: async (request) => {
       await purgeStack(options, request);

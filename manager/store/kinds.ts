@@ -6,9 +6,9 @@ import type * as objects from '../../proto/types.js';
 import { NamedTable, ObjectTable, type ReadonlyTable } from './object-table.js';
 import {
   CertificateTable,
-  RemovedObjectTable,
   ServiceRevisionTable,
   ServiceTable,
+  StackObjectTable,
   StackRevisionTable,
   TaskTable,
   VolumeTable,
@@ -25,6 +25,7 @@ import {
  * - issuer: an authority that signs the certificates of websites
  * - variable set: a stack's stored variables
  * - removed object: an object that is kept so that a rollback can recover it
+ * - stack definition: the stack files of a deploy
  */
 const KIND_TABLES = {
   cluster: { table: 'clusters', Table: ObjectTable<objects.Cluster> },
@@ -48,7 +49,8 @@ const KIND_TABLES = {
   dns_zone: { table: 'dnsZones', Table: NamedTable<objects.DnsZone> },
   stack_backup: { table: 'stackBackups', Table: ObjectTable<objects.StackBackup> },
   variable_set: { table: 'variableSets', Table: ObjectTable<objects.VariableSet> },
-  removed_object: { table: 'removedObjects', Table: RemovedObjectTable },
+  removed_object: { table: 'removedObjects', Table: StackObjectTable<objects.RemovedObject> },
+  stack_definition: { table: 'stackDefinitions', Table: StackObjectTable<objects.StackDefinition> },
 } as const;
 
 type KindTables = typeof KIND_TABLES;

@@ -11,6 +11,7 @@ import type {
   Service,
   ServiceRevision,
   SiteCertificate,
+  StackDefinition,
   StackRevision,
   Task,
   Volume,
@@ -127,10 +128,10 @@ export class StackRevisionTable extends ObjectTable<StackRevision> {
   }
 }
 
-export class RemovedObjectTable extends ObjectTable<RemovedObject> {
+export class StackObjectTable<T extends RemovedObject | StackDefinition> extends ObjectTable<T> {
   readonly #byStack = this.addIndex((object) => object.stack);
 
-  byStack(stack: string): RemovedObject[] {
+  byStack(stack: string): T[] {
     return [...this.#byStack.get(stack)];
   }
 }

@@ -115,6 +115,7 @@ export class DeployWorld extends World {
       rollback_within: 0,
       lost_folders: [],
       sources: null,
+      files: null,
       convert_folders: [],
       set_variables: [],
       ...more,

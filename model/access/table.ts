@@ -49,6 +49,7 @@ export const CLUSTER_CALL_ROLES = {
 
   listStackRevisions: 'view',
   deployStack: 'deploy',
+  getStackDefinition: 'deploy',
   recoverObjects: 'deploy',
   purgeStack: 'admin',
   commitFilesets: 'deploy',

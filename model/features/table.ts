@@ -234,6 +234,7 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['BackupStatus.upload_since', 'BackupStatus.upload_bytes', 'BackupStatus.unpruned_bytes'],
   },
   { name: 'the setting --down-after', level: 22, indicators: ['ClusterSpec.down_after'] },
+  { name: 'the stored files of stacks', level: 22, indicators: ['Change.stack_definition'] },
   { name: 'draining tasks', level: 22, indicators: ['Task.draining'] },
   {
     name: 'the backup method freeze',
@@ -356,6 +357,8 @@ export const CONVERSION_LEVEL = 16;
 export const SOURCES_LEVEL = 17;
 /** From this level on, these sources include the git repository. */
 export const REPOSITORIES_LEVEL = 22;
+/** From this level on, the managers store the files of deploys. */
+export const DEFINITIONS_LEVEL = 22;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */

@@ -6,7 +6,7 @@
 import { limits } from '../../lib/limits.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
-import { REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/table.js';
+import { DEFINITIONS_LEVEL, REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/table.js';
 import { describeRepository, isOtherRepository } from './repository.js';
 
 /**
@@ -28,7 +28,11 @@ export const STORED_VARIABLES_SOURCE = 'the cluster';
 export function toStorableSources(sources: DeploySources | null, level: number): DeploySources | null {
   if (!sources || level < SOURCES_LEVEL) return null;
   if (Buffer.byteLength(JSON.stringify(sources)) > limits.deploy_sources_bytes_max) return null;
-  return level < REPOSITORIES_LEVEL ? { ...sources, repository: null } : sources;
+  return {
+    ...sources,
+    ...(level < REPOSITORIES_LEVEL && { repository: null }),
+    ...(level < DEFINITIONS_LEVEL && { is_from_web_ui: false }),
+  };
 }
 
 export const describeVariableSources = ({ variables }: DeploySources): string =>
@@ -51,14 +55,25 @@ export function describeRepositoryChange(
   );
 }
 
+function describeReplacedEdit(stack: string, history: readonly StackRevision[], edit: DeploySources): string {
+  const origin = history.find(({ sources }) => sources?.is_from_web_ui && sources.definition_id === edit.definition_id);
+  const details = origin ? ` (revision ${origin.number}${origin.author && `, by ${origin.author}`})` : '';
+  return (
+    `this deploy replaces an edit of stack ${stack} that was made in the web UI${details}. ` +
+    'To keep the edit, copy it into your files. A rollback brings it back'
+  );
+}
+
 export function listChangedSourceWarnings(
   stack: string,
   history: readonly StackRevision[],
   next: DeploySources,
 ): string[] {
   const aboutRepository = describeRepositoryChange(stack, history, next);
-  if (aboutRepository !== undefined) return [aboutRepository];
   const last = findDeploySources(history);
+  if (last?.is_from_web_ui)
+    return [describeReplacedEdit(stack, history, last), ...(aboutRepository ? [aboutRepository] : [])];
+  if (aboutRepository !== undefined) return [aboutRepository];
   if (!last) return [];
   // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other
   // sources.

@@ -7,7 +7,8 @@ import { limits } from '../../lib/limits.js';
 import type { StackRevisionInput } from '../../proto/gen/swarm/v1/StackRevision.js';
 import { getCodec } from '../../proto/messages.js';
 
-const measureRevision = (revision: StackRevisionInput): number => getCodec('StackRevision').encode(revision).length;
+export const measureRevision = (revision: StackRevisionInput): number =>
+  getCodec('StackRevision').encode(revision).length;
 
 export const fitsRevisionSizeLimit = (revision: StackRevisionInput): boolean =>
   measureRevision(revision) <= limits.stack_revision_bytes_max;

@@ -152,6 +152,8 @@ import type { GetOutageRequestInput as _swarm_v1_GetOutageRequestInput, GetOutag
 import type { GetOutageResponseInput as _swarm_v1_GetOutageResponseInput, GetOutageResponse as _swarm_v1_GetOutageResponse } from './swarm/v1/GetOutageResponse.js';
 import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm_v1_GetRequest } from './swarm/v1/GetRequest.js';
 import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from './swarm/v1/GetRevisionNeedsRequest.js';
+import type { GetStackDefinitionRequestInput as _swarm_v1_GetStackDefinitionRequestInput, GetStackDefinitionRequest as _swarm_v1_GetStackDefinitionRequest } from './swarm/v1/GetStackDefinitionRequest.js';
+import type { GetStackDefinitionResponseInput as _swarm_v1_GetStackDefinitionResponseInput, GetStackDefinitionResponse as _swarm_v1_GetStackDefinitionResponse } from './swarm/v1/GetStackDefinitionResponse.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from './swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from './swarm/v1/GetUnlockKeyResponse.js';
 import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from './swarm/v1/GetUsageRequest.js';
@@ -415,6 +417,8 @@ import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_Si
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from './swarm/v1/StackBackup.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
+import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from './swarm/v1/StackDefinition.js';
+import type { StackFilesInput as _swarm_v1_StackFilesInput, StackFiles as _swarm_v1_StackFiles } from './swarm/v1/StackFiles.js';
 import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperation as _swarm_v1_StackOperation } from './swarm/v1/StackOperation.js';
 import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from './swarm/v1/StackRemoval.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
@@ -663,6 +667,8 @@ export interface ProtoGrpcType {
       GetOutageResponse: MessageTypeDefinition<_swarm_v1_GetOutageResponseInput, _swarm_v1_GetOutageResponse>
       GetRequest: MessageTypeDefinition<_swarm_v1_GetRequestInput, _swarm_v1_GetRequest>
       GetRevisionNeedsRequest: MessageTypeDefinition<_swarm_v1_GetRevisionNeedsRequestInput, _swarm_v1_GetRevisionNeedsRequest>
+      GetStackDefinitionRequest: MessageTypeDefinition<_swarm_v1_GetStackDefinitionRequestInput, _swarm_v1_GetStackDefinitionRequest>
+      GetStackDefinitionResponse: MessageTypeDefinition<_swarm_v1_GetStackDefinitionResponseInput, _swarm_v1_GetStackDefinitionResponse>
       GetUnlockKeyRequest: MessageTypeDefinition<_swarm_v1_GetUnlockKeyRequestInput, _swarm_v1_GetUnlockKeyRequest>
       GetUnlockKeyResponse: MessageTypeDefinition<_swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyResponse>
       GetUsageRequest: MessageTypeDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageRequest>
@@ -928,6 +934,8 @@ export interface ProtoGrpcType {
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StackBackup: MessageTypeDefinition<_swarm_v1_StackBackupInput, _swarm_v1_StackBackup>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
+      StackDefinition: MessageTypeDefinition<_swarm_v1_StackDefinitionInput, _swarm_v1_StackDefinition>
+      StackFiles: MessageTypeDefinition<_swarm_v1_StackFilesInput, _swarm_v1_StackFiles>
       StackOperation: MessageTypeDefinition<_swarm_v1_StackOperationInput, _swarm_v1_StackOperation>
       StackRemoval: MessageTypeDefinition<_swarm_v1_StackRemovalInput, _swarm_v1_StackRemoval>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>

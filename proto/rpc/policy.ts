@@ -80,6 +80,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     SetStackVariables: acts(USERS),
     ListStackRevisions: reads(USERS),
     DeployStack: acts(USERS),
+    GetStackDefinition: reads(USERS),
     RecoverObjects: acts(USERS),
     PurgeStack: acts(USERS),
     CommitFilesets: acts(USERS),

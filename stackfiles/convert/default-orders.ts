@@ -22,6 +22,7 @@ interface StackContents {
   services: readonly ServiceSpec[];
   configs: readonly StackObject[];
   filesets: readonly LocalFileset[];
+  deployedStartFirst: readonly string[];
 }
 
 /** Chooses between `start-first` and `stop-first` for the services whose files set no update order. */
@@ -43,7 +44,7 @@ export async function withDefaultUpdateOrders(
   );
   /** The services whose network namespace another service joins. They get no default order. */
   const networkOwners = new Set(services.map(({ task_template }) => task_template.network_owner));
-  const stack = { services, configs, filesets };
+  const stack = { services, configs, filesets, deployedStartFirst: stackSpecs.deployedStartFirst ?? [] };
   const servicesWithUpdateOrders: ServiceSpecInput[] = [];
   for (const [index, spec] of services.entries()) {
     // The search for callers reads files, so it only runs if its result matters.
@@ -64,6 +65,9 @@ async function isCalledInStack(service: ServiceSpec, stack: StackContents): Prom
     const { configs, project_mounts } = caller.task_template.container_spec;
     const mounted = stack.configs.filter(({ name }) => configs.some(({ config_name }) => config_name === name));
     if (mounted.some(({ data }) => mentionsServiceHost(data.toString(), service))) return true;
+    const hasUnreadFiles =
+      project_mounts.some(({ digest }) => digest !== '') || mounted.some(({ keptVersionId }) => keptVersionId);
+    if (hasUnreadFiles && stack.deployedStartFirst.includes(service.name)) return true;
     for (const fileset of stack.filesets.filter(({ digest }) =>
       project_mounts.some((mount) => mount.digest === digest),
     ))

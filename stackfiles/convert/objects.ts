@@ -94,6 +94,7 @@ function readContent(
     problems.add(code, source.positions.get(path) ?? { file: '', line: 1, column: 1 }, `${path}: ${message}`);
     return Buffer.alloc(0);
   };
+  if (source.isContentOmitted(path, definition[sourceKey] ?? '')) return Buffer.alloc(0);
   let data: Buffer;
   try {
     if (sourceKey === 'file') data = Buffer.from(source.readData(definition.file ?? ''));

@@ -38,7 +38,7 @@ export const getObjectVersion = ({ spec }: Pick<Secret | Config, 'spec'>): numbe
  */
 export function listSecretsToMatch({ secrets }: StackSpecs, stack: string, stored: readonly Secret[]) {
   return secrets
-    .filter(({ external }) => !external)
+    .filter(({ external, keptVersionId }) => !external && keptVersionId === undefined)
     .flatMap((wanted) => listVersions(wanted, stack, stored).map(({ id }) => ({ id, data: wanted.data })));
 }
 
@@ -110,8 +110,12 @@ export class ObjectPlanner<K extends ObjectKind> {
       const versions = listVersions(wanted, this.#stack, this.#stored);
       // If a file returns to earlier content, the version with that content is used again, so nothing is stored twice.
       const matching = versions.find(
-        (object) => hasData(object, wanted) && isSameMessage(object.spec.templating, wanted.templating),
+        (object) =>
+          object.id === wanted.keptVersionId ||
+          (hasData(object, wanted) && isSameMessage(object.spec.templating, wanted.templating)),
       );
+      if (!matching && wanted.data.length === 0)
+        throw swarmError(`${this.#kind === 'secret' ? 'SECRET' : 'CONFIG'}_NOT_FOUND`, { name: wanted.name });
       return [matching ? this.#planReuse(matching, versions[0], wanted) : this.#planCreation(versions, wanted)];
     });
   }

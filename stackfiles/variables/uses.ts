@@ -31,7 +31,16 @@ export interface VariableUses {
   gaps: VariableGap[];
   /** The environment recipes, by service key. Not every service has one. */
   recipes: Map<string, EnvironmentRecipe>;
+  /** The variables that `build.args` names. */
+  buildArgVariables: Set<string>;
+  /** The variables that any other setting names, even in a default that is not taken. */
+  settingVariables: Set<string>;
 }
+
+/** Returns the variables and optional env files that the files name, and that are missing. */
+export const listAbsentSources = ({ gaps }: VariableUses): string[] => [
+  ...new Set(gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source))),
+];
 
 type UsesContext = Pick<ReadContext, 'stored' | 'envFiles'>;
 
@@ -53,12 +62,21 @@ function* walkScalars(node: StackNode, keys: string[]): Generator<[keys: string[
 }
 
 export function collectVariableUses(tree: StackNode | undefined, context: UsesContext): VariableUses {
-  const uses: VariableUses = { gaps: [], recipes: new Map() };
+  const uses: VariableUses = {
+    gaps: [],
+    recipes: new Map(),
+    buildArgVariables: new Set(),
+    settingVariables: new Set(),
+  };
   for (const [keys, { value, template: explicitTemplate, origin }] of tree ? walkScalars(tree, []) : []) {
     /** `services.NAME.environment.KEY` without a value takes the value of the variable KEY. */
     const isInherited = value === null && keys.length === 4 && keys[2] === 'environment';
     const template = explicitTemplate ?? (isInherited ? `\${${keys[3]}}` : undefined);
+    const isBuildArg = keys[0] === 'services' && keys[2] === 'build' && keys[3] === 'args';
+    if (isBuildArg && template === undefined) uses.buildArgVariables.add(keys[4] ?? String(value));
     if (template === undefined) continue;
+    for (const name of listTemplateVariables(template))
+      (isBuildArg ? uses.buildArgVariables : uses.settingVariables).add(name);
     const absent = new Set<string>();
     const result = interpolate(template, (name) => getVariable(origin.env, name) ?? void absent.add(name));
     for (const source of absent)

@@ -163,7 +163,11 @@ export async function loadToDeploy(
   operand: string | undefined,
   options: ReadOptions & Pick<LoadInput, 'settings'> & { build?: boolean; isRemote: boolean },
 ): Promise<
-  Pick<LoadedStack, 'project' | 'builds' | 'localValues'> & { stack: string; workingDir: string; found: StackFilePaths }
+  Pick<LoadedStack, 'project' | 'builds' | 'localValues' | 'captureFiles'> & {
+    stack: string;
+    workingDir: string;
+    found: StackFilePaths;
+  }
 > {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {

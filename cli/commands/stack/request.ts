@@ -41,7 +41,7 @@ export async function buildDeployRequest(
     variableChanges = await resolveSetEnvVisibility(app, name, input, variableChanges);
     return previewVariableChanges(context, name, variableChanges);
   };
-  const { stack, project, builds, localValues, workingDir, sources, warnings } = await loadWithTarget(
+  const { stack, project, builds, localValues, workingDir, sources, warnings, captureFiles } = await loadWithTarget(
     app,
     options,
     (io) =>
@@ -76,6 +76,7 @@ export async function buildDeployRequest(
     settings: variableChanges,
     localValues,
     sources,
+    stackFiles: captureFiles(),
     warnings,
     prune: options.prune === true,
     // A rollback cannot undo the conversion of host folders to volumes (--convert-folders), so a conversion must not

@@ -17,6 +17,7 @@ import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js
 import type { LoadedStack } from '../../../stackfiles/load.js';
 import { getVariable } from '../../../stackfiles/origin.js';
 import type { Project } from '../../../stackfiles/project.js';
+import { listAbsentSources } from '../../../stackfiles/variables/uses.js';
 import type { App, Io } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { DEFAULT_HOST } from '../../connect.js';
@@ -137,8 +138,10 @@ async function listDeploySources(
   );
   return {
     files: files.map(toDisplayName),
+    definition_id: '',
+    is_from_web_ui: false,
     repository: checkout === undefined ? null : await identifyGitRepository(io, checkout),
-    absent: [...new Set(source.uses.gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source)))],
+    absent: listAbsentSources(source.uses),
     variables: [
       ...(storedVariables.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),
       ...new Set(envFiles.map(toDisplayName)),

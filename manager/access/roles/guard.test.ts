@@ -25,7 +25,7 @@ const FOR_DEPLOY =
   `createService updateService removeService promote setStopped deployStack recoverObjects preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes
-  commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables`.split(/\s+/);
+  commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables getStackDefinition`.split(/\s+/);
 
 const METHODS = Object.keys(getServiceMethods('Control'))
   .filter((name) => !name.startsWith('Stream'))

@@ -98,6 +98,7 @@ export const RESPONSE_REDACTORS: {
     return { revisions: revisions.map((item) => redactStackRevision(item, authorizer, hide)), recoverable };
   },
   deployStack: unchanged,
+  getStackDefinition: unchanged,
   recoverObjects: unchanged,
   commitFilesets: unchanged,
   uploadFileset: unchanged,

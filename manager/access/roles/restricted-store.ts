@@ -61,6 +61,7 @@ function checkChange(authorizer: StackAuthorizer, view: StoreView, change: Store
   const { action, kind, object } = change;
   if (kind === 'service_revision') return; // only written together with its service
   if (kind === 'variable_set') return checkStackWritable(authorizer, object.id);
+  if (kind === 'stack_definition') return checkStackWritable(authorizer, object.stack);
   if (kind === 'secret' && isVariableSecret(object))
     return checkStackWritable(authorizer, parseValueName(object).stack);
   if (kind === 'stack_revision') return checkRevision(authorizer, view, object, action);
@@ -162,6 +163,7 @@ export const REQUEST_CHECKS: {
     for (const { spec } of services)
       authorizer.checkService(withServiceContext(spec?.name ?? '', () => toStoredSpec(view, spec)));
   },
+  getStackDefinition: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
   setStackVariables: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
   recoverObjects: ({ stack }, authorizer) => authorizer.checkStack(stack),
   commitFilesets: ({ stack }, authorizer) => authorizer.checkStack(stack),

@@ -24,6 +24,7 @@ import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreChange } from '../../store/types.js';
+import { findRestoredSources } from '../deploys/definitions.js';
 import { acceptDeploy } from '../deploys/request.js';
 import { collectConfinements, writeRevision } from '../deploys/revision.js';
 import { listStackServices } from '../deploys/stack.js';
@@ -251,6 +252,7 @@ function createRestoreDeploy(
       rollback_within: 0,
       lost_folders: [],
       sources: null,
+      files: null,
       convert_folders: [],
       set_variables: [],
       // Allow data that is older than what the services last used: the user has agreed to that by requesting the
@@ -278,7 +280,8 @@ function createRestoreDeploy(
   // Removals come first and stopped services last, since a new service is created stopped if all other services in its
   // stack are stopped.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
-  const revision = { ...requested, steps, confinements: collectConfinements(services) };
+  const sources = findRestoredSources(storeAndTime.view, stack, set);
+  const revision = { ...requested, steps, sources, confinements: collectConfinements(services) };
   return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));
 }
 

@@ -16,6 +16,7 @@ import type { StoreChange } from '../../store/types.js';
 import { isAwaitingFolderCopy, resumeFolderUsers } from './conversion.js';
 import { judgeFirstResponses, listServicesToQuery, withErrorBaseline, type ReleaseEvidence } from './faults.js';
 import { withRevertedFolders } from './folders.js';
+import { planUnusedDefinitionRemovals } from './definitions.js';
 import { findSurplusRevisions } from './retention.js';
 import { findMonitoredRevisionToAwait, recordLateFailure } from './late-failure.js';
 import type { DeployObservation } from './observer.js';
@@ -64,6 +65,8 @@ export function decideDeploy(
   const { surplus: revisionsToPrune, recheckAt } = findSurplusRevisions(context, history);
   if (revisionsToPrune.length > 0)
     return { changes: revisionsToPrune.map((revision) => writeRevision('remove', revision)) };
+  const definitionRemovals = planUnusedDefinitionRemovals(context.view, stack);
+  if (definitionRemovals.length > 0) return { changes: definitionRemovals, recheckAt: context.now };
   if (!last) return { changes: [] };
   /**
    * While a deploy changes HTTP routes, the former routes are served until the new tasks run. This switches to the new

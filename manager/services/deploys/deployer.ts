@@ -153,8 +153,9 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
 
   protected enqueueAll(): void {
     this.#observers.clear();
-    const { stackRevisions, removedObjects } = this.options.store.view;
-    for (const { stack } of [...stackRevisions.values(), ...removedObjects.values()]) this.enqueue(stack);
+    const { stackRevisions, removedObjects, stackDefinitions } = this.options.store.view;
+    for (const table of [stackRevisions, removedObjects, stackDefinitions])
+      for (const { stack } of table.values()) this.enqueue(stack);
   }
 
   /**

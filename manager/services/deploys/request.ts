@@ -13,7 +13,7 @@ import { checkRenamesPruned } from '../../../model/directories/renames.js';
 import { FAULTS_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
-import { findDeploySources, toStorableSources } from '../../../model/revision/sources.js';
+import { findDeploySources } from '../../../model/revision/sources.js';
 import {
   isSameStack,
   isRevisionInProgress,
@@ -37,6 +37,7 @@ import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { withCreatedSecrets } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { checkConversion } from './conversion.js';
+import { planDefinitionUpdate, planSources, withDefinition } from './definitions.js';
 import { listChangedFolders, withFolders } from './folders.js';
 import { captureFoundState } from './found-revision.js';
 import { listOrphanedRevisions } from './retention.js';
@@ -49,8 +50,9 @@ import { isChangingStep } from './steps.js';
 import { findRestoredValues, recordDeployedValues, withUpdatedReferences, type VariableUpdate } from './variables.js';
 
 export interface AcceptedDeploy {
-  /** Empty if the request needs no revision. */
   changes: StoreChange[];
+  /** False if the request needs no revision. */
+  isStored: boolean;
   /** The revision that the request describes, even if it is not stored. */
   requested: StackRevision;
 }
@@ -99,10 +101,16 @@ export function acceptDeploy(
   const untrackedState = captureFoundState(snapshot, listRevisionsSinceRemoval(history), liveServices);
   const nextNumber = (stored.at(-1)?.number ?? 0) + 1;
   const untrackedRevisions = untrackedState
-    ? [withFolders(snapshot, createStackRevision(stack, nextNumber, untrackedState))]
+    ? [
+        withFolders(
+          snapshot,
+          createStackRevision(stack, nextNumber, { ...untrackedState, sources: findDeploySources(history) }),
+        ),
+      ]
     : [];
   const content = buildRevisionContent(work, liveServices, restores === 0 ? 'deployed' : 'rolled_back');
   const rollbackTarget = history.find(({ number }) => number === restores);
+  const sourcesToStore = planSources(view, request, findDeploySources(history, rollbackTarget));
   /**
    * The restrictions ("confinements") of each changed service. They apply if a user with the limited role `deploy`
    * makes this request, or had deployed the version that a rollback restores.
@@ -126,7 +134,7 @@ export function acceptDeploy(
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
     name: getClusterLevel(view) < FAULTS_LEVEL ? '' : getReleaseName(request, history),
-    sources: toStorableSources(request.sources ?? findDeploySources(history, rollbackTarget), getClusterLevel(view)),
+    sources: sourcesToStore.sources,
     deployed_values: rollbackTarget
       ? findRestoredValues(history, rollbackTarget)
       : recordDeployedValues(view, request, content.services, variableUpdate),
@@ -148,8 +156,10 @@ export function acceptDeploy(
    */
   const baseRevision = withFolders(snapshot, drafted, { target: rollbackTarget, lost: request.lost_folders });
   const last = history.at(-1);
-  if (variableChanges.length === 0 && !isNeeded(snapshot, baseRevision, last))
-    return { changes: [], requested: baseRevision };
+  if (variableChanges.length === 0 && !isNeeded(snapshot, baseRevision, last)) {
+    const changes = planDefinitionUpdate(history, untrackedRevisions[0], sourcesToStore);
+    return { changes, isStored: false, requested: baseRevision };
+  }
   checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
   if (!baseRevision.accept_older_data)
@@ -178,15 +188,13 @@ export function acceptDeploy(
       ? [writeRevision('update', endRevision(snapshot, last, { state: 'superseded', message }))]
       : [];
   const created = [...untrackedRevisions, requested].map((revision) => writeRevision('create', revision));
-  return {
-    changes: [
-      ...orphaned.map((revision) => writeRevision('remove', revision)),
-      ...superseded,
-      ...variableChanges,
-      ...created,
-    ],
-    requested,
-  };
+  const changes = [
+    ...orphaned.map((revision) => writeRevision('remove', revision)),
+    ...superseded,
+    ...variableChanges,
+    ...created,
+  ];
+  return { changes: withDefinition(changes, sourcesToStore.newDefinition), isStored: true, requested };
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {

@@ -6,6 +6,7 @@
 import { parseTime } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { listRequiredServices } from '../../../model/disruption/dependents.js';
+import { findDeploySources } from '../../../model/revision/sources.js';
 import { findRollbackTarget, hasVersion, listChangedServices } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { getServiceMode } from '../../../model/service/mode.js';
@@ -96,6 +97,8 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
     cause: 'rolled_back',
     restores: target?.number ?? 0,
     name: target?.name ?? '',
+    // A copy, since the target may leave the history first.
+    sources: target ? findDeploySources(history, target) : null,
     deployed_values: findRestoredValues(history, target),
   });
   try {

@@ -49,13 +49,13 @@ export class StackApi {
       if (findOwnRevision()) return [];
       ensureStackAllows(view.stackBackups.get(request.stack), 'deploy');
       const variableUpdate = planVariableUpdate(view, request, { random: this.#random, author });
-      const { changes, requested } = acceptDeploy(
+      const { changes, isStored, requested } = acceptDeploy(
         { view, now: this.#clock.now() },
         request,
         { author, holder: user },
         variableUpdate,
       );
-      unstoredRevision = changes.length === 0 ? requested : undefined;
+      unstoredRevision = isStored ? undefined : requested;
       return changes;
     });
     const revision = findOwnRevision() ?? getHistory().find(isRevisionInProgress);

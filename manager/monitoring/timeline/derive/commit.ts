@@ -104,6 +104,7 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
       return deriveVariableEntries(event, context.view);
     case 'service_revision':
     case 'removed_object':
+    case 'stack_definition':
     case 'notice':
       return [];
   }

@@ -22,6 +22,7 @@ import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZo
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
+import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -68,7 +69,8 @@ export interface ChangeInput {
   'stack_backup'?: (_swarm_v1_StackBackupInput | null);
   'variable_set'?: (_swarm_v1_VariableSetInput | null);
   'removed_object'?: (_swarm_v1_RemovedObjectInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object";
+  'stack_definition'?: (_swarm_v1_StackDefinitionInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object"|"stack_definition";
 }
 
 export interface Change {
@@ -97,4 +99,5 @@ export interface Change {
   'stack_backup'?: (_swarm_v1_StackBackup | null);
   'variable_set'?: (_swarm_v1_VariableSet | null);
   'removed_object'?: (_swarm_v1_RemovedObject | null);
+  'stack_definition'?: (_swarm_v1_StackDefinition | null);
 }

@@ -53,6 +53,8 @@ import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealt
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from '../../swarm/v1/GetNetworkResponse.js';
 import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm_v1_GetRequest } from '../../swarm/v1/GetRequest.js';
 import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from '../../swarm/v1/GetRevisionNeedsRequest.js';
+import type { GetStackDefinitionRequestInput as _swarm_v1_GetStackDefinitionRequestInput, GetStackDefinitionRequest as _swarm_v1_GetStackDefinitionRequest } from '../../swarm/v1/GetStackDefinitionRequest.js';
+import type { GetStackDefinitionResponseInput as _swarm_v1_GetStackDefinitionResponseInput, GetStackDefinitionResponse as _swarm_v1_GetStackDefinitionResponse } from '../../swarm/v1/GetStackDefinitionResponse.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from '../../swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
 import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from '../../swarm/v1/GetUsageRequest.js';
@@ -532,6 +534,15 @@ export interface ControlClient extends grpc.Client {
   getService(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   getService(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   getService(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
+  
+  GetStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  GetStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  GetStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  GetStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  getStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  getStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  getStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
+  getStackDefinition(argument: _swarm_v1_GetStackDefinitionRequestInput, callback: grpc.requestCallback<_swarm_v1_GetStackDefinitionResponse>): grpc.ClientUnaryCall;
   
   GetTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
   GetTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
@@ -1355,6 +1366,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetService: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ServiceInput>;
   
+  GetStackDefinition: grpc.handleUnaryCall<_swarm_v1_GetStackDefinitionRequest, _swarm_v1_GetStackDefinitionResponseInput>;
+  
   GetTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_TaskInput>;
   
   GetUnlockKey: grpc.handleUnaryCall<_swarm_v1_GetUnlockKeyRequest, _swarm_v1_GetUnlockKeyResponseInput>;
@@ -1570,6 +1583,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetRevisionNeeds: MethodDefinition<_swarm_v1_GetRevisionNeedsRequestInput, _swarm_v1_RevisionNeedsInput, _swarm_v1_GetRevisionNeedsRequest, _swarm_v1_RevisionNeeds>
   GetSecret: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_SecretInput, _swarm_v1_GetRequest, _swarm_v1_Secret>
   GetService: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ServiceInput, _swarm_v1_GetRequest, _swarm_v1_Service>
+  GetStackDefinition: MethodDefinition<_swarm_v1_GetStackDefinitionRequestInput, _swarm_v1_GetStackDefinitionResponseInput, _swarm_v1_GetStackDefinitionRequest, _swarm_v1_GetStackDefinitionResponse>
   GetTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TaskInput, _swarm_v1_GetRequest, _swarm_v1_Task>
   GetUnlockKey: MethodDefinition<_swarm_v1_GetUnlockKeyRequestInput, _swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyRequest, _swarm_v1_GetUnlockKeyResponse>
   GetUsage: MethodDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageRequest, _swarm_v1_GetUsageResponse>

@@ -7,6 +7,8 @@ export interface DeploySourcesInput {
   'variables'?: (string)[];
   'absent'?: (string)[];
   'repository'?: (_swarm_v1_GitRepositoryInput | null);
+  'definition_id'?: (string);
+  'is_from_web_ui'?: (boolean);
 }
 
 export interface DeploySources {
@@ -14,4 +16,6 @@ export interface DeploySources {
   'variables': (string)[];
   'absent': (string)[];
   'repository': (_swarm_v1_GitRepository | null);
+  'definition_id': (string);
+  'is_from_web_ui': (boolean);
 }

@@ -3,6 +3,7 @@
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from '../../swarm/v1/DeployedService.js';
 import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from '../../swarm/v1/ConvertedFolder.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
+import type { StackFilesInput as _swarm_v1_StackFilesInput, StackFiles as _swarm_v1_StackFiles } from '../../swarm/v1/StackFiles.js';
 import type { VariableSettingInput as _swarm_v1_VariableSettingInput, VariableSetting as _swarm_v1_VariableSetting } from '../../swarm/v1/VariableSetting.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -20,6 +21,7 @@ export interface DeployStackRequestInput {
   'lost_folders'?: (string)[];
   'convert_folders'?: (_swarm_v1_ConvertedFolderInput)[];
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
+  'files'?: (_swarm_v1_StackFilesInput | null);
   'accept_older_data'?: (boolean);
   'set_variables'?: (_swarm_v1_VariableSettingInput)[];
   '_accept_older_data'?: "accept_older_data";
@@ -39,6 +41,7 @@ export interface DeployStackRequest {
   'lost_folders': (string)[];
   'convert_folders': (_swarm_v1_ConvertedFolder)[];
   'sources': (_swarm_v1_DeploySources | null);
+  'files': (_swarm_v1_StackFiles | null);
   'accept_older_data'?: (boolean);
   'set_variables': (_swarm_v1_VariableSetting)[];
 }

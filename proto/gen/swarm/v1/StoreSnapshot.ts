@@ -22,6 +22,7 @@ import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZo
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
+import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -48,6 +49,7 @@ export interface StoreSnapshotInput {
   'stack_backups'?: (_swarm_v1_StackBackupInput)[];
   'variable_sets'?: (_swarm_v1_VariableSetInput)[];
   'removed_objects'?: (_swarm_v1_RemovedObjectInput)[];
+  'stack_definitions'?: (_swarm_v1_StackDefinitionInput)[];
 }
 
 export interface StoreSnapshot {
@@ -74,4 +76,5 @@ export interface StoreSnapshot {
   'stack_backups': (_swarm_v1_StackBackup)[];
   'variable_sets': (_swarm_v1_VariableSet)[];
   'removed_objects': (_swarm_v1_RemovedObject)[];
+  'stack_definitions': (_swarm_v1_StackDefinition)[];
 }

@@ -1,0 +1,124 @@
+/**
+ * Stores the files of deploys, as objects of the kind `StackDefinition`. A revision's `sources` name its definition, so
+ * a rollback or a change of variables inherits the files together with the other sources. Pure.
+ */
+import { limits } from '../../../lib/limits.js';
+import { DEFINITIONS_LEVEL } from '../../../model/features/table.js';
+import { findDeploySources, toStorableSources } from '../../../model/revision/sources.js';
+import { listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
+import { measureRevision } from '../../../model/revision/stack-size.js';
+import { fitsStackFilesLimit, measureStackFiles } from '../../../model/stack/definition.js';
+import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
+import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { StackDefinitionInput } from '../../../proto/gen/swarm/v1/StackDefinition.js';
+import { getCodec } from '../../../proto/messages.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { BackupSet, StackDefinition, StackRevision } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { readStackVariables } from '../../rules/objects/variables.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { writeRevision } from './revision.js';
+import { listStackServices } from './stack.js';
+
+type History = readonly StackRevision[];
+
+/** A removed stack has none: its files would deploy without the secrets and project files that they rely on. */
+function findCurrentDefinition(view: StoreView, stack: string): StackDefinition | undefined {
+  if (listStackServices(view, stack).length === 0) return undefined;
+  const history = listRevisionsSinceRemoval(view.stackRevisions.byStack(stack));
+  return view.stackDefinitions.get(findDeploySources(history)?.definition_id ?? '');
+}
+
+/** Leaves out the values and env files that stored variables have replaced since, as those may be sealed. */
+export function readDefinition(view: StoreView, stack: string): StackDefinition | null {
+  const definition = findCurrentDefinition(view, stack);
+  if (!definition) return null;
+  const { values: stored, importedFiles: imported } = readStackVariables(view, stack);
+  const { files, variables } = definition.files;
+  const localVariables = Object.entries(variables).filter(([name]) => !stored.has(name));
+  return {
+    ...definition,
+    files: {
+      ...definition.files,
+      files: files.filter(({ path }) => !imported.includes(path)),
+      variables: Object.fromEntries(localVariables),
+    },
+  };
+}
+
+export interface SourcesToStore {
+  sources: DeploySources | null;
+  /** Set if `sources` name a definition that is not stored yet. */
+  newDefinition?: StackDefinition;
+}
+
+/** Never takes `definition_id` from the request, which could name the files of another stack. */
+export function planSources(
+  view: StoreView,
+  { stack, id, sources: requested, files }: DeployStackRequest,
+  inherited: DeploySources | null,
+): SourcesToStore {
+  const level = getClusterLevel(view);
+  const sources = toStorableSources(requested ? { ...requested, definition_id: '' } : inherited, level);
+  if (!requested || !sources || !files || level < DEFINITIONS_LEVEL || !fitsStackFilesLimit(files)) return { sources };
+  const current = findCurrentDefinition(view, stack);
+  if (current && isSameMessage(current.files, files)) return { sources: { ...sources, definition_id: current.id } };
+  const newDefinition = getCodec<StackDefinitionInput, StackDefinition>('StackDefinition').canonical({
+    id: `${stack}.${id}`,
+    version: {},
+    stack,
+    files,
+  });
+  return { sources: { ...sources, definition_id: newDefinition.id }, newDefinition };
+}
+
+/**
+ * Adds the definition to the transaction of its deploy. The files are left out if the revisions leave no room for them,
+ * since a deploy must not fail for their sake.
+ */
+export function withDefinition(changes: StoreChange[], definition: StackDefinition | undefined): StoreChange[] {
+  if (!definition) return changes;
+  const written = changes.flatMap(({ kind, action, object }) =>
+    kind === 'stack_revision' && action !== 'remove' ? object : [],
+  );
+  const bytes = written.reduce((sum, revision) => sum + measureRevision(revision), measureStackFiles(definition.files));
+  if (bytes > 3 * limits.stack_revision_bytes_max) return changes;
+  return [{ action: 'create', kind: 'stack_definition', object: definition }, ...changes];
+}
+
+/**
+ * For a deploy that needs no revision. Its files describe the running version too, so they replace those of the last
+ * revision. A stack without a history gets `foundRevision`, the record of its state, to hold them.
+ */
+export function planDefinitionUpdate(
+  history: History,
+  foundRevision: StackRevision | undefined,
+  { sources, newDefinition }: SourcesToStore,
+): StoreChange[] {
+  const last = listRevisionsSinceRemoval(history).at(-1);
+  // A record of services that do not run well would count as a failed deploy.
+  const revision = last ?? (foundRevision?.state === 'succeeded' ? foundRevision : undefined);
+  if (!revision || !sources || !newDefinition) return [];
+  const previous = last && findDeploySources(history);
+  const updated = previous && !previous.is_from_web_ui ? { ...previous, definition_id: newDefinition.id } : sources;
+  return withDefinition([writeRevision(last ? 'update' : 'create', { ...revision, sources: updated })], newDefinition);
+}
+
+/** A backup set contains no files, but the history may still have the revision that was backed up. */
+export function findRestoredSources(view: StoreView, stack: string, set: BackupSet): DeploySources | null {
+  const history = view.stackRevisions.byStack(stack);
+  const isOwnSet = set.stack === stack && set.cluster_id === view.cluster()?.id;
+  // A purge starts the numbers again, so the time is compared too.
+  const backedUp = history.find(({ number, created_at }) => number === set.revision && created_at <= set.time);
+  if (isOwnSet && backedUp) return findDeploySources(history, backedUp);
+  const last = findDeploySources(history);
+  return last && { ...last, definition_id: '', is_from_web_ui: false };
+}
+
+export function planUnusedDefinitionRemovals(view: StoreView, stack: string): StoreChange[] {
+  const usedIds = new Set(view.stackRevisions.byStack(stack).map(({ sources }) => sources?.definition_id));
+  return view.stackDefinitions
+    .byStack(stack)
+    .filter(({ id }) => !usedIds.has(id))
+    .map((object) => ({ action: 'remove', kind: 'stack_definition', object }));
+}

@@ -1,0 +1,153 @@
+/**
+ * Collects what a deploy has read from its machine, so that the managers can store it and the web UI can read it again
+ * with the same result. Takes no more than that needs: no content of a secret, no value that only a build uses, and no
+ * unused variable of the shell or of `.env`. Pure.
+ */
+import { basename, dirname, isAbsolute, join, relative } from 'node:path';
+import { fitsStackFilesLimit } from '../model/stack/definition.js';
+import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
+import { listPlaceholderNames } from '../model/variables/placeholders.js';
+import type { StackFiles } from '../proto/gen/swarm/v1/StackFiles.js';
+import { getVariable, type Environment } from './origin.js';
+import type { StackFile } from './problems.js';
+import type { Project } from './project.js';
+
+/** The fields of `LoadInput` that this file needs. */
+interface CaptureInput {
+  files: readonly StackFile[];
+  env: Environment;
+  envFiles?: readonly string[];
+  profiles?: readonly string[];
+  toBuild?: boolean;
+  isRemote?: boolean;
+  isUploaded?: boolean;
+}
+
+interface LoadResult {
+  project: Project;
+  /** The text files that the Compose files refer to, by absolute path. */
+  referencedFiles: ReadonlyMap<string, string>;
+  /** The variables that the files could use, from all sources. */
+  env: Environment;
+}
+
+/** Replaces the value of a build argument, which may be a token. The files may require that the variable is set. */
+const OMITTED_VALUE = 'not-stored';
+
+/** Returns undefined if the files are too large to be stored, even without those of configs. */
+export function captureStackFiles(input: CaptureInput, loaded: LoadResult): StackFiles | undefined {
+  const { project } = loaded;
+  const { folder } = project.source;
+  const compose = locateComposeFiles(input.files, folder);
+  const texts = new Map([...compose, ...selectReferencedFiles(input, loaded)]);
+  const variables = selectVariables(input, loaded, texts);
+  const build = (configs: ReadonlyMap<string, Uint8Array>): StackFiles => {
+    const contents = new Map<string, string | Uint8Array>([...texts, ...configs]);
+    return {
+      folder,
+      files: [...contents].map(([path, data]) => ({ path: toPortablePath(folder, path), data: Buffer.from(data) })),
+      compose_files: [...compose.keys()].map((path) => toPortablePath(folder, path)),
+      variables,
+      omitted_contents: listOmittedContents(project, contents, variables),
+      profiles: [...(input.profiles ?? [])],
+      ignores_env_file: input.envFiles !== undefined,
+      builds_images: input.toBuild === true,
+      is_remote: input.isRemote === true,
+      is_uploaded: input.isUploaded === true,
+    };
+  };
+  return [readConfigFiles(project), new Map()].map(build).find(fitsStackFilesLimit);
+}
+
+/** Returns a path relative to `folder`, unless the two have only the root in common, as with /etc/shop.env. */
+export const toPortablePath = (folder: string, path: string): string =>
+  folder === '/' || path.split('/')[1] === folder.split('/')[1] ? relative(folder, path) : path;
+
+/** Returns the texts by absolute path. The names start from a working directory, and the first file is in `folder`. */
+function locateComposeFiles(files: readonly StackFile[], folder: string): Map<string, string> {
+  const firstFolder = dirname(files[0]?.name ?? '');
+  const locate = (name: string): string => {
+    if (name === '-') return join(folder, 'stdin.yml');
+    if (isAbsolute(name)) return name;
+    return join(folder, isAbsolute(firstFolder) ? basename(name) : relative(firstFolder, name));
+  };
+  return new Map(files.map(({ name, text }) => [locate(name), text]));
+}
+
+const listServiceEnvFiles = ({ services }: Project): string[] =>
+  Object.values(services)
+    .flatMap(({ env_file = [] }) => env_file)
+    .flatMap((file) => (typeof file === 'string' ? file : (file.path ?? [])));
+
+/** An include reads the project's `.env` again. That is stored empty, since `variables` has what is used of it. */
+function selectReferencedFiles(
+  { envFiles }: CaptureInput,
+  { project, referencedFiles }: LoadResult,
+): Map<string, string> {
+  const envFile = join(project.source.folder, DEFAULT_ENV_FILE);
+  const isNeeded = envFiles !== undefined || listServiceEnvFiles(project).includes(envFile);
+  return new Map([...referencedFiles].map(([path, text]) => [path, path !== envFile || isNeeded ? text : '']));
+}
+
+function readConfigFiles({ configs, source }: Project): Map<string, Uint8Array> {
+  return new Map(
+    Object.entries(configs).flatMap(([key, { file, external }]) =>
+      file === undefined || external || source.isContentOmitted(`configs.${key}.file`, file)
+        ? []
+        : [[file, source.readData(file)]],
+    ),
+  );
+}
+
+function selectVariables(
+  { env: shell, envFiles, profiles = [] }: CaptureInput,
+  { project, env }: LoadResult,
+  texts: ReadonlyMap<string, string>,
+): Record<string, string> {
+  const { folder, stored, usedVariables, uses } = project.source;
+  const envFileTexts = [...texts].flatMap(([path, text]) =>
+    path.endsWith(DEFAULT_ENV_FILE) || listServiceEnvFiles(project).includes(path) ? text : [],
+  );
+  const inSettings = new Set([...uses.settingVariables, ...envFileTexts.flatMap(listEnvFileReferences)]);
+  const inSecrets = new Set(Object.values(project.secrets).map(({ environment }) => environment));
+  const names = new Set([
+    ...usedVariables,
+    ...inSettings,
+    ...(profiles.length === 0 ? ['COMPOSE_PROFILES'] : []),
+    ...([...texts.values()].some((text) => text.includes('~')) ? ['HOME'] : []),
+  ]);
+  // A second copy of a value would override an edit of the stored file.
+  const isEnvFileStored = envFiles === undefined && Boolean(texts.get(join(folder, DEFAULT_ENV_FILE)));
+  const entries = [...names].sort().flatMap((name) => {
+    const value = getVariable(env, name);
+    if (value === undefined || stored.get(name) || name === 'COMPOSE_PROJECT_NAME') return [];
+    if (isEnvFileStored && getVariable(shell, name) === undefined) return [];
+    // The placeholders in a value decide which stored variables a task gets, so such a value cannot be left out.
+    if (inSettings.has(name) || listPlaceholderNames(value).length > 0) return [[name, value] as const];
+    if (inSecrets.has(name)) return [];
+    return [[name, uses.buildArgVariables.has(name) ? OMITTED_VALUE : value] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns the variables that an env file expands, and those that it passes on by a line without a value. */
+const listEnvFileReferences = (text: string): string[] =>
+  Array.from(
+    text.replace(/^\s*#.*$/gm, '').matchAll(/(?<!\$)\$\{?(\w+)|^[ \t]*(?:export )?([\w.-]+)[ \t\r]*$/gm),
+    ([, expanded, passedOn = '']) => expanded ?? passedOn,
+  );
+
+function listOmittedContents(
+  project: Project,
+  contents: ReadonlyMap<string, unknown>,
+  variables: Environment,
+): Record<string, string> {
+  const entries = (['secrets', 'configs'] as const).flatMap((section) =>
+    Object.entries(project[section]).flatMap(([key, { file, environment }]): [string, string][] => {
+      if (file !== undefined) return contents.has(file) ? [] : [[`${section}.${key}.file`, file]];
+      if (environment === undefined || project.source.stored.get(environment)) return [];
+      return Object.hasOwn(variables, environment) ? [] : [[`${section}.${key}.environment`, environment]];
+    }),
+  );
+  return Object.fromEntries(entries);
+}
