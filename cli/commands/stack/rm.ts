@@ -4,48 +4,24 @@
  * and --volumes also the volumes and the variables that the cluster stores for the stack.
  */
 import { Option } from 'commander';
-import { sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { Service } from '../../../proto/types.js';
-import { waitForDependents } from '../../../client/dependents.js';
 import { fetchStackHistory } from '../../../client/history.js';
+import { listStackObjects, removeStackObjects, type StackObjects } from '../../../client/stack/remove.js';
 import { waitForTasksToStop } from '../../../client/wait.js';
-import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { STACK_LABEL } from '../../../model/labels.js';
 import { joinLines } from '../../render/escape.js';
 import { confirm, isInteractive } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
-import { runForEach, buildListRequest, type AddCommand } from '../shared.js';
-import { getMaxStopGracePeriod } from '../../../model/service/defaults.js';
+import { runForEach, type AddCommand } from '../shared.js';
 import { validateStackName } from '../../../model/stack/name.js';
-import { fetchStackServices, suggestSimilarStack } from './load.js';
+import { suggestSimilarStack } from './load.js';
 import { findStackVolumes, removeVolumeCopies } from './rm-volumes.js';
-
-interface RemovableObject {
-  kind: 'service' | 'secret' | 'config' | 'network';
-  id: string;
-  name: string;
-}
-interface StackObjects {
-  services: Service[];
-  resources: RemovableObject[];
-}
-const REMOVE_METHODS = {
-  service: 'removeService',
-  secret: 'removeSecret',
-  config: 'removeConfig',
-  network: 'removeNetwork',
-} as const;
-
-/** Delay between attempts to remove a network, which is in use until its tasks have stopped. */
-const RETRY_DELAY_MS = 500;
 
 interface Options {
   detach?: boolean;
@@ -95,7 +71,7 @@ Examples:
 };
 
 async function removeStack(app: App, stack: string, removedServices: Service[]): Promise<ExitCode> {
-  const objects = await listStackObjects(app, stack);
+  const objects = await listStackObjects(createClusterContext(app), stack);
   if (objects.services.length + objects.resources.length === 0) return reportNothingFound(app, stack);
   const code = await removeObjects(app, stack, objects, removedServices);
   if (code !== exitCodes.done) return code;
@@ -123,7 +99,7 @@ async function purgeStack(
   const { cluster, io } = app;
   await cluster.purgeStack({ stack, dry_run: true }, { isIdempotent: true });
   const [objects, { revisions }] = await Promise.all([
-    listStackObjects(app, stack),
+    listStackObjects(createClusterContext(app), stack),
     fetchStackHistory(createClusterContext(app), stack),
   ]);
   const specs = [...revisions.flatMap(({ services }) => services), ...objects.services.map(({ spec }) => spec)];
@@ -164,75 +140,17 @@ const waitUntilTasksEnd = async (app: App, services: readonly Service[]): Promis
   services.length === 0 ||
   !(await waitForTasksToStop(createClusterContext(app), { serviceIds: services.map(({ id }) => id) })).interrupted;
 
-/** Appends each service that it removes to `removedServices`, the services that the command has removed so far. */
 async function removeObjects(
   app: App,
   stack: string,
-  { services, resources }: StackObjects,
+  objects: StackObjects,
   removedServices: Service[],
 ): Promise<ExitCode> {
-  let code: ExitCode = exitCodes.done;
-  for (const service of services) {
-    if ((await waitForDependents(createClusterContext(app), removedServices, service)).interrupted) {
-      app.io.err(`Stack ${stack} is not completely removed: run the command again.\n`);
-      return exitCodes.interrupted;
-    }
-    const { id, spec } = service;
-    if (await removeObject(app, { kind: 'service', id, name: spec.name }, 0)) removedServices.push(service);
-    else code = exitCodes.failed;
-  }
-  if (code !== exitCodes.done) return code; // a remaining service still needs the resources
-  const maxGracePeriod = getMaxStopGracePeriod(services.map(({ spec }) => spec.task_template));
-  for (const resource of resources) if (!(await removeObject(app, resource, maxGracePeriod))) code = exitCodes.failed;
-  return code;
-}
-
-/**
- * Returns all objects of a stack in removal order: services first, each after the services that depend on it, and then
- * the resources that services use.
- */
-async function listStackObjects(app: App, stack: string): Promise<StackObjects> {
-  const request = buildListRequest({}, { label: [`${STACK_LABEL}=${stack}`] });
-  const [services, { secrets }, { configs }, { networks }] = await Promise.all([
-    fetchStackServices(app, stack),
-    app.cluster.listSecrets(request),
-    app.cluster.listConfigs(request),
-    app.cluster.listNetworks(request),
-  ]);
-  const toRemovable =
-    (kind: RemovableObject['kind']) =>
-    ({ id, spec: { name } }: { id: string; spec: { name: string } }): RemovableObject => ({ kind, id, name });
-  return {
-    services: sortDependentsFirst(services),
-    resources: [
-      ...secrets.map(toRemovable('secret')),
-      ...configs.map(toRemovable('config')),
-      ...networks.map(toRemovable('network')),
-    ],
-  };
-}
-
-/**
- * Removes one object. If that fails, for example because another stack uses it, reports the error and returns false.
- */
-async function removeObject(
-  { cluster, io }: App,
-  { kind, id, name }: RemovableObject,
-  graceMs: Millis,
-): Promise<boolean> {
-  io.out(`Removing ${kind} ${name}\n`);
-  let attemptsLeft = kind === 'network' ? Math.ceil((limits.stop_wait_ms + graceMs) / RETRY_DELAY_MS) : 1;
-  for (;;) {
-    try {
-      await cluster[REMOVE_METHODS[kind]]({ ref: id });
-      return true;
-    } catch (error) {
-      if (hasCode(error, 'NOT_FOUND')) return true; // somebody else has already removed it
-      if (--attemptsLeft > 0 && hasCode(error, 'IN_USE')) await sleep(io.clock, RETRY_DELAY_MS);
-      else {
-        io.err(`Failed to remove ${kind} ${name}: ${getErrorMessage(error)}\n`);
-        return false;
-      }
-    }
-  }
+  const outcome = await removeStackObjects(createClusterContext(app), objects, removedServices, (progress) => {
+    const { kind, name } = progress.object;
+    if (progress.type === 'removing') app.io.out(`Removing ${kind} ${name}\n`);
+    else app.io.err(`Failed to remove ${kind} ${name}: ${progress.why}\n`);
+  });
+  if (outcome === 'interrupted') app.io.err(`Stack ${stack} is not completely removed: run the command again.\n`);
+  return exitCodes[outcome];
 }
