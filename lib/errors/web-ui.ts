@@ -42,5 +42,10 @@ export const webUiErrors = {
     'the web UI cannot deploy this stack, since {why}. "swarm stack deploy" has no such limit',
     'RESOURCE_EXHAUSTED',
   ),
+  CHECKOUT_NEEDED: defineError(
+    'the web UI cannot deploy stack {stack}, since {why}. Run "swarm stack deploy" in its folder',
+    'FAILED_PRECONDITION',
+  ),
+  PAGE_REMOVAL_INCOMPLETE: defineError('stack {stack} is not completely removed: {why}', 'FAILED_PRECONDITION'),
   SIGN_IN_REFUSED: defineError('{why}', 'UNAUTHENTICATED', { httpStatus: 401 }),
 };

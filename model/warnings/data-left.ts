@@ -67,6 +67,25 @@ export async function listDataLeftWarnings(
   spec: NodeSpec,
   moving: readonly string[] = [],
 ): Promise<string[]> {
+  const dataLeft = await predictDataLeft(access, node, spec, moving);
+  if (!dataLeft) return [];
+  const { impact, records, folderWarnings } = dataLeft;
+  const namedNode = { name: getNodeName(node), node };
+  return [
+    ...(spec.availability === 'drain'
+      ? await listDrainWarnings(access, namedNode, spec, impact, records)
+      : listConstraintWarnings(namedNode, impact)),
+    ...folderWarnings,
+  ];
+}
+
+/** Returns undefined if no task with local data has to leave the node. */
+export async function predictDataLeft(
+  access: DrainAccess,
+  node: Node,
+  spec: NodeSpec,
+  moving: readonly string[],
+): Promise<{ impact: TaskImpact; records: VolumeRecordsWithMoves; folderWarnings: string[] } | undefined> {
   const { cluster, call } = access;
   const { tasks } = await cluster.listTasks({ filters: { node: { values: [node.id] } } }, call);
   const tasksWithData = (await collectItems(tasks))
@@ -79,8 +98,7 @@ export async function listDataLeftWarnings(
   const isDrain = spec.availability === 'drain';
   // A paused node keeps its tasks, and a node that is already drained needs no new warning.
   if (tasksWithData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
-    return [];
-  const namedNode = { name: getNodeName(node), node };
+    return undefined;
   const volumeRecords = await fetchVolumeRecords(access);
   // A drain switches a database over to its standby, if that is in sync.
   const volumesWithStandby = isDrain ? listBoundVolumesOnNode(node, volumeRecords.volumes).filter(isStandbyInSync) : [];
@@ -88,13 +106,8 @@ export async function listDataLeftWarnings(
   const leaving = isDrain
     ? tasksWithData
     : listTasksViolatingConstraints(node, { ...node, spec }, tasksWithData, await fetchServices(access));
-  const impact = computeTaskImpact(node, leaving, records);
-  return [
-    ...(isDrain
-      ? await listDrainWarnings(access, namedNode, spec, impact, records)
-      : listConstraintWarnings(namedNode, impact)),
-    ...(await listFolderWarnings(access, { from: node, isExcluded: !isDrain }, leaving, records)),
-  ];
+  const folderWarnings = await listFolderWarnings(access, { from: node, isExcluded: !isDrain }, leaving, records);
+  return { impact: computeTaskImpact(node, leaving, records), records, folderWarnings };
 }
 
 /**

@@ -18,6 +18,11 @@ export type WebUiAction =
   /** Without `revision`, rolls back to the last stable version. */
   | { kind: 'roll-back'; service: string; revision?: number }
   | { kind: 'roll-back-stack'; stack: string; revision?: number }
+  | { kind: 'stop-stack'; stack: string }
+  | { kind: 'start-stack'; stack: string }
+  | { kind: 'remove-stack'; stack: string }
+  /** Applies to all host names of the stack's routes. With the `message` "", visitors get the default page. */
+  | { kind: 'set-maintenance'; stack: string; on: boolean; message: string }
   /**
    * Stores a variable for a stack's files. `sealed`: only tasks get the value. `plain`: any key of the stack file can
    * use it. `generated`: a random sealed password. No response ever contains the value.
@@ -71,6 +76,12 @@ export type ActionByKind<Kind extends WebUiAction['kind']> = Extract<WebUiAction
 export interface ActionPlan {
   /** The equivalent `swarm` command. "" if there is none. */
   command: string;
+  /** What will be lost. The dialog begins with these sentences, and with `downtimes`. */
+  losses: string[];
+  /** What will be down, and for how long. */
+  downtimes: string[];
+  /** Set if the action replaces or deletes data: the name that the user must type. */
+  nameToConfirm?: string;
   changes: PlannedChange[];
   /** Sentences about the action as a whole. */
   notes: string[];

@@ -14,9 +14,16 @@ import type { WebUiAction } from './actions.js';
 const OWN_STACK_ACTIONS: readonly WebUiAction['kind'][] = [
   'roll-back-stack',
   'promote-stack',
+  'stop-stack',
+  'start-stack',
+  'remove-stack',
+  'set-maintenance',
   'set-variable',
   'remove-variable',
 ];
+
+export const canDeployStack = ({ role, stacks }: Pick<GrantHolder, 'role' | 'stacks'>, stack: string): boolean =>
+  role === 'admin' || (role === 'deploy' && coversStack(stacks, stack));
 
 export function canRunAction(
   { role, stacks }: Pick<GrantHolder, 'role' | 'stacks'>,

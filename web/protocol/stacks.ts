@@ -61,6 +61,14 @@ export interface ServiceProgress {
   remarks: string[];
 }
 
+export interface StackSecretSummary {
+  kind: 'secret' | 'config';
+  name: string;
+  /** The names of the stack's services that use it. */
+  users: string[];
+  createdAt: string;
+}
+
 type StackRef = { stack: string };
 
 /** The calls with which the browser requests this data from the server, each with its request and response type. */
@@ -70,6 +78,7 @@ export interface StackCalls {
   /** The services in tiers: each service depends only on services of earlier tiers. */
   'stack.tiers': CallSignature<StackRef, StackMemberSummary[][]>;
   'stack.variables': CallSignature<StackRef, VariableUsage[]>;
+  'stack.secrets': CallSignature<StackRef, StackSecretSummary[]>;
   /** The newest first. `unavailable` says why the cluster keeps no revisions, if that is the case. */
   'stack.revisions': CallSignature<StackRef, { revisions: StackRevisionSummary[]; unavailable: string }>;
   /** What each revision up to `last` has changed. A revision is omitted if its predecessor is no longer kept. */

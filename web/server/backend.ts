@@ -15,6 +15,12 @@ import type { LocalSignInRegistry } from './access/local-sign-ins.js';
 export type WebUiMethod =
   | DeployMethod
   | 'getHealth'
+  | 'findHostPaths'
+  | 'findProjectVolumes'
+  | 'measureHostFolder'
+  | 'getStackDefinition'
+  | 'removeNetwork'
+  | `set${'Stopped' | 'Maintenance'}`
   | 'getNetwork'
   | 'getNode'
   | 'getTask'

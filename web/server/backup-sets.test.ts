@@ -144,8 +144,10 @@ test('backup sets: a restore takes exactly the chosen set, and only the fields o
     inPlace.changes.map(({ verb, name, why }) => [verb, name, why]),
     [['update', 'data', '1kB on h1']],
   );
-  assert.match(inPlace.warnings.join('\n'), /^this replaces .* 2026-01-02 03:04:05 UTC\nthe volume cache/);
+  assert.match(inPlace.losses.join(), /^stack shop loses all that was written after 2026-01-02 03:04:05 UTC/);
+  assert.deepEqual([inPlace.nameToConfirm, inPlace.warnings], ['shop', ['the volume cache is not in the set']]);
   const copy = await act(tab, { ...RESTORE, mode: 'copy', copyName: ' staging ' });
+  assert.deepEqual([copy.losses, copy.nameToConfirm], [[], undefined]);
   assert.equal(
     copy.command,
     'swarm stack restore --target vault --cluster old --set a1 --as staging --allow-egress shop',

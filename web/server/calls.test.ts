@@ -41,6 +41,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'stack.progress': 'view',
   'stack.revisions': 'view',
   'stack.variables': 'view',
+  'stack.secrets': 'view',
   'stack.tiers': 'view',
   'stacks.last': 'view',
   'task.details': 'view',

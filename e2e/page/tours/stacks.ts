@@ -87,7 +87,7 @@ export const tour: Tour = async (stage) => {
   await stage.step('view sees what a revision has set, without values and without actions', async () => {
     await viewer.page.getByText(/^\d+ settings$/).click();
     await viewer.sees('environment.PASSWORD');
-    assert.equal(await viewer.page.getByRole('main').getByRole('link', { name: 'Deploy', exact: true }).count(), 0);
+    assert.equal(await viewer.page.getByRole('main').getByRole('link', { name: 'Edit and deploy' }).count(), 0);
   });
 
   await stage.step('a stack leads to its network and its volume', async () => {

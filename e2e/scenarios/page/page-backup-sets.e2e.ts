@@ -123,7 +123,8 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
 
   await stage.step('a restore in place warns, and then brings back the older set', async () => {
     const dialog = await chooseSet(tab, 1, 'In place');
-    await tab.sees('This replaces the services and the data of notes', dialog);
+    await tab.sees('Stack notes loses all that was written after', dialog);
+    await dialog.getByLabel('Type notes to confirm').fill('notes');
     assert.equal(await noteOf('notes'), 'third');
     await confirm(tab, 'Restore in place', 'notes is being restored');
     await tab.sees(/^Stack notes: restored/);

@@ -169,6 +169,6 @@ export function listResetSteps(
       kind: 'volume',
       name,
       action: 'replace',
-      detail: "the project's files. Any data that it has is kept",
+      detail: "the project's files. Any data that it has is set aside",
     }));
 }

@@ -267,7 +267,7 @@ function toVolumeStep(view: StoreView, { source, record, nodeId }: RestoredVolum
     kind: 'volume',
     name: record.name,
     action: 'replace',
-    detail: `${location}. Any data that it has is kept on ${formatNodeName(view, record.node_id)}`,
+    detail: `${location}. Its present data is set aside on ${formatNodeName(view, record.node_id)}`,
   };
 }
 

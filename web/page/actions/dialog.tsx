@@ -4,7 +4,7 @@
  * confirm when the user has had time to see it.
  */
 import './dialog.css';
-import { useId, useLayoutEffect, useMemo } from 'preact/hooks';
+import { useId, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { WebUiAction, ActionResult } from '../../protocol/actions.js';
 import { followCall } from '../link/calls.js';
 import { outage } from '../link/cluster.js';
@@ -17,9 +17,10 @@ import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { resultToast } from './confirmation.js';
+import { TextInput } from './fields.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from './flow.js';
 import { getActionForm } from './forms.js';
-import { PlanView } from './plan.js';
+import { PlanImpact, PlanView } from './plan.js';
 
 /**
  * `basis` is a hash of the state that the plan was made from. The server refuses to run the action if that state has
@@ -40,14 +41,17 @@ export function ActionDialog({ action: initialAction, onClose }: { action: WebUi
     [],
   );
   useLayoutEffect(() => {
-    flow.start();
+    flow.start({ isIncomplete: getActionForm(initialAction).validate?.(initialAction) !== undefined });
     return () => flow.close();
   }, []);
+  const [typedName, setTypedName] = useState('');
   const state = flow.state.value;
-  const { action, phase, result } = state;
+  const { action, phase, plan, result } = state;
   const { getTitle, getButtonLabel, Fields, validate } = getActionForm(action);
   if (result?.secret) return <SigningSecretDialog result={result} onClose={onClose} />;
   const isConnected = connectionStatus.value.is === 'open';
+  const nameToConfirm = plan?.nameToConfirm;
+  const canSubmit = isConnected && (nameToConfirm === undefined || typedName.trim() === nameToConfirm);
   const footer = (
     <>
       <Button variant="quiet" onClick={onClose}>
@@ -55,11 +59,11 @@ export function ActionDialog({ action: initialAction, onClose }: { action: WebUi
       </Button>
       {/* Has the focus unless a field takes it. Uses `aria-disabled`, since `disabled` would drop the focus. */}
       <Button
-        variant="primary"
+        variant={nameToConfirm === undefined ? 'primary' : 'danger'}
         type="submit"
         form={id}
         autofocus
-        aria-disabled={phase !== 'ready' || !isConnected}
+        aria-disabled={phase !== 'ready' || !canSubmit}
         aria-busy={phase === 'running'}
         onKeyDown={ignoreRepeatedEnter}
       >
@@ -75,21 +79,29 @@ export function ActionDialog({ action: initialAction, onClose }: { action: WebUi
         onKeyDown={ignoreRepeatedEnter}
         onSubmit={(event) => {
           event.preventDefault();
-          if (isConnected) flow.submit();
+          if (canSubmit) flow.submit();
         }}
       >
+        {plan && <PlanImpact plan={plan} />}
+        {nameToConfirm !== undefined && (
+          <div class="action-fields action-confirm">
+            <FormField label={`Type ${nameToConfirm} to confirm`}>
+              <TextInput class="code" value={typedName} onText={setTypedName} />
+            </FormField>
+          </div>
+        )}
         {Fields && (
           <fieldset class="action-fields" aria-busy={phase === 'running'}>
             <Fields action={action} onChange={(next) => flow.edit(next, validate?.(next))} />
           </fieldset>
         )}
         <Notices state={state} isConnected={isConnected} />
-        {state.plan ? (
+        {plan ? (
           <div class="action-plan" aria-busy={phase === 'planning' || phase === 'shown'} data-phase={phase}>
-            <PlanView plan={state.plan} />
+            <PlanView plan={plan} />
           </div>
         ) : (
-          state.planError === undefined && isConnected && <Loading lines={5} />
+          phase === 'planning' && state.planError === undefined && isConnected && <Loading lines={5} />
         )}
         <span class="unseen" role="status">
           {phase === 'running' ? 'Working' : phase === 'ready' && 'The plan is ready'}

@@ -23,7 +23,7 @@ type TextInputProps = { value: string; onText: (text: string) => void } & Pick<
   'id' | 'class' | 'autofocus' | 'placeholder' | 'required' | 'inputMode' | 'onFocus' | 'onKeyDown'
 >;
 
-const TextInput = ({ onText, ...attributes }: TextInputProps) => (
+export const TextInput = ({ onText, ...attributes }: TextInputProps) => (
   <input
     autocomplete="off"
     autocapitalize="off"
@@ -146,7 +146,7 @@ export function DestinationFields<A extends ActionByKind<'move-volume' | 'restor
 const RESTORE_MODES = {
   'in-place': {
     title: 'In place',
-    hint: 'A running stack stops only when all data is staged. Its current data is kept.',
+    hint: 'The backup replaces the data and the services of the stack.',
   },
   copy: { title: 'As a copy', hint: 'The copy has no routes, published ports, schedules or backups.' },
   test: { title: 'As a test', hint: 'A copy is restored, must become healthy, and is removed again.' },
@@ -182,6 +182,18 @@ export const RestoreFields = ({ action, onChange }: FieldsProps<ActionByKind<'re
     </Checkbox>
   </>
 );
+
+export const MaintenanceFields = ({ action, onChange }: FieldsProps<ActionByKind<'set-maintenance'>>) =>
+  action.on ? (
+    <FormField label="Message">
+      <TextInput
+        autofocus
+        placeholder="Optional, such as: Back at 14:00"
+        value={action.message}
+        onText={(message) => onChange({ ...action, message })}
+      />
+    </FormField>
+  ) : null;
 
 const COMMON_DURATIONS = ['30m', '2h', '8h', '24h'].map((preset) => [preset, preset] as const);
 

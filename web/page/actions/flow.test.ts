@@ -25,9 +25,17 @@ function started(action: WebUiAction) {
   );
   flow.start();
   const answer = (basis: string, more: Partial<ActionPlan> = {}): void =>
-    plans
-      .at(-1)
-      ?.handlers.onItem({ command: '', changes: [], notes: [], warnings: [], isNothing: false, basis, ...more });
+    plans.at(-1)?.handlers.onItem({
+      command: '',
+      losses: [],
+      downtimes: [],
+      changes: [],
+      notes: [],
+      warnings: [],
+      isNothing: false,
+      basis,
+      ...more,
+    });
   const show = (basis: string, more: Partial<ActionPlan> = {}): Promise<unknown> => {
     answer(basis, more);
     return clock.advance(MIN_READING_MS);

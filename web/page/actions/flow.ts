@@ -95,8 +95,10 @@ export class ActionFlow<TAction extends object = WebUiAction, Result = ActionRes
     this.#onEnd = onEnd;
   }
 
-  start(): void {
-    this.#requestPlan();
+  /** `isIncomplete`: the user has yet to fill in a field, so there is neither a plan nor an error to show. */
+  start({ isIncomplete = false } = {}): void {
+    if (isIncomplete) this.#updateState({ phase: 'blocked' });
+    else this.#requestPlan();
   }
 
   /** Call this when the user changes a field. `inputError` says why the input is not a valid action. */

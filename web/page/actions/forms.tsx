@@ -11,6 +11,7 @@ import {
   ChannelFields,
   ImageFields,
   DestinationFields,
+  MaintenanceFields,
   RestoreFields,
   ScaleFields,
   SilenceFields,
@@ -84,6 +85,27 @@ const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } =
     getTitle: (action) => `Roll back stack ${action.stack}`,
     getButtonLabel: formatRollbackButtonLabel,
     getResultUrl: getStackUrl,
+  },
+  'stop-stack': {
+    getTitle: ({ stack }) => `Stop stack ${stack}`,
+    getButtonLabel: ({ stack }) => `Stop ${stack}`,
+    getResultUrl: getStackUrl,
+  },
+  'start-stack': {
+    getTitle: ({ stack }) => `Start stack ${stack}`,
+    getButtonLabel: ({ stack }) => `Start ${stack}`,
+    getResultUrl: getStackUrl,
+  },
+  'remove-stack': {
+    getTitle: ({ stack }) => `Remove stack ${stack}`,
+    getButtonLabel: ({ stack }) => `Remove ${stack}`,
+    getResultUrl: getStackUrl,
+  },
+  'set-maintenance': {
+    getTitle: ({ stack, on }) => `${on ? 'Start' : 'End'} the maintenance of stack ${stack}`,
+    getButtonLabel: ({ on }) => (on ? 'Show the maintenance page' : 'Serve the sites again'),
+    getResultUrl: getStackUrl,
+    Fields: MaintenanceFields,
   },
   'set-variable': {
     getTitle: (action) => `Set a variable of stack ${action.stack}`,

@@ -28,6 +28,27 @@ const EFFECT_ICONS = {
 /** The settings of a new object are collapsed if there are more than this many. */
 const EXPANDED_SETTINGS_MAX = 4;
 
+/** What will be lost, and what will be down. A dialog begins with it. */
+export function PlanImpact({ plan: { losses, downtimes, nameToConfirm } }: { plan: ActionPlan }) {
+  if (losses.length + downtimes.length === 0) return null;
+  return (
+    <Notice tone={nameToConfirm === undefined ? 'warn' : 'bad'}>
+      <div class="plan-impact">
+        {losses.map((text) => (
+          <strong key={text}>
+            <Sentence text={text} />
+          </strong>
+        ))}
+        {downtimes.map((text) => (
+          <p key={text}>
+            <Sentence text={text} />
+          </p>
+        ))}
+      </div>
+    </Notice>
+  );
+}
+
 /** `isNothing` means that nothing would change. The first note then says why. */
 export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: ActionPlan }) => (
   <div class="plan">

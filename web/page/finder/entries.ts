@@ -54,7 +54,7 @@ export function listFinderEntries(
       createLinkEntry(`Logs of ${name}`, 'View', ScrollText, urls.logs({ service: name })),
     ),
     ...allServices.flatMap(listServiceActions),
-    ...stacks.flatMap((stack) => createActionEntries(`Roll back stack ${stack}`, { kind: 'roll-back-stack', stack })),
+    ...stacks.flatMap(listStackActions),
     ...allNodes.flatMap(listNodeActions),
   ];
 }
@@ -74,6 +74,12 @@ function listServiceActions({ name: service, mode, wanted, image, activity }: Se
     ...createActionEntries(`Roll back ${service}`, { kind: 'roll-back', service }),
   ];
 }
+
+const listStackActions = (stack: string): FinderEntry[] => [
+  ...createActionEntries(`Roll back stack ${stack}`, { kind: 'roll-back-stack', stack }),
+  ...createActionEntries(`Stop stack ${stack}`, { kind: 'stop-stack', stack }),
+  ...createActionEntries(`Start stack ${stack}`, { kind: 'start-stack', stack }),
+];
 
 const listNodeActions = ({ name: node, availability }: NodeSummary): FinderEntry[] =>
   availability === 'active'

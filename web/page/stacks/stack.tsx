@@ -4,8 +4,9 @@
  * version, which run beside the old tasks until they are promoted.
  */
 import './stacks.css';
-import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
+import { BadgeCheck, Layers, Pencil, Play, ScrollText, Square, Trash2, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
+import { canDeployStack } from '../../protocol/roles.js';
 import { ActionButton } from '../actions/action-button.js';
 import { urls } from '../router.js';
 import { StackBackups } from '../backup-sets/stack-backups.js';
@@ -13,7 +14,7 @@ import { RunningBackupSetOperations } from '../backup-sets/operations.js';
 import { UsageCard } from '../charts/usage.js';
 import { useServerCall } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
-import { hasRole } from '../link/connection.js';
+import { hasRole, session } from '../link/connection.js';
 import { CanaryCards } from '../services/canary-cards.js';
 import { RecentEventsCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
@@ -25,6 +26,8 @@ import { ProblemCards } from '../ui/problem-cards.js';
 import { formatCount } from '../ui/format.js';
 import { DeployProgress } from './progress.js';
 import { StackRevisionsCard } from './revisions.js';
+import { StackSecretsCard } from './secrets.js';
+import { StackSitesCard } from './sites.js';
 import { getStackStatus, formatTaskCount, listStackProblemGroups } from './stack-status.js';
 import { ServiceTiersCard } from './tiers.js';
 import { StackVariablesCard } from './variables.js';
@@ -78,9 +81,11 @@ export function StackView({ name }: { name: string }) {
       ) : (
         <CanaryCards stack={name} />
       )}
+      {members.some(({ hosts }) => hosts.length > 0) && <StackSitesCard stack={name} members={members} />}
       <ServiceTiersCard stack={name} />
       <UsageCard kind="stack" name={name} />
       <StackVariablesCard stack={name} />
+      <StackSecretsCard stack={name} />
       {hasBackups && <StackBackups key={name} stack={name} status={backups} />}
       <div class="columns">
         <StackRevisionsCard stack={name} history={history} />
@@ -106,10 +111,25 @@ const Actions = ({ name, members, hasEarlierRevision }: ActionsProps) => (
         Roll back
       </ActionButton>
     )}
-    {hasRole('deploy') && (
-      <LinkButton icon={Upload} href={urls.deploy({ stack: name })}>
-        Deploy
+    {session.value && canDeployStack(session.value, name) && (
+      <LinkButton icon={Pencil} href={urls.deploy({ stack: name })}>
+        Edit and deploy
       </LinkButton>
+    )}
+    {members.some(({ activity }) => activity === 'stopped') && (
+      <ActionButton icon={Play} action={{ kind: 'start-stack', stack: name }}>
+        Start
+      </ActionButton>
+    )}
+    {members.some(({ activity }) => activity !== 'stopped') && (
+      <ActionButton icon={Square} action={{ kind: 'stop-stack', stack: name }}>
+        Stop
+      </ActionButton>
+    )}
+    {members.length > 0 && (
+      <ActionButton icon={Trash2} action={{ kind: 'remove-stack', stack: name }}>
+        Remove
+      </ActionButton>
     )}
     {members.filter(({ activity }) => activity === 'canary').length > 1 && (
       <ActionButton variant="primary" icon={BadgeCheck} action={{ kind: 'promote-stack', stack: name }}>

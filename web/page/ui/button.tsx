@@ -3,8 +3,8 @@ import type { LucideIcon } from 'lucide-preact';
 import type { ButtonHTMLAttributes, ComponentChildren } from 'preact';
 
 export interface ButtonAppearance {
-  /** A view should have at most one `primary` button. */
-  variant?: 'primary' | 'plain' | 'quiet' | undefined;
+  /** A view should have at most one `primary` button. `danger` takes its place if data is replaced or deleted. */
+  variant?: 'primary' | 'danger' | 'plain' | 'quiet' | undefined;
   icon?: LucideIcon | undefined;
   /** The accessible name and tooltip, needed if the button shows only an icon. */
   label?: string | undefined;

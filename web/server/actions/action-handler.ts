@@ -61,6 +61,8 @@ export function createPlan(
 ): ActionPlan {
   return {
     command,
+    losses: [],
+    downtimes: [],
     changes: [],
     notes: [],
     warnings: [],

@@ -77,6 +77,22 @@ test('actions: the rollback of a stack names its revision in the command', async
   assert.equal(world.named('app').spec.task_template.container_spec.image, 'app:1');
 });
 
+test('actions: a stack is stopped and started, and the plan of its removal needs its name', async (t) => {
+  const { act, tab, world } = await twins(t, shopWith(replicas(1)));
+  const stopped = await act({ kind: 'stop-stack', stack: 'shop' }, rest);
+  assert.deepEqual([stopped.downtimes, world.serving], [['Downtime: stack shop is down until you start it again'], []]);
+  assert.ok((await tab.ask('action.plan', { kind: 'stop-stack', stack: 'shop' })).isNothing);
+  await act({ kind: 'start-stack', stack: 'shop' }, rest);
+  assert.ok(world.serving.length > 0);
+
+  const action = { kind: 'remove-stack', stack: 'shop' } as const;
+  const { nameToConfirm, losses, basis } = await tab.ask('action.plan', action);
+  assert.equal(nameToConfirm, 'shop');
+  assert.match(losses[0] ?? '', /^this deletes the services.* 48 hours/);
+  await tab.ask('action.run', { action, basis });
+  assert.equal(world.store.view.services.size, 0);
+});
+
 test('actions: canaries of a service and of a stack are promoted', async (t) => {
   const more = { ...replicas(2), canary: { tasks: 1 } };
   const { act, both, world } = await twins(t, shopWith(more));
@@ -139,7 +155,7 @@ test('actions: the plan of a drain says what then happens to each task', async (
     ],
   );
   assert.match(homeless ?? '', /^keeps 1 task that no other node can take: pinned\.1\. Reason: no suitable node/);
-  assert.match(drained.warnings.join(), /their data stays on h1: db\.1/);
+  assert.deepEqual(drained.warnings, ['local volumes stay on h1, unless you tick the box above']);
   assert.deepEqual(
     ['db', 'pinned', 'web', 'agent'].map((name) => world.shown(name)),
     ['running on h1, pending: awaits_volume', 'running on h1, pending: no_node', 'running on h2', 'running on h2'],
@@ -157,7 +173,8 @@ test('actions: a drain takes volumes along, unless no node can take them', async
   await both((each) => each.setSpec('h2', { availability: 'active' }));
   const drained = await act(action);
   assert.ok(linesOf(drained).includes('moves 1 task together with the data, after a short stop: db.1'));
-  assert.match(drained.warnings.join('\n'), /^Downtime: db is down while its data moves[^\n]*$/);
+  assert.deepEqual(drained.warnings, []);
+  assert.match(drained.downtimes.join('\n'), /^Downtime: db is down while its data moves[^\n]*$/);
   assert.equal(world.volume('journal').operation?.node_id, 'h2');
 });
 
@@ -188,9 +205,9 @@ test('actions: the plans of a move and of a drain name the folders that stay beh
     { kind: 'move-volume', volume: 'data', node: 'h2' } as const,
     { ...DRAIN, moveVolumes: true },
   ]) {
-    const { warnings } = await tab.ask('action.plan', action);
+    const { downtimes, warnings } = await tab.ask('action.plan', action);
     assert.match(
-      warnings.join('\n'),
+      [...downtimes, ...warnings].join('\n'),
       /^Downtime: db .*\ndb\.1 moves away from h1, but the data in \/srv\/db stays on that host[^\n]*$/,
     );
   }

@@ -5,6 +5,7 @@
  * state. With `accept`, a backup counts as good however much the data has shrunk.
  */
 import * as v from 'valibot';
+import { fetchStackHistory } from '../../../client/history.js';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
@@ -48,10 +49,8 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       return {
         plan: createPlan(formatSwarmCommand('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
           changes: [backupSet],
-          warnings: [
-            ...describeDowntimes(downtimes),
-            ...(accept ? ['this set counts as good however much the data has shrunk, so older sets may expire'] : []),
-          ],
+          losses: accept ? ['this set counts as good however much the data has shrunk, so older sets may expire'] : [],
+          downtimes: describeDowntimes(downtimes),
         }),
         async run() {
           await cluster.backupStack({ stack, accept }, call);
@@ -70,18 +69,21 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       allowEgress: v.boolean(),
       dropConstraints: v.boolean(),
     }),
-    async prepare(action, { cluster, call, mirror }) {
+    async prepare(action, context) {
+      const { cluster, call, mirror } = context;
       const request = toRestoreRequest(action);
       const [preview] = await Promise.all([
         cluster.restoreStack({ ...request, dry_run: true }, call),
         mirror.waitUntilLoaded(call.signal),
       ]);
       const backupSet = must(preview.set, 'the set of a plan');
+      const { revisions } = await fetchStackHistory(context, preview.stack, { withServices: false });
       return {
         plan: buildRestorePlan(
           request,
           { ...preview, set: backupSet },
           listMirroredStackServices(preview.stack, mirror.state),
+          revisions,
         ),
         async run() {
           const { operation_id } = await cluster.restoreStack({ ...request, replace: preview.replaces }, call);

@@ -8,10 +8,12 @@ import { compareNaturally } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { fetchMovableVolumes, previewDrainMoves } from '../../../model/volume/drain-moves.js';
+import { predictDataLeft } from '../../../model/warnings/data-left.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
-import type { Node } from '../../../proto/types.js';
+import type { Node, NodeSpec } from '../../../proto/types.js';
 import { formatTaskCount, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
+import type { ActionPlan } from '../../protocol/actions.js';
 import type { WebUiCallContext } from '../context.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
@@ -84,4 +86,33 @@ function describeTaskGroup(
         text: `keeps ${count} that can run only with the data on ${getNodeName(node)}: ${names}`,
       };
   }
+}
+
+/**
+ * Describes the data that stays on a drained node. The effects already name the tasks that wait for it, and the dialog
+ * has a checkbox for moves, so this is shorter than the command's warnings. `moving`: the volumes that move first.
+ */
+export async function describeDataLeft(
+  context: WebUiCallContext,
+  node: Node,
+  spec: NodeSpec,
+  moving: readonly string[],
+): Promise<Pick<ActionPlan, 'losses' | 'warnings'>> {
+  const dataLeft = spec.availability === 'drain' ? await predictDataLeft(context, node, spec, moving) : undefined;
+  if (!dataLeft) return { losses: [], warnings: [] };
+  const { impact, records, folderWarnings } = dataLeft;
+  const plan = impact.waiting || impact.isMovable ? await previewDrainMoves(context, node, records) : undefined;
+  const { moves = [], unmovable = [] } = plan ?? {};
+  const canMoveMore = moves.some(({ volume, answer }) => !answer?.obstacle && !moving.includes(volume.name));
+  return {
+    losses: impact.empty ? [`these tasks start with empty volumes if they move to another node: ${impact.empty}`] : [],
+    warnings: [
+      ...(canMoveMore ? [`local volumes stay on ${getNodeName(node)}, unless you tick the box above`] : []),
+      ...moves.flatMap(({ volume, answer }) =>
+        answer?.obstacle && !moving.includes(volume.name) ? answer.obstacle : [],
+      ),
+      ...unmovable.map(({ why }) => why),
+      ...folderWarnings,
+    ],
+  };
 }

@@ -15,6 +15,7 @@ import { rollbackActions } from './rollbacks.js';
 import { serviceActions } from './services.js';
 import { signInActions } from './sign-ins.js';
 import { silenceActions } from './silences.js';
+import { stackActions } from './stacks.js';
 import { variableActions } from './variables.js';
 import { volumeActions } from './volumes.js';
 
@@ -27,6 +28,7 @@ import { volumeActions } from './volumes.js';
 const ACTION_HANDLERS: ActionHandlers<WebUiAction['kind']> = {
   ...serviceActions,
   ...rollbackActions,
+  ...stackActions,
   ...variableActions,
   ...promotionActions,
   ...nodeActions,

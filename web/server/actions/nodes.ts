@@ -9,10 +9,9 @@ import { forecastDrain } from '../../../model/disruption/forecasts.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { drainWithMoves } from '../../../model/volume/drain-moves.js';
-import { listDataLeftWarnings } from '../../../model/warnings/data-left.js';
 import type { NodeSpec } from '../../../proto/types.js';
 import { nameSchema } from '../call-handler.js';
-import { listDrainEffects, previewVolumeMoves } from './drain-plan.js';
+import { describeDataLeft, listDrainEffects, previewVolumeMoves } from './drain-plan.js';
 import {
   createChange,
   createNoOpAction,
@@ -67,16 +66,15 @@ export const nodeActions: ActionHandlers<'set-availability'> = {
         [...drainDowntimes, ...moves.flatMap((move) => move.downtimes)].map((downtime) => [downtime.service, downtime]),
       );
       const movedVolumes = moves.map(({ volumes }) => volumes);
+      const dataLeft = await describeDataLeft(context, node, spec, movedVolumes.flat());
       const update = () => cluster.updateNode({ ref: node.id, version: node.version.index, spec, force: false }, call);
       return {
         plan: createPlan(command, [node.id, node.spec, movedVolumes], {
           changes: [createChange('update', 'node', displayName, { differences, effects })],
           notes: [note],
-          warnings: [
-            ...describeDowntimes([...downtimes.values()]),
-            ...moves.flatMap(({ warnings }) => warnings),
-            ...(await listDataLeftWarnings(context, node, spec, movedVolumes.flat())),
-          ],
+          losses: dataLeft.losses,
+          downtimes: describeDowntimes([...downtimes.values()]),
+          warnings: [...moves.flatMap(({ warnings }) => warnings), ...dataLeft.warnings],
         }),
         async run() {
           const movePlan = moveVolumes ? await drainWithMoves(context, node, update) : void (await update());

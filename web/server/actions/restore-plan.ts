@@ -3,12 +3,13 @@
  * and the result of their dry run to the plan that the user confirms. The stack is restored in place, as a copy under
  * another name, or as a temporary copy for a test. `target` is the storage that holds the set. Pure.
  */
+import { parseTime } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
-import type { BackupSet, Service } from '../../../proto/types.js';
+import type { BackupSet, Service, StackRevision } from '../../../proto/types.js';
 import type { ActionByKind, PlannedChange, ActionPlan } from '../../protocol/actions.js';
 import { createChange, createPlan, formatSwarmCommand, formatUtcTime } from './action-handler.js';
 
@@ -45,6 +46,7 @@ export function buildRestorePlan(
   request: RestoreStackRequest,
   { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
   existingServices: readonly Service[],
+  history: readonly StackRevision[],
 ): ActionPlan {
   const time = formatUtcTime(set.time);
   const unchanged = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
@@ -56,6 +58,15 @@ export function buildRestorePlan(
     existingServices.map(({ id, spec_version }) => [id, spec_version.index]),
   ];
   return createPlan(formatRestoreCommand(request), planHashInputs, {
+    ...(replaces &&
+      !request.test && {
+        losses: [
+          `stack ${stack} loses all that was written after ${time}: this replaces its data and its services. ` +
+            'The replaced volumes are set aside on their nodes, where no service uses them',
+        ],
+        nameToConfirm: stack,
+      }),
+    downtimes: downtimes.length > 0 ? [...describeDowntimes(downtimes), describeRestoreDuration(history)] : [],
     changes: steps
       .filter(({ action }) => action !== 'keep')
       .map(({ action, kind, name, detail }) =>
@@ -66,16 +77,22 @@ export function buildRestorePlan(
       ...(unchanged.length > 0 ? [`Unchanged: ${formatShortList(unchanged)}`] : []),
     ],
     warnings: [
-      ...(replaces && !request.test
-        ? [`this replaces the services and the data of ${stack} with those from ${time}`]
-        : []),
       ...(request.allow_egress
         ? [`the copy has the secrets of ${set.stack}, and can use them outside, such as to send mail`]
         : []),
       ...warnings,
-      ...describeDowntimes(downtimes),
     ],
   });
+}
+
+/** A restore creates all services anew, so the best guide is the last deploy that did the same. */
+function describeRestoreDuration(history: readonly StackRevision[]): string {
+  const createsAll = ({ steps }: StackRevision): boolean =>
+    steps.length > 0 && steps.every(({ removes, service_id }) => removes || service_id === '');
+  const start = history.findLast((revision) => revision.state === 'succeeded' && createsAll(revision));
+  const seconds = start && Math.max(1, Math.round((parseTime(start.ended_at) - parseTime(start.created_at)) / 1000));
+  const lastTime = seconds ? `. Its last start took ${seconds} s` : '';
+  return `the data is fetched first, so the downtime lasts as long as the stack needs to stop and start${lastTime}`;
 }
 
 const formatRestoreCommand = (request: RestoreStackRequest): string =>

@@ -83,8 +83,8 @@ export async function buildServicePlan(context: WebUiCallContext, update: Servic
         ? [`the next deploy of stack ${stack} applies the value from its file again`]
         : []),
     ],
+    downtimes: describeDowntimes(forecast.downtimes),
     warnings: [
-      ...describeDowntimes(forecast.downtimes),
       ...specWarnings.map(({ text }) => text),
       ...warnings,
       ...(isTooLarge ? ['there are too many tasks to check whether they fit'] : []),

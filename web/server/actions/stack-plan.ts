@@ -3,6 +3,7 @@
  * `basis` is a hash of its steps and of the stack's last change by a user. When the user confirms, the action is
  * refused if that hash has changed, so only what was shown is carried out.
  */
+import { formatShortList } from '../../../lib/short-list.js';
 import { maskDifferences } from '../../../model/access/passwords.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { findLastRequestedRevision } from '../../../model/revision/stack-history.js';
@@ -41,12 +42,19 @@ export async function buildStackPlan(
   ).length;
   const unchangedNote =
     unchangedCount === 1 ? '1 other service stays as it is' : `${unchangedCount} other services stay as they are`;
+  const removed = changes.flatMap(({ verb, kind, name }) =>
+    verb === 'remove' && kind === 'service' && !changes.some((other) => other.verb === 'create' && other.name === name)
+      ? name
+      : [],
+  );
   const steps = plan.operations.map(({ action, kind, name, changes: fields }) => [action, kind, name, fields]);
   return {
     command,
+    losses: removed.length > 0 ? [`this removes ${formatShortList(removed)}. Named volumes stay`] : [],
+    downtimes: describeDowntimes(downtimes),
     changes,
     notes: changes.length === 0 ? [] : [...(unchangedCount > 0 ? [unchangedNote] : []), ...notes],
-    warnings: [...describeDowntimes(downtimes), ...warnings],
+    warnings: [...warnings],
     isNothing: changes.length === 0,
     basis: computeBasis([plan.stack, plan.restores, findLastRequestedRevision(history.revisions)?.request_id, steps]),
   };

@@ -77,7 +77,7 @@ async function prepareVariableChange(
   const findSecretId = ({ variables }: VariableList) => variables.find((entry) => entry.name === variable)?.secret_id;
   const { planned, unused, ...lists } = await previewVariables(context, request);
   const [secretIdBefore, secretIdAfter] = [lists.before, lists.stored].map(findSecretId);
-  const { changes, notes, warnings } = await buildStackPlan(context, planned, command);
+  const { changes, notes, warnings, downtimes } = await buildStackPlan(context, planned, command);
   if (secretIdBefore === secretIdAfter && changes.length === 0)
     return createNoOpAction(command, `variable ${variable} stays as it is`);
   const variableChange = createChange(
@@ -90,6 +90,11 @@ async function prepareVariableChange(
   const basisInputs = [secretIdBefore, changes.map((entry) => [entry.name, entry.differences])];
   return {
     plan: createPlan(command, basisInputs, {
+      ...(secretIdAfter === undefined && {
+        losses: [`this deletes the stored value of ${variable}`],
+        nameToConfirm: request.stack,
+      }),
+      downtimes,
       changes: [variableChange, ...changes],
       notes: [...notes, ...unused.map((entry) => `no service has ${entry} yet. The next deploy can use it`)],
       warnings,

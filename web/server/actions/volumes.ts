@@ -71,7 +71,8 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
           notes: [
             'If the move fails, the tasks stay on their current node. The old copy stays until "swarm volume rm"',
           ],
-          warnings: [...describeDowntimes(preview.downtimes), ...warnings],
+          downtimes: describeDowntimes(preview.downtimes),
+          warnings,
         }),
         async run() {
           await cluster.moveVolume(request, call);
@@ -104,7 +105,8 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
           {
             changes: [createChange('update', 'volume', volume.name, { effects })],
             notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
-            warnings: [`data written after ${time} is not restored`],
+            losses: [`Data written after ${time} is not restored`],
+            nameToConfirm: volume.name,
           },
         ),
         async run() {

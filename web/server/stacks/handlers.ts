@@ -15,12 +15,13 @@ import type { Service } from '../../../proto/types.js';
 import { fetchRequiredRevisions, fetchStackHistory, getRevisionByNumber } from '../../../client/history.js';
 import { fetchStoredVariables } from '../../../client/stack/variables.js';
 import { diffWithPreviousRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
-import { canRunAction } from '../../protocol/roles.js';
+import { canDeployStack } from '../../protocol/roles.js';
 import type { StackMemberSummary, StackServiceChange, StackCalls } from '../../protocol/stacks.js';
 import { hideDifferenceValues, HIDDEN } from '../../../model/access/visible-keys.js';
 import { listNetworks } from '../networks.js';
 import { defineLiveQuery, nameSchema, emptySchema, defineQuery, type CallHandlerMap } from '../call-handler.js';
 import { toStackRevisionSummary, streamDeployProgress } from './progress.js';
+import { fetchStackSecrets } from './secrets.js';
 import { listMirroredStackServices, getStackName } from './services.js';
 
 const revisionSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -50,17 +51,17 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
     async ({ stack }, context) => {
       const { variables } = await fetchStoredVariables(context, stack);
       const services = listMirroredStackServices(stack, context.mirror.state);
-      /**
-       * Only a user who may change the stack's variables may see their values. To test for that right, ask whether the
-       * user could remove a variable. Nothing is removed.
-       */
-      const canSeeValues = canRunAction(context.user, { kind: 'remove-variable', stack, name: '' }, () => stack);
+      const canSeeValues = canDeployStack(context.user, stack);
       return variables.map((entry) =>
         computeVariableUsage(canSeeValues ? entry : { ...entry, value: HIDDEN }, services),
       );
     },
     { minMs: 500, maxMs: 2_000 },
   ),
+  'stack.secrets': defineLiveQuery('view', v.object({ stack: nameSchema }), fetchStackSecrets, {
+    minMs: 2_000,
+    maxMs: 10_000,
+  }),
   'stack.revisions': defineLiveQuery(
     'view',
     v.object({ stack: nameSchema }),
