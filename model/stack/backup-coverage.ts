@@ -101,7 +101,8 @@ const MAX_STACKS_SHOWN = 3;
 export function describeMissingBackups(all: readonly StackDataLocation[], maxNames?: number): string[] {
   const unprotected = all.filter(({ policy }) => policy === undefined);
   if (unprotected.length === 0) return [];
-  const formatLocation = ({ name, obstacle }: StackDataLocation): string => (obstacle ? `${name} (${obstacle})` : name);
+  const formatLocation = ({ name, obstacle }: StackDataLocation): string =>
+    name.replace(/\{\{.*?\}\}/g, '*') + (obstacle ? ` (${obstacle})` : '');
   const stacks = [...groupBy(unprotected, ({ stack }) => stack)].map(
     ([stack, data]) => `${formatShortList(data.map(formatLocation), maxNames)} in stack ${stack}`,
   );

@@ -1,4 +1,5 @@
 /** The web UI's calls for details about nodes: the data that the cluster summary (picture.ts) does not contain. */
+import type { CopySummary } from '../../model/volume/copy-status.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
 
 export interface ResourceUtilization {
@@ -48,11 +49,7 @@ export interface DrainProgress {
 /** A local volume that has a copy on the node. */
 export interface NodeVolumeCopy {
   id: string;
-  /**
-   * `true`: the authoritative copy, which tasks use. `stale`: another copy has replaced it. `split`: it may have data
-   * that the authoritative copy lacks. `copied`: a user copied it there, and no task has run since.
-   */
-  copy: 'true' | 'stale' | 'split' | 'copied';
+  copy: CopySummary;
   services: string[];
 }
 

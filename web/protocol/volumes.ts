@@ -2,6 +2,7 @@
  * The web UI's data about the local volumes that the managers track. Several nodes may have a copy of a volume. Its
  * "true copy" is the authoritative one, which tasks use.
  */
+import type { CopySummary } from '../../model/volume/copy-status.js';
 import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
 
@@ -21,7 +22,7 @@ export interface VolumeSummary {
    * The other copies. `stale`: another copy has replaced it. `split`: it may have data that the true copy lacks.
    * `copied`: a user copied it there. `setAsideAs` is the name under which the node keeps the copy, if it was renamed.
    */
-  copies: (VolumeNodeLocation & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
+  copies: (VolumeNodeLocation & CopySummary & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
   /** The operation in progress. */
   operation: DataOperationSummary | null;
   hasBackups: boolean;
@@ -71,6 +72,8 @@ export interface VolumeDetail extends VolumeSummary {
    * retained.
    */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
+  /** Whether a stack's backup sets include the volume, so that it needs no schedule of its own. */
+  isInStackBackup: boolean;
   lastBackupBytes: number;
   /** In bytes. Null until it has been measured. */
   dailyUpload: number | null;

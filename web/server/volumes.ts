@@ -19,6 +19,7 @@ import {
   getOperationName,
   describeOperationResult,
 } from '../../model/volume/operation-text.js';
+import { summarizeCopy } from '../../model/volume/copy-status.js';
 import { getRestorableSpan } from '../../model/volume/restorable.js';
 import { computeNextTestTime } from '../../model/volume/restore-tests.js';
 import { roundUpToSecond, type RestorableSpan } from '../../model/volume/spans.js';
@@ -110,6 +111,7 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
       services: [...services].filter((service) => existingServices.has(service)).sort(compareNaturally),
       copies: volume.copies.map((copy) => ({
         ...toNodeLocation(copy.node_id, state),
+        ...summarizeCopy({ volume, state: copy.state }),
         state: copy.state,
         since: copy.since,
         setAsideAs: copy.name,
@@ -196,6 +198,7 @@ async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promis
       keep: formatRetention(backup.keep),
       nextAt: formatOptionalTime(nextBackupAt),
     },
+    isInStackBackup: volume.stacks.length > 0,
     lastBackupBytes: status.last_bytes,
     dailyUpload: computeDailyUpload(status) ?? null,
     lastFreeze: nanosToMillis(getLastFreeze(volume)),

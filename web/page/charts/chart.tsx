@@ -65,7 +65,7 @@ export function ChartView({ axis, chartSet, chart, marks }: ChartProps) {
 
 const computePointIndex = ({ start, step }: UsageChartSet, at: Millis): number => Math.floor((at - start) / step);
 
-/** Returns the formatted time and values at the cursor, or at the end of the range if there is no cursor. */
+/** Returns the formatted time and values at the cursor, or at the end of the range if there is no cursor. The peak is then that of the whole range. */
 function readValuesAtCursor({ cursor, period }: TimeAxis, chartSet: UsageChartSet, { unit, lines, limit }: UsageChart) {
   const at = cursor.value;
   const lastMeasured = Math.max(...lines.map(({ means }) => means.findLastIndex((value) => value !== null)));
@@ -82,20 +82,21 @@ function readValuesAtCursor({ cursor, period }: TimeAxis, chartSet: UsageChartSe
         ? ''
         : formatPeriod(stepStart, chartSet.step > 60_000 ? stepStart + chartSet.step : stepStart, formatClockMinutes),
     means: lines.map(({ name, means }) => ({ name, text: formatPoint(means) })),
-    peak: formatPoint(lines[0]?.peaks),
+    peak: at === undefined && lines[0] ? formatAmount(unit, lines[0].peak) : formatPoint(lines[0]?.peaks),
     limit: formatPoint(limit?.values),
   };
 }
 
 function Legend({ axis, chartSet, chart, colours }: Omit<ChartProps, 'marks'> & { colours: string[] }) {
-  const { means, peak, limit } = readValuesAtCursor(axis, chartSet, chart);
+  const { time, means, peak, limit } = readValuesAtCursor(axis, chartSet, chart);
   return (
     <figcaption class="chart-values">
       <strong title={chart.unit === 'cpus' ? '100% is one CPU' : undefined}>{chart.title}</strong>
+      {!time && means.some(({ name }) => name) && <span>latest:</span>}
       {means.map(({ name, text }, index) => (
         <span key={name} style={{ '--line-colour': `var(--${colours[index]})` }}>
           <i class="chart-key" />
-          <span class="clip">{name || 'mean'}</span>
+          <span class="clip">{name || (time ? 'mean' : 'latest')}</span>
           <b>{text || '–'}</b>
         </span>
       ))}

@@ -3,15 +3,15 @@
  * meet, and its volumes.
  */
 import { Wrench } from 'lucide-preact';
-import type { NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';
+import type { NodeDetails } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
 import { urls } from '../router.js';
 import { useServerCall, type CallState } from '../link/calls.js';
 import { Card, DescriptionList } from '../ui/layout.js';
 import { WithResponse } from '../ui/states.js';
 import { Tag } from '../ui/status.js';
-import type { DisplayStatus } from '../ui/tone.js';
 import { RelativeTime, Sentence } from '../ui/text.js';
+import { CopyTag } from '../volumes/copy-tag.js';
 import { formatLabels } from './node-text.js';
 
 const renderTags = (texts: readonly string[]) =>
@@ -71,18 +71,6 @@ export function HostIssuesCard({ texts }: { texts: readonly string[] }) {
   );
 }
 
-/**
- * The tags for the copies of a local volume on this node. `true`: the authoritative copy, which tasks use, gets no tag.
- * `stale`: another copy has replaced it. `copied`: a user copied it here. `split`: it may have data that the
- * authoritative copy lacks.
- */
-const COPY_STATUSES: Record<NodeVolumeCopy['copy'], DisplayStatus | undefined> = {
-  true: undefined,
-  stale: { tone: 'idle', word: 'Stale copy' },
-  copied: { tone: 'idle', word: 'Copied here' },
-  split: { tone: 'warn', word: 'Split copy' },
-};
-
 export const NodeVolumesCard = ({ nodeId }: { nodeId: string }) => (
   <Card title="Volumes">
     <WithResponse response={useServerCall('node.volumes', { id: nodeId })} lines={1}>
@@ -91,21 +79,14 @@ export const NodeVolumesCard = ({ nodeId }: { nodeId: string }) => (
           <p class="soft">No service keeps data here.</p>
         ) : (
           <ul class="column tight">
-            {volumes.map(({ id, copy, services }) => {
-              const status = COPY_STATUSES[copy];
-              return (
-                <li key={id} class="node-pair">
-                  <a class="link name" href={urls.volume(id)}>
-                    {id}
-                  </a>
-                  {status ? (
-                    <Tag tone={status.tone}>{status.word}</Tag>
-                  ) : (
-                    <span class="soft">{services.join(', ')}</span>
-                  )}
-                </li>
-              );
-            })}
+            {volumes.map(({ id, copy, services }) => (
+              <li key={id} class="node-pair">
+                <a class="link name" href={urls.volume(id)}>
+                  {id}
+                </a>
+                {copy.status === 'in use' ? <span class="soft">{services.join(', ')}</span> : <CopyTag {...copy} />}
+              </li>
+            ))}
           </ul>
         )
       }

@@ -5,7 +5,7 @@
  * `word` (its label). Canaries are tasks of a new version that run beside the old ones.
  */
 import './now.css';
-import { Rocket } from 'lucide-preact';
+import { Lightbulb, Rocket } from 'lucide-preact';
 import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { capitalize, compareNaturally } from '../../../lib/human.js';
@@ -50,16 +50,12 @@ export function NowView() {
       {clusterHealth ? <ProblemCards groups={clusterHealth.troubles} /> : <Loading />}
       {clusterHealth && clusterHealth.under_way.length > 0 && <InProgressCard sentences={clusterHealth.under_way} />}
       <CanaryCards />
+      {clusterHealth && clusterHealth.notes.length > 0 && <AdviceCard notes={clusterHealth.notes} />}
       <div class="columns">
         <ServicesCard />
         <RecentEventsCard title="Last changes" kind="edits" maxEvents={8} />
       </div>
       {clusterHealth && clusterHealth.data_at_risk.length > 0 && <DataAtRiskCard risks={clusterHealth.data_at_risk} />}
-      {clusterHealth?.notes.map((note) => (
-        <p key={note} class="soft small">
-          <Sentence text={note} />
-        </p>
-      ))}
     </div>
   );
 }
@@ -131,6 +127,22 @@ function DataAtRiskCard({ risks }: { risks: Health['data_at_risk'] }) {
     </Card>
   );
 }
+
+/** What is not wrong now, but will hurt later, such as data without a backup. */
+const AdviceCard = ({ notes }: { notes: readonly string[] }) => (
+  <Card title="Advice">
+    <ul class="under-way">
+      {notes.map((text) => (
+        <li key={text}>
+          <Lightbulb />
+          <span>
+            <Sentence text={text} />
+          </span>
+        </li>
+      ))}
+    </ul>
+  </Card>
+);
 
 /**
  * In a large cluster, shows only the services that most need attention. They are sorted by name, so that no row moves

@@ -115,7 +115,10 @@ function RevisionItem({
             <bdi>{describeCause(revision)}</bdi>, <RelativeTime time={createdAt} />
             {deploy > 0 && stack && (
               <>
-                , in <a href={urls.stack(stack)}>deploy {deploy}</a>
+                , in{' '}
+                <a href={urls.stack(stack)}>
+                  revision {deploy} of stack {stack}
+                </a>
               </>
             )}
           </p>

@@ -74,7 +74,7 @@ export const RULE_LABELS: Record<string, string> = {
   failover_blocked: 'Cannot fail over',
   database_unprotected: 'Unprotected',
   logical_slots_at_risk: 'Slots at risk',
-  stale_copies: 'Stale copies',
+  stale_copies: 'Old copies',
   volume_shadowed: 'Wrong mount path',
   volume_bypassed: 'Data not in use',
   volume_split: 'Split',

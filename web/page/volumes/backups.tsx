@@ -35,6 +35,7 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
   const { id, policy, lastBackupAt, lastBackupBytes, dailyUpload, suspectBackup, checkedAt, tests, log } = volume;
   const [isListed, setListed] = useState(false);
   if (!policy && lastBackupAt === '') return <NoBackups />;
+  const unscheduled = volume.isInStackBackup ? 'With its stack' : 'On request';
   const lastGoodBackup = (
     <>
       <RelativeTime time={lastBackupAt} />, {formatSize(lastBackupBytes)}
@@ -60,7 +61,7 @@ export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
             ['Restorable', log && (log.span ? <RestorableRange {...log.span} /> : 'Not until the next base backup')],
             ['Lag', log?.span && <ArchiveLag stored={log.span.until} received={log.receivedUntil} />],
             ['Next', policy?.nextAt && <RelativeTime time={policy.nextAt} />],
-            ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
+            ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : unscheduled],
             ['Target', policy?.target],
             ['Method', policy && METHOD_DESCRIPTIONS[policy.method]],
             ['Last freeze', volume.lastFreeze > 0 && `${volume.lastFreeze}\u00a0ms`],

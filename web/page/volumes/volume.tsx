@@ -10,9 +10,10 @@ import { urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
 import { Card, DescriptionList, View } from '../ui/layout.js';
 import { WithResponse } from '../ui/states.js';
-import { StatusBadge, Tag } from '../ui/status.js';
+import { StatusBadge } from '../ui/status.js';
 import { RelativeTime, Sentence } from '../ui/text.js';
 import { ObjectProblemCards } from '../ui/problem-cards.js';
+import { CopyTag } from './copy-tag.js';
 import { VolumeBackups } from './backups.js';
 import { chooseVolumeAction } from './volume-action.js';
 import { OperationHistory, OperationProgress } from './operations.js';
@@ -81,7 +82,7 @@ function DataCard({
     <Card title="Data">
       <DescriptionList
         items={[
-          ['True copy', hasDriver ? 'It has a driver or options, so every node may reach its data.' : location],
+          ['Node', hasDriver ? 'It has a driver or options, so every node may reach its data.' : location],
           ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'No service uses it.'],
           [
             'Tasks',
@@ -120,7 +121,7 @@ const ReplicationCard = ({ home, standby }: Pick<VolumeDetail, 'home' | 'standby
 
 const COPY_STATES = {
   stale: 'Another copy has replaced it. "swarm volume rm" can remove it',
-  split: 'It may have data that the true copy lacks',
+  split: 'It may have data that the copy in use lacks',
   copied: 'A user copied it there, and no task has run since',
 };
 
@@ -135,7 +136,7 @@ const OtherCopiesCard = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
         <li key={`${copy.node} ${copy.setAsideAs}`}>
           <div class="row">
             <VolumeNodeLink location={copy} />
-            <Tag tone={copy.state === 'split' ? 'warn' : 'idle'}>{copy.state}</Tag>
+            <CopyTag status={copy.status} remark="" />
             {copy.setAsideAs && <span class="soft small">set aside as {copy.setAsideAs}</span>}
             <span class="push soft small">
               <RelativeTime time={copy.since} />

@@ -29,7 +29,7 @@ const COLUMNS: DataTableColumn<VolumeSummary>[] = [
   },
   { header: 'State', cell: (volume) => <StatusBadge {...getVolumeStatus(volume)} /> },
   {
-    header: 'True copy',
+    header: 'Node',
     class: 'wide-only',
     cell: ({ home, isMissing, hasDriver }) =>
       home && !hasDriver ? (
@@ -42,7 +42,7 @@ const COLUMNS: DataTableColumn<VolumeSummary>[] = [
     header: 'Other copies',
     class: 'soft wide-only',
     cell: ({ copies }) =>
-      [...groupBy(copies, ({ state }) => state)].map(([state, { length }]) => `${length} ${state}`).join(', '),
+      [...groupBy(copies, ({ status }) => status)].map(([status, { length }]) => `${status}: ${length}`).join(', '),
   },
   { header: 'Services', class: 'wide-only', cell: ({ services }) => <ServiceLinks services={services} /> },
   {

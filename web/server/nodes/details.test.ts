@@ -23,14 +23,14 @@ test('node.details: a drain lists the tasks that are left, with what keeps each'
   assert.equal(buildNodeDetails(state.requireNode('h2'), state).drain, null);
 });
 
-test('node.volumes: the true copies on the node, and those that were left behind there', () => {
+test('node.volumes: the copies in use on the node, and those that were left behind there', () => {
   const volumes = [
     makeVolume({ id: 'moved', node_id: 'n2', copies: [{ node_id: 'n1', state: 'stale' }] }),
     makeVolume({ id: 'here', node_id: 'n1' }),
     makeVolume({ id: 'elsewhere', node_id: 'n2' }),
   ];
   assert.deepEqual(
-    listNodeVolumes('n1', volumes).map(({ id, copy }) => `${id} ${copy}`),
-    ['here true', 'moved stale'],
+    listNodeVolumes('n1', volumes).map(({ id, copy }) => `${id} ${copy.status}`),
+    ['here in use', 'moved old'],
   );
 });

@@ -5,6 +5,8 @@
  */
 import { compareNaturally } from '../../../lib/human.js';
 import { listRemainingTasks, listUndrainedServices } from '../../../model/convergence/drain.js';
+import { summarizeCopy } from '../../../model/volume/copy-status.js';
+import { listKnownCopies } from '../../../model/volume/refs.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { DrainProgress, NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';
 import type { MirrorState } from '../mirror.js';
@@ -46,16 +48,12 @@ function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
   };
 }
 
-/**
- * Returns the volumes that have a copy on the node. Several nodes may have a volume of the same name. `copy` is the
- * string 'true' for the authoritative copy, which tasks use, and which is on the volume's `node_id`. Otherwise it is
- * the state of that node's copy.
- */
+/** Returns the volumes that have a copy on the node. If it has several of one volume, the one in use counts. */
 export function listNodeVolumes(nodeId: string, volumes: readonly Volume[]): NodeVolumeCopy[] {
   return volumes
-    .flatMap(({ id, node_id, copies, services }): NodeVolumeCopy[] => {
-      const copy = node_id === nodeId ? 'true' : copies.find((candidate) => candidate.node_id === nodeId)?.state;
-      return copy ? [{ id, copy, services }] : [];
+    .flatMap((volume): NodeVolumeCopy[] => {
+      const copy = listKnownCopies(volume).find((candidate) => candidate.nodeId === nodeId);
+      return copy ? [{ id: volume.id, copy: summarizeCopy(copy), services: volume.services }] : [];
     })
     .sort((a, b) => compareNaturally(a.id, b.id));
 }
