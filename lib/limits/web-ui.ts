@@ -24,6 +24,8 @@ export const webUiLimits = {
    */
   page_stack_objects_max: 200,
   page_stack_bytes_max: 256 * 1024,
+  /** Paths of the project that an edited stack mounts. The server compares each with all others. */
+  page_stack_paths_max: 100,
   /** Replicas of an uploaded stack. The scheduler places each replica for the plan. */
   page_stack_replicas_max: 5_000,
   /** `swarm ui` checks this often that it still owns its port, and waits this long for its connection to itself. */

@@ -96,7 +96,7 @@ export function toMountPath(
   return reportInvalid(
     node,
     context,
-    `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}`,
+    `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}. Or deploy once with "swarm stack deploy", which sends project files, and then edit the stack here`,
   );
 }
 

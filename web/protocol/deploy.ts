@@ -13,6 +13,11 @@ export interface StackUpload {
   variables: string;
   /** The stack's name. "" uses the name in the Compose files. */
   name: string;
+  /**
+   * Set if the files are an edit of those that the managers store for the stack `name`: the id of that definition. The
+   * deploy then keeps the stack's project files, built images and secrets.
+   */
+  base?: string;
 }
 
 /** A position in an uploaded file. Lines and columns count from 1. */
@@ -59,11 +64,15 @@ export interface SubmittedDeploy {
    * recorded none.
    */
   revision: number;
+  /** The id under which the managers have stored the files. "" if they have not. */
+  definition: string;
 }
 
 export type DeployRunItem = { line: DeployProgressLine } | { stored: SubmittedDeploy };
 
 export interface DeployCalls {
+  /** The files of the stack's present version, or null if they are not stored. */
+  'deploy.stored': CallSignature<{ stack: string }, { upload: StackUpload | null }>;
   'deploy.check': CallSignature<StackUpload, UploadCheckResult>;
   'deploy.plan': CallSignature<UploadDeployRequest, ActionPlan>;
   /**

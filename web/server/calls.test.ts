@@ -18,6 +18,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'deploy.check': 'deploy',
   'deploy.plan': 'deploy',
   'deploy.run': 'deploy',
+  'deploy.stored': 'deploy',
   logCounts: 'view',
   logFollow: 'view',
   logPage: 'view',

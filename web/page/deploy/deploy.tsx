@@ -25,6 +25,7 @@ import { readDroppedItems } from './folder.js';
 import { addMissingFiles, importFiles } from './import-files.js';
 import { DiagnosticList } from './diagnostics.js';
 import { DeployDialog, type DeployDialogProps } from './run.js';
+import { StoredFilesLoader } from './stored-files.js';
 
 const Editor = lazy(async () => (await import('./editor.js')).Editor);
 
@@ -44,7 +45,15 @@ export function DeployView() {
   const variablesField = useRef<HTMLTextAreaElement>(null);
   const isDragOver = useFileDrop(openDialog === undefined);
   const stackParam = getQueryParam('stack');
-  useEffect(() => void (stackParam && (draft.name.value = stackParam)), [stackParam]);
+  // Without a stack in the URL, the user wants a new one, and not the files that were opened last.
+  useEffect(() => void (stackParam || draft.hasChanges.value || draft.clear()), [stackParam]);
+  /** Counts the clicks on "Start over", each of which loads the stored files again. */
+  const [restarts, setRestarts] = useState(0);
+  const startOver = (): void => {
+    draft.clear();
+    setRestarts(restarts + 1);
+  };
+  const isEdit = draft.base.value !== undefined;
   useEffect(() => draft.checkOnChange(addMissingFiles), []);
 
   const showPlan = (): void => {
@@ -59,12 +68,12 @@ export function DeployView() {
   };
   return (
     <View
-      title="Deploy"
-      subtitle="Nothing changes until you have seen the plan."
+      title={isEdit ? `Edit ${draft.name.value}` : 'Deploy'}
+      subtitle={`${isEdit ? 'Project files, built images and secrets stay as they are deployed. ' : ''}Nothing changes until you have seen the plan.`}
       actions={
         <>
-          {!draft.isEmpty.value && (
-            <Button variant="quiet" onClick={draft.clear}>
+          {(isEdit ? draft.hasChanges.value : !draft.isEmpty.value) && (
+            <Button variant="quiet" onClick={startOver}>
               Start over
             </Button>
           )}
@@ -74,6 +83,7 @@ export function DeployView() {
         </>
       }
     >
+      {stackParam && <StoredFilesLoader key={`${stackParam} ${restarts}`} stack={stackParam} />}
       {draft.importError.value && (
         <div role="alert">
           <Notice tone="warn">
@@ -191,6 +201,7 @@ function StackSettings({ variablesField }: { variablesField: Ref<HTMLTextAreaEle
         <FormField label="Name" hint={name ? nameHint : toSentenceCase(nameProblem) || 'Or write "name:" in the file.'}>
           <input
             value={draft.name.value}
+            readOnly={draft.base.value !== undefined}
             placeholder={name}
             autocomplete="off"
             autocapitalize="off"

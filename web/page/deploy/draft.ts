@@ -8,7 +8,16 @@ import type { UploadCheckResult, UploadLocation, StackUpload } from '../../proto
 import { followCall } from '../link/calls.js';
 import { hasRole } from '../link/connection.js';
 import { clock } from '../link/time.js';
-import { toBase64, BLANK_FILE, isBlank, findUploadLimitError, withExpectedPaths, type DraftFile } from './files.js';
+import {
+  createDraftFile,
+  fromBase64,
+  toBase64,
+  BLANK_FILE,
+  isBlank,
+  findUploadLimitError,
+  withExpectedPaths,
+  type DraftFile,
+} from './files.js';
 import type { LocalFolder } from './folder.js';
 
 const CHECK_DEBOUNCE_MS: Millis = 350;
@@ -16,6 +25,8 @@ const CHECK_DEBOUNCE_MS: Millis = 350;
 export const files = signal<readonly DraftFile[]>([BLANK_FILE]);
 export const name = signal('');
 export const variables = signal('');
+/** The id of the stored files that the draft is an edit of. Undefined if the user has brought the files. */
+export const base = signal<string | undefined>(undefined);
 export const prune = signal(false);
 export const rollbackOnFailure = signal(false);
 /** The folders that are searched for files that the Compose files refer to. */
@@ -42,12 +53,23 @@ export const inputError = computed(() => {
 /** Identifies the draft's current content. It is recomputed on every keystroke, so it holds no encoded files. */
 const version = computed(() => ({ files: files.value, variables: variables.value, name: name.value }));
 
-export const buildUpload = (): StackUpload => ({
-  files: files.peek().map(({ path, bytes }) => ({ path, data: toBase64(bytes) })),
-  compose: files.peek().flatMap(({ path, isCompose }) => (isCompose ? [path] : [])),
-  variables: variables.peek(),
-  name: name.peek(),
-});
+/** The content that the managers have too, so that nothing is lost if the draft is replaced. */
+const savedContent = signal<{ files: readonly DraftFile[]; variables: string } | undefined>(undefined);
+export const hasChanges = computed(
+  () =>
+    !isEmpty.value && (files.value !== savedContent.value?.files || variables.value !== savedContent.value.variables),
+);
+
+export function buildUpload(): StackUpload {
+  const baseId = base.peek();
+  return {
+    files: files.peek().map(({ path, bytes }) => ({ path, data: toBase64(bytes) })),
+    compose: files.peek().flatMap(({ path, isCompose }) => (isCompose ? [path] : [])),
+    variables: variables.peek(),
+    name: name.peek(),
+    ...(baseId !== undefined && { base: baseId }),
+  };
+}
 
 /**
  * The result of the server's last check: `checked`, whose `remarks` are the errors and warnings, or the `failure` of
@@ -100,13 +122,35 @@ export function removeFile({ path }: DraftFile): void {
   files.value = remaining.length > 0 ? remaining : [BLANK_FILE];
 }
 
+/** Replaces the draft with the stored files of a stack. */
+export function load(upload: StackUpload): void {
+  batch(() => {
+    clear();
+    files.value = upload.files.map(({ path, data }) =>
+      createDraftFile(path, fromBase64(data), upload.compose.includes(path)),
+    );
+    variables.value = upload.variables;
+    name.value = upload.name;
+    base.value = upload.base;
+    editorTarget.value = { path: '' };
+    savedContent.value = { files: files.value, variables: variables.value };
+  });
+}
+
+/** Notes that a deploy has stored the draft under this id, so that the next edit starts from there. */
+export function markStored(definition: string): void {
+  if (definition === '') return;
+  if (base.value !== undefined) base.value = definition;
+  savedContent.value = { files: files.value, variables: variables.value };
+}
+
 export function clear(): void {
   batch(() => {
     files.value = [BLANK_FILE];
     folders.value = [];
     name.value = variables.value = importError.value = '';
     prune.value = rollbackOnFailure.value = false;
-    lastCheck.value = undefined;
+    base.value = savedContent.value = lastCheck.value = undefined;
   });
 }
 

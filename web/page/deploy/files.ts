@@ -131,6 +131,8 @@ export function findUploadLimitError(sizes: readonly number[]): string {
     : '';
 }
 
+export const fromBase64 = (data: string): Uint8Array => Uint8Array.from(atob(data), (byte) => byte.charCodeAt(0));
+
 export function toBase64(bytes: Uint8Array): string {
   const CHUNK_BYTES = 0x2000; // the number of arguments of a call is limited
   let binary = '';

@@ -9,7 +9,7 @@ import type { DeployProgressLine } from '../../../client/stack/progress-lines.js
 import type { UploadDeployRequest, SubmittedDeploy } from '../../protocol/deploy.js';
 import { resultToast } from '../actions/confirmation.js';
 import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from '../actions/flow.js';
-import { PlanView } from '../actions/plan.js';
+import { PlanImpact, PlanView } from '../actions/plan.js';
 import { urls } from '../router.js';
 import { followCall } from '../link/calls.js';
 import { openCall } from '../link/connection.js';
@@ -20,6 +20,7 @@ import { Dialog } from '../ui/dialog.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
+import { markStored } from './draft.js';
 
 export interface DeployDialogProps {
   stack: string;
@@ -61,7 +62,12 @@ function createDeployFlow({ stack, deployment }: DeployDialogProps) {
   /**
    * If the user has closed the dialog before the deploy was submitted completely, shows the outcome as a notification.
    */
-  const onEnd = ({ runFailure }: ActionFlowState<UploadDeployRequest, SubmittedDeploy>, isClosed: boolean): void => {
+  const onEnd = (
+    { runFailure, result }: ActionFlowState<UploadDeployRequest, SubmittedDeploy>,
+    isClosed: boolean,
+  ): void => {
+    // After the dialog was closed, the user may have changed the draft again.
+    if (result && !isClosed) markStored(result.definition);
     if (!isClosed) return;
     const text = runFailure
       ? `the deploy of stack ${stack}: ${runFailure.message}`
@@ -114,7 +120,10 @@ export function DeployDialog(props: DeployDialogProps) {
           </Notice>
         </div>
       ) : plan && phase !== 'planning' ? (
-        <PlanView plan={plan} />
+        <>
+          <PlanImpact plan={plan} />
+          <PlanView plan={plan} />
+        </>
       ) : (
         <Loading lines={5} />
       )}

@@ -3,22 +3,43 @@
  * UI's server runs it in a child process (main.ts).
  */
 import { dirname } from 'node:path';
+import { serialize } from 'node:v8';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { validateStackName } from '../../../model/stack/name.js';
+import type { StackFiles } from '../../../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
+import type { ServiceBuild } from '../../../stackfiles/builds.js';
 import { convertProject } from '../../../stackfiles/convert/convert.js';
 import { examineStack, formatUnsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
 import { formatProblem, type SourcePosition, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
 import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
+import { listAbsentSources } from '../../../stackfiles/variables/uses.js';
 import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
-import { toVirtualPath, UploadedFiles, withUserPaths } from './uploaded-files.js';
+import { toProjectMessage, type ProjectMessage } from './project-transfer.js';
+import { UploadedFiles, withUserPaths } from './uploaded-files.js';
 
-/** `stored`: the variables that the cluster stores for the stack. */
-export type UploadToRead = StackUpload & { stored?: VariableList };
+export interface UploadToRead extends StackUpload {
+  /** The variables that the cluster stores for the stack. */
+  stored?: VariableList;
+  /** For an edit: how the stored files were read. */
+  original?: Omit<StackFiles, 'files' | 'compose_files'>;
+}
+
+export interface ValidUpload {
+  specs: StackSpecs;
+  env: Map<string, string>;
+  /** The uploaded values that the deploy ignores, because the variables stored in the cluster take precedence. */
+  localValues: LocalValue[];
+  /** As in `DeploySources`. */
+  absent: string[];
+  stackFiles: StackFiles | undefined;
+  /** Set for an edit, whose `specs` still lack the deployed project files, images and secrets. */
+  edit?: { project: ProjectMessage; builds: ServiceBuild[] };
+}
 
 export interface UploadReadResult {
   /**
@@ -26,11 +47,8 @@ export interface UploadReadResult {
    * missing (`wanted`). `more` counts the errors and warnings that are left out.
    */
   checked: UploadCheckResult;
-  /**
-   * Set if the stack can be deployed. `localValues` are the uploaded values that the deploy ignores, because the
-   * variables stored in the cluster take precedence.
-   */
-  ready?: { specs: StackSpecs; env: Map<string, string>; localValues: LocalValue[] };
+  /** Set if the stack can be deployed. */
+  ready?: ValidUpload;
 }
 
 const DIAGNOSTICS_MAX = 100;
@@ -38,7 +56,7 @@ const DIAGNOSTIC_BYTES_MAX = 1_000;
 const MISSING_NAME_MESSAGE = 'the stack has no name: type one, or write "name: NAME" in its file';
 
 export function readUpload(upload: UploadToRead): UploadReadResult {
-  const files = new UploadedFiles(upload.files);
+  const files = new UploadedFiles(upload.files, upload.original?.folder);
   const { variables: env, errors } = parseEnvFile(upload.variables, {});
   const inputErrors = errors.map(({ line, message }) => createError(`line ${line} of the variables: ${message}`));
   const composeFiles = upload.compose.flatMap((name): StackFile[] => {
@@ -57,7 +75,10 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
   const diagnostics = [...inputErrors, ...(parsedStack ? collectDiagnostics(parsedStack, files) : [])];
   const isValid = name !== '' && diagnostics.every(({ severity }) => severity !== 'error');
   const specs = parsedStack && isValid ? convertProject(parsedStack.project, name) : undefined;
-  const sizeError = specs && findSizeError(specs);
+  const edit = parsedStack &&
+    specs &&
+    upload.original && { project: toProjectMessage(parsedStack.project), builds: parsedStack.builds };
+  const sizeError = specs && (findSizeError(specs) ?? (edit && findEditSizeError(edit)));
   if (sizeError) diagnostics.unshift(createError(swarmError('PAGE_STACK_TOO_LARGE', { why: sizeError }).message));
   const { used, wanted } = files.report;
   const checked: UploadCheckResult = {
@@ -76,8 +97,15 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
     { ...createFileAccess(files), env: Object.fromEntries(env) },
     parsedStack.project,
   );
-  return { checked, ready: { specs, env, localValues } };
+  const absent = listAbsentSources(parsedStack.project.source.uses);
+  return {
+    checked,
+    ready: { specs, env, localValues, absent, stackFiles: parsedStack.captureFiles(), ...(edit && { edit }) },
+  };
 }
+
+/** The form has one variable on each line, so it cannot show the others. */
+export const fitsOnOneLine = (value: string): boolean => !/[\r\n]/.test(value);
 
 const createError = (text: string): UploadDiagnostic => ({ severity: 'error', text });
 
@@ -87,14 +115,14 @@ const createFileAccess = (files: UploadedFiles) => ({
 });
 
 function parseUploadedStack(
-  { name, stored }: UploadToRead,
+  { name, stored, original }: UploadToRead,
   composeFiles: StackFile[],
   files: UploadedFiles,
   env: Map<string, string>,
 ): ExaminedStack {
   return examineStack({
     files: composeFiles,
-    workingDir: dirname(toVirtualPath(composeFiles[0]?.name ?? '')),
+    workingDir: dirname(files.toVirtualPath(composeFiles[0]?.name ?? '')),
     env: Object.fromEntries(env),
     ...createFileAccess(files),
     readData: (path) => files.readBytes(path),
@@ -102,6 +130,18 @@ function parseUploadedStack(
     ...(stored && { stored }),
     toDeploy: true,
     isUploaded: true,
+    ...(original && {
+      env: Object.fromEntries([
+        ...Object.entries(original.variables).filter(([, value]) => !fitsOnOneLine(value)),
+        ...env,
+      ]),
+      ...(original.ignores_env_file && { envFiles: [] }),
+      profiles: original.profiles,
+      toBuild: original.builds_images,
+      isRemote: original.is_remote,
+      isUploaded: original.is_uploaded,
+      omittedContents: original.omitted_contents,
+    }),
   });
 }
 
@@ -162,6 +202,13 @@ function findSizeError({ services, networks, secrets, configs }: StackSpecs): st
     return `its secrets and configs have more than ${maxDataBytes} bytes`;
   const settings = JSON.stringify([services, networks, secretsAndConfigs.map((entry) => ({ ...entry, data: null }))]);
   return settings.length > maxSettingsBytes ? `its settings have more than ${maxSettingsBytes} bytes` : undefined;
+}
+
+/** The server itself converts an edit again, and must not be kept busy by that. */
+function findEditSizeError(edit: NonNullable<ValidUpload['edit']>): string | undefined {
+  const { page_stack_paths_max: maxPaths, page_message_bytes_max: maxBytes } = limits;
+  if (edit.project.source.projectPaths.size > maxPaths) return `it mounts more than ${maxPaths} paths of the project`;
+  return serialize(edit).length > maxBytes ? `its files expand to more than ${maxBytes} bytes` : undefined;
 }
 
 const countReplicas = (mode: StackSpecs['services'][number]['mode']): number =>

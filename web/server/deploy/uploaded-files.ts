@@ -2,9 +2,10 @@
  * The virtual file system that an uploaded stack is read from. A path is only a key into the upload, so it can never
  * reach the server's disk.
  */
-import { normalize, relative, resolve } from 'node:path';
+import { normalize, resolve } from 'node:path';
 import { decodeText } from '../../../lib/decode-text.js';
 import { swarmError } from '../../../lib/errors.js';
+import { toPortablePath } from '../../../stackfiles/capture.js';
 import type { UploadCheckResult, StackUpload } from '../../protocol/deploy.js';
 
 /**
@@ -23,9 +24,13 @@ export class UploadedFiles {
   /** The missing files that were looked up: whether each is required, by path. */
   readonly #missing = new Map<string, boolean>();
 
-  constructor(files: StackUpload['files']) {
+  readonly #folder: string;
+
+  /** `folder` is where the files of an edited stack once were, so that their absolute paths stay the same. */
+  constructor(files: StackUpload['files'], folder = VIRTUAL_FOLDER) {
+    this.#folder = folder;
     this.#files = new Map(
-      files.map(({ path, data }) => [toVirtualPath(path), { path, bytes: Buffer.from(data, 'base64') }]),
+      files.map(({ path, data }) => [this.toVirtualPath(path), { path, bytes: Buffer.from(data, 'base64') }]),
     );
   }
 
@@ -35,27 +40,27 @@ export class UploadedFiles {
   }
 
   has(path: string): boolean {
-    const exists = this.#files.has(toVirtualPath(path));
-    if (!exists && !this.#missing.has(toUserPath(path))) this.#missing.set(toUserPath(path), false);
+    const exists = this.#files.has(this.toVirtualPath(path));
+    if (!exists && !this.#missing.has(this.#toUserPath(path))) this.#missing.set(this.#toUserPath(path), false);
     return exists;
   }
 
   /** Throws FILE_UNREADABLE. */
   readBytes(path: string): Uint8Array {
-    const file = this.#files.get(toVirtualPath(path));
+    const file = this.#files.get(this.toVirtualPath(path));
     if (file) {
       this.#used.add(file.path);
       return file.bytes;
     }
-    this.#missing.set(toUserPath(path), true);
-    throw swarmError('FILE_UNREADABLE', { path: toUserPath(path), detail: 'it is not among the files: add it' });
+    this.#missing.set(this.#toUserPath(path), true);
+    throw swarmError('FILE_UNREADABLE', { path: this.#toUserPath(path), detail: 'it is not among the files: add it' });
   }
 
   /** Throws FILE_UNREADABLE. */
   readText(path: string): string {
     const decoded = decodeText(this.readBytes(path));
     if ('text' in decoded) return decoded.text;
-    throw swarmError('FILE_UNREADABLE', { path: toUserPath(path), detail: decoded.error });
+    throw swarmError('FILE_UNREADABLE', { path: this.#toUserPath(path), detail: decoded.error });
   }
 
   /**
@@ -63,20 +68,21 @@ export class UploadedFiles {
    * current folder, and reports an env file as it was written, regardless of which file refers to it.
    */
   findUploadPath(name: string): string | undefined {
-    const file = this.#files.get(toVirtualPath(name)) ?? this.#files.get(resolve(name));
+    const file = this.#files.get(this.toVirtualPath(name)) ?? this.#files.get(resolve(name));
     if (file && this.#used.has(file.path)) return file.path;
     const suffix = `/${normalize(name)}`;
     const [firstMatch, secondMatch] = [...this.#used].filter((path) => path.endsWith(suffix));
     return secondMatch === undefined ? firstMatch : undefined;
   }
-}
 
-/** Returns the absolute path under which the loader sees a file. */
-export const toVirtualPath = (path: string): string => resolve(VIRTUAL_FOLDER, path);
+  /** Returns the absolute path under which the loader sees a file. */
+  toVirtualPath(path: string): string {
+    return resolve(this.#folder, path);
+  }
 
-function toUserPath(path: string): string {
-  const absolute = toVirtualPath(path);
-  return absolute.startsWith(`/${SEGMENT}/`) ? relative(VIRTUAL_FOLDER, absolute) : absolute;
+  #toUserPath(path: string): string {
+    return toPortablePath(this.#folder, this.toVirtualPath(path));
+  }
 }
 
 /** Replaces the virtual paths in a message of the loader with the paths that the user knows. */

@@ -1,0 +1,47 @@
+/** Opens the stored files of a stack in the Deploy view, or says why there are none. */
+import { useEffect } from 'preact/hooks';
+import { useServerCall } from '../link/calls.js';
+import { services } from '../link/cluster.js';
+import { Button } from '../ui/button.js';
+import { Notice } from '../ui/status.js';
+import { Sentence } from '../ui/text.js';
+import * as draft from './draft.js';
+
+/** Never replaces a user's changes unasked. */
+export function StoredFilesLoader({ stack }: { stack: string }) {
+  const { data, failure } = useServerCall('deploy.stored', { stack });
+  const stored = data?.upload;
+  useEffect(() => {
+    if (stored && !draft.hasChanges.value) draft.load(stored);
+    if (!data || stored) return;
+    if (!draft.hasChanges.value) draft.clear();
+    if (draft.base.value === undefined) draft.name.value = stack;
+  }, [data]);
+
+  if (failure)
+    return (
+      <Notice tone="warn">
+        <Sentence text={failure.message} />
+      </Notice>
+    );
+  if (!data) return <span class="unseen" aria-busy="true" />;
+  if (!stored) return services.list().some((service) => service.stack === stack) ? <NotStored stack={stack} /> : null;
+  if (!draft.hasChanges.value || (draft.base.value !== undefined && draft.name.value === stack)) return null;
+  return (
+    <Notice tone="idle">
+      <div class="row">
+        <span>This is your draft, and not what stack {stack} runs.</span>
+        <Button onClick={() => draft.load(stored)}>Replace it with the files of {stack}</Button>
+      </div>
+    </Notice>
+  );
+}
+
+const NotStored = ({ stack }: { stack: string }) => (
+  <Notice tone="idle">
+    <strong>The files of stack {stack} are not stored.</strong>{' '}
+    <Sentence
+      text={`Run "swarm stack deploy" once in their folder, even without a change, or add them here. They are stored if they have at most 256 KiB, and if the command and all managers have version 0.23 or later`}
+    />
+  </Notice>
+);
