@@ -70,6 +70,15 @@ export const ON_LOSS_LABEL = 'swarm.on-loss';
 /** On a service: mount targets, separated by commas, that several servers may write to at once. */
 export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
 
+/**
+ * A label of a service or its containers. It lists, with commas, the mount paths of anonymous volumes that are only
+ * caches, so that their data may be lost.
+ */
+export const CACHE_LABEL = 'swarm.cache-volumes';
+
+/** On a service: "off" for no alerts. It is also the prefix of the other labels that configure alerts. */
+export const ALERTS_LABEL = 'swarm.alerts';
+
 /** For filters: `key` matches a label with that name, and `key=value` a label with that name and value. */
 export function hasLabel(labels: Record<string, string>, filter: string): boolean {
   const separator = filter.indexOf('=');

@@ -3,9 +3,12 @@ import test from 'node:test';
 import { loadFiles, web } from './testing/files.js';
 
 const VALUES = {
+  'x-alerts': '{after: 10m}',
   'x-auto-update': '"@daily"',
   'x-autoscale': '{max: 3, cpu: 70%}',
   'x-canary': '{tasks: 1}',
+  'x-exec': 'false',
+  'x-multi-writer': '[/data]',
   'x-pre-deploy': 'migrate',
   'x-quorum': 'mongo',
   'x-ready': '{path: /up, port: 80}',

@@ -92,7 +92,7 @@ const DURATION_PATHS = new Set(
     ...['timeout', 'interval', 'start_period'].map((key) => `x-ready.${key}`),
   ].concat(
     ['update_config', 'rollback_config'].flatMap((key) => [`deploy.${key}.delay`, `deploy.${key}.monitor`]),
-    ['deploy.restart_policy.delay', 'deploy.restart_policy.window'],
+    ['deploy.restart_policy.delay', 'deploy.restart_policy.window', 'deploy.x-alerts.after'],
   ),
 );
 const SIZE_PATHS = new Set([

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { formatCacheLabelAdvice } from '../../model/volume/anonymous.js';
+import { formatCacheAdvice } from '../../model/volume/anonymous.js';
 import { isWithinFolder, shadowsVolume } from '../../model/volume/shadows.js';
 import type { Task } from '../../proto/types.js';
 import { walkTree } from '../volumes/tree.js';
@@ -64,7 +64,7 @@ export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSigna
   const shadow = writtenVolumes.find(({ isShadow }) => isShadow);
   if (shadow)
     throw createNotLoadedError(
-      `${describeShadowing(volumes, shadow.target)}. ${formatCacheLabelAdvice([shadow.target])}`,
+      `${describeShadowing(volumes, shadow.target)}. ${formatCacheAdvice([shadow.target])}`,
     );
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
   const [otherWrittenVolume] = writtenVolumes;

@@ -2,7 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatHumanDuration } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { CACHE_LABEL } from '../volume/anonymous.js';
+import { formatSetting } from '../service/label-settings.js';
 import { isHostFolder, isStatePath } from './directory.js';
 import type { NodeWriteRecord, OlderDataMount } from './older-data.js';
 import { formatLocation, isWritten } from './write-records.js';
@@ -42,5 +42,5 @@ function adviseOnProjectVolume({ older, newer }: OlderDataMount): string[] {
 
 function adviseOnCache({ mount, newer, isData }: OlderDataMount): string[] {
   const mayBeCache = isData && newer.database === '' && !newer.is_project_folder && !isStatePath(mount.target);
-  return mayBeCache ? [`If these files are only a cache, add the label ${CACHE_LABEL}=${mount.target}`] : [];
+  return mayBeCache ? [`If these files are only a cache, add ${formatSetting('x-cache-volumes', [mount.target])}`] : [];
 }

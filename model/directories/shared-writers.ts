@@ -2,10 +2,10 @@
  * Decides when a task keeps its directory on shared storage, although its node is down or it was told to stop. Other
  * nodes reach the same files, so nothing else keeps a second writer away.
  */
-import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Node, OnLoss, Service, ServiceSpec, Task } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { ON_LOSS_LABEL } from '../labels.js';
+import { formatSetting } from '../service/label-settings.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import type { TaskError } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
@@ -151,4 +151,4 @@ export function createSharedWriterError(writer: SharedWriter, view: SharedWriter
 export const formatOnLossSetting = ({ expanded }: WorkloadMount, choice: 'wait' | 'empty'): string =>
   expanded.type === 'volume'
     ? `give the volume "x-on-loss: ${choice}"`
-    : `give the service the label ${shellQuote(`${ON_LOSS_LABEL}=${choice}`)}`;
+    : `give the service ${formatSetting('x-folders-on-loss', choice)}`;

@@ -9,6 +9,7 @@ import { hasDefault } from '../defaults.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
+import { formatSetting } from '../service/label-settings.js';
 import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import type { MountingTask } from '../volume/names.js';
@@ -297,4 +298,4 @@ export function adviseOnConflict(
 }
 
 export const adviseOnSharing = ({ target }: WorkloadMount): string =>
-  `If the program can share its files, give the service the label ${MULTI_WRITER_LABEL}=${target}`;
+  `If the program can share its files, give the service ${formatSetting('x-multi-writer', [target])}`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeTask } from '../../proto/objects.js';
-import { CACHE_LABEL } from '../volume/anonymous.js';
+import { CACHE_LABEL } from '../labels.js';
 import { hasState, holdsData } from './state.js';
 
 const RULES = ['default_order', 'move_order', 'older_data', 'copy'] as const;

@@ -8,7 +8,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { getNodeName } from '../node/name.js';
 import { isJob } from '../service/mode.js';
 import { formatRoundedBytes } from '../usage/disks.js';
-import { CACHE_LABEL, isCacheVolume } from '../volume/anonymous.js';
+import { formatCacheAdvice, isCacheVolume } from '../volume/anonymous.js';
 import type { HealthContext } from './problem.js';
 
 export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext, 'view' | 'samples'>): string[] {
@@ -33,7 +33,7 @@ export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext,
   return [
     `Tasks write to anonymous volumes, and their successors will start without that data: ${formatShortList(mounts, LISTED_MOUNTS_MAX)}`,
     'To keep it, stop the service, find the volume with "swarm volume ls", copy it into a named one with "swarm volume cp", and mount that',
-    `If it is a cache, give the service the label ${CACHE_LABEL}=PATH`,
+    formatCacheAdvice(['PATH']),
   ];
 }
 const LISTED_MOUNTS_MAX = 10;

@@ -2,8 +2,7 @@
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { parseDuration } from '../../lib/units.js';
 import type { ServiceSpec } from '../../proto/types.js';
-
-const PREFIX = 'swarm.alerts';
+import { ALERTS_LABEL } from '../labels.js';
 
 export interface AlertSettings {
   isOff?: boolean;
@@ -23,18 +22,18 @@ interface LabelParser {
 
 const LABELS: ReadonlyMap<string, LabelParser> = new Map<string, LabelParser>([
   [
-    PREFIX,
+    ALERTS_LABEL,
     { expected: 'on or off', read: (value) => (/^(on|off)$/i.test(value) ? { isOff: /off/i.test(value) } : undefined) },
   ],
   [
-    `${PREFIX}.channel`,
+    `${ALERTS_LABEL}.channel`,
     {
       expected: 'names of channels, separated by commas',
       read: (value) => (value === '' ? undefined : { channels: value.split(',').map((name) => name.trim()) }),
     },
   ],
   [
-    `${PREFIX}.after`,
+    `${ALERTS_LABEL}.after`,
     {
       expected: 'a duration such as 10m',
       read: (value) => {
@@ -44,7 +43,7 @@ const LABELS: ReadonlyMap<string, LabelParser> = new Map<string, LabelParser>([
     },
   ],
   [
-    `${PREFIX}.min-tasks`,
+    `${ALERTS_LABEL}.min-tasks`,
     {
       expected: 'a number from 1',
       read: (value) => (/^[1-9]\d*$/.test(value) ? { minTasks: Number(value) } : undefined),

@@ -6,12 +6,8 @@ import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec } from '../../proto/types.js';
-
-/**
- * A label of a service or its containers. It lists, with commas, the mount paths of anonymous volumes that are only
- * caches, so that their data may be lost.
- */
-export const CACHE_LABEL = 'swarm.cache-volumes';
+import { CACHE_LABEL } from '../labels.js';
+import { formatSetting } from '../service/label-settings.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -43,8 +39,8 @@ export function listAnonymousTargets({ task_template }: ServiceSpec, imageVolume
 
 export const RETENTION_DAYS_TEXT = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
 
-export const formatCacheLabelAdvice = (targets: readonly string[]): string =>
-  `If it is a cache, give the service the label ${CACHE_LABEL}=${targets.join(',')}`;
+export const formatCacheAdvice = (targets: readonly string[]): string =>
+  `If it is a cache, give the service ${formatSetting('x-cache-volumes', targets)}`;
 
 /**
  * An anonymous volume whose container has been removed. Agents store these fields as JSON, so their names must not

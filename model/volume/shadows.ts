@@ -5,7 +5,7 @@
  */
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount } from '../../proto/types.js';
-import { formatCacheLabelAdvice, isLabeledAsCache, normalizeMountTarget } from './anonymous.js';
+import { formatCacheAdvice, isLabeledAsCache, normalizeMountTarget } from './anonymous.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from './names.js';
 
 export const isWithinFolder = (path: string, folder: string): boolean =>
@@ -71,4 +71,4 @@ export const formatStrayDataAdvice = (
 ): string =>
   `If that is all of its data, run "swarm service stop ${service}" and "swarm volume cp --replace ${node}:${anonymous} ${node}:${name}", ` +
   `mount ${name} at ${target}, deploy, and run "swarm service start ${service}". ` +
-  `Otherwise mount a second named volume there. ${formatCacheLabelAdvice([target])}`;
+  `Otherwise mount a second named volume there. ${formatCacheAdvice([target])}`;

@@ -17,7 +17,7 @@ import type { ChangeForecast } from '../service/forecast.js';
 import { formatRoundedBytes } from '../usage/disks.js';
 import {
   listAnonymousTargets,
-  formatCacheLabelAdvice,
+  formatCacheAdvice,
   isCacheVolume,
   RETENTION_DAYS_TEXT,
   normalizeMountTarget,
@@ -118,7 +118,7 @@ function listShadowWarnings(
         : 'Mount a second named volume there';
     return (
       `${spec.name}: what it writes to ${path} is not in the volume ${mount.source}, since its image has a VOLUME there. ` +
-      `Each task starts without that data, and backups fail. ${advice}. ${formatCacheLabelAdvice([path])}`
+      `Each task starts without that data, and backups fail. ${advice}. ${formatCacheAdvice([path])}`
     );
   });
 }
@@ -141,7 +141,7 @@ function listNewVolumeWarnings(
   const places = targets.map((target) => (explicit.includes(target) ? target : `${target} (a VOLUME of its image)`));
   return [
     `${spec.name}: each task gets a new anonymous volume at ${places.join(', ')}, so an update or a restart begins without its data. ` +
-      `To keep the data, mount a named volume there. ${formatCacheLabelAdvice(targets)}`,
+      `To keep the data, mount a named volume there. ${formatCacheAdvice(targets)}`,
   ];
 }
 
@@ -166,7 +166,7 @@ function listLeftBehindWarnings(
     const bytes = volumes.reduce((sum, { written_bytes }) => sum + written_bytes, 0);
     const remedy = named
       ? `To take it along, first stop the service and run ${copy}`
-      : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheLabelAdvice([target])}`;
+      : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
     return (
       `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''} in the anonymous volume at ${target}, ` +
       `which stays on ${formatShortList([...new Set(volumes.map(getVolumeNodeName))])} for ${RETENTION_DAYS_TEXT}. ${remedy}`

@@ -13,7 +13,7 @@ test('a service that can change its node is warned once of a folder that it writ
     await warnings(db([folder])),
     'db: its tasks can run on several nodes, and each uses the /srv/db of its own host. For a single copy of the data, ' +
       'use a named volume, or keep the service on one node with "swarm service update --constraint-add node.hostname==NODE db". ' +
-      'If all nodes have the same files there, give it the label swarm.shared-paths=/srv/db',
+      'If all nodes have the same files there, give it "x-shared-paths: [/srv/db]" or the label swarm.shared-paths=/srv/db',
   );
   assert.match(await warnings(db([folder], { labels: { [STACK_LABEL]: 's' } })), /deploy\.placement\.constraints\./);
   assert.match(await warnings(db([folder]), { before: db([]) }), /uses the \/srv\/db/);

@@ -14,7 +14,8 @@ import { isSameDirectory, resolveDevice } from '../directories/directory.js';
 import { isWritten } from '../directories/write-records.js';
 import { listUnsharedFolders } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry, getHostPathState, tracksHostPaths } from '../host-paths/entries.js';
-import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
+import { STACK_LABEL } from '../labels.js';
+import { formatSetting } from '../service/label-settings.js';
 import { getNodeName } from '../node/name.js';
 import { fetchForecastOrEmpty, type ChangeForecast } from '../service/forecast.js';
 import { isSoleUser } from '../volume/binding.js';
@@ -147,7 +148,7 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
   return [
     `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
       `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
-      `If all nodes have the same files there, give it the label ${SHARED_PATHS_LABEL}=${folders.join(',')}`,
+      `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`,
   ];
 }
 

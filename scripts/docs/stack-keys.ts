@@ -1,6 +1,6 @@
 /** The reference of the keys of stack files, from the forms of their readers. */
 import { listAlternatives, type FieldForm, type ValueForm, type RecordForm } from '../../stackfiles/schema/form.js';
-import { code, link, page, paragraph, table } from './markdown.js';
+import { code, link, page, table } from './markdown.js';
 
 const INTRODUCTION = `# Keys of stack files
 
@@ -53,9 +53,7 @@ export function stackKeysPage(file: RecordForm): string {
     ...[...sections.values()].flatMap(({ path, also, shared, keys }) => [
       `## ${formatHeading(path)}`,
       also.map((other) => `The same keys are in ${code(other)}.`).join('\n'),
-      shared.length > 0
-        ? paragraph(`These keys of the level above also work here: ${shared.sort().map(code).join(', ')}.`)
-        : '',
+      shared.length > 0 ? 'The `x-` keys of the level above also work here.' : '',
       table(
         ['key', 'value', 'what it does'],
         keys

@@ -19,6 +19,7 @@ import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import { convertContainer } from './container.js';
 import { computeExtraAliases } from './container-names.js';
+import { convertLabelSettings } from './label-settings.js';
 import { computeLinkedDependencies } from './links.js';
 import { convertAttachments, convertNetworks, findHostOrNoneNetwork, type ServiceNames } from './networks.js';
 import { convertConfigs, convertSecrets } from './objects.js';
@@ -110,7 +111,12 @@ function convertService(
   const ports = service.ports?.filter(({ mode }) => !bypassesMesh || mode === 'host');
   return {
     name: `${stack}_${names.key}`,
-    labels: { ...deploy.labels, [STACK_LABEL]: stack, [STACK_IMAGE_LABEL]: service.image ?? '' },
+    labels: {
+      ...deploy.labels,
+      ...convertLabelSettings(deploy),
+      [STACK_LABEL]: stack,
+      [STACK_IMAGE_LABEL]: service.image ?? '',
+    },
     task_template: {
       ...convertTask(service, deploy, project, stack),
       networks: convertAttachments(service, names, project, stack),

@@ -31,37 +31,17 @@ import {
 } from './read.js';
 import type { ValueReader } from './read.js';
 import { deviceRequest } from './devices.js';
+import { duration } from './duration.js';
+import { checkLabelSettings, labelSettingFields } from './label-settings.js';
 import { routes } from './routes.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { computeNextScheduledTime } from '../../model/service/schedule.js';
-import { formatDuration, parseBytes, parseCpus, parseDuration } from '../../lib/units.js';
+import { parseBytes, parseCpus } from '../../lib/units.js';
 
-const durationForm = scalar('duration', {
-  pattern: /^[-+]?(0|([\d.]+([nuµμm]?s|m|h))+)$/,
-  numbers: { minimum: 0, maximum: 0 },
-});
 const sizeForm = scalar('size', { pattern: /^[\d.]+ ?([kmgtpKMGTP][iI]?)?[bB]?$/, numbers: { minimum: 0 } });
 const minusOne = scalar(['-1'], { pattern: /^-1$/, numbers: { minimum: -1, maximum: -1 } });
 const cpusForm = scalar('number', { pattern: /^[\d.]+$/, numbers: { minimum: 0 } });
 const percentageForm = scalar('percentage', { pattern: /^\d+\s*%?$/, numbers: { whole: true, minimum: 0 } });
-
-/** Reads a duration such as "1m30s". Returns nanoseconds. */
-export const duration: ValueReader<number> = defineReader(durationForm, (node, context) => {
-  const value = textOrNumber(node, context);
-  if (value === undefined) return undefined;
-  if (/^[1-9]\d*$/.test(value))
-    return reportInvalid(node, context, `${value} has no unit: write ${value}s for seconds`);
-  const parsed = parseDuration(value);
-  if (parsed === undefined) {
-    return context.problems.add(
-      'VALUE',
-      node.at,
-      `${node.path}: "${value}" is not a duration such as 1m30s, 500ms or 2h`,
-    );
-  }
-  if (parsed >= 0) return parsed;
-  return context.problems.add('VALUE', node.at, `${node.path}: the duration ${formatDuration(parsed)} is negative`);
-});
 
 /** Reads a number of bytes, or a size with a unit. Returns bytes. */
 export const bytes: ValueReader<number> = defineReader(sizeForm, (node, context) => {
@@ -329,10 +309,16 @@ const deployKeys = record({
     flag,
     'Gives each client of a route or a published port the same task, whichever node it comes by.',
   ),
+  ...labelSettingFields,
 });
 
 /** An empty `deploy:` is the same as no `deploy`. */
 export const deploy: ValueReader<NonNullable<ReturnType<typeof deployKeys>>> = defineReader(
   deployKeys.form,
-  (node, context) => (node.kind === 'scalar' && node.value === null ? {} : deployKeys(node, context)),
+  (node, context) => {
+    if (node.kind === 'scalar' && node.value === null) return {};
+    const value = deployKeys(node, context);
+    checkLabelSettings(node, Object.keys(value?.labels ?? {}), context);
+    return value;
+  },
 );

@@ -5,6 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assert, must } from '../../lib/assert.js';
+import { SETTING_LABELS } from '../../model/service/label-settings.js';
 import type { SourcePosition, ProblemCollector } from '../problems.js';
 import { toPlainValue, mapChildren, type MapEntry, type MapNode, type StackNode } from '../yaml/parse.js';
 import { withFields, type RecordForm } from './form.js';
@@ -26,6 +27,7 @@ const CANONICAL_LEVELS: Readonly<Record<string, NestingLevel>> = {
   'x-route': 'deploy',
   'x-schedule': 'deploy',
   'x-sticky': 'deploy',
+  ...Object.fromEntries(Object.keys(SETTING_LABELS).map((key) => [key, 'deploy' as const])),
 };
 const KEYS = Object.keys(CANONICAL_LEVELS);
 

@@ -274,7 +274,7 @@ export const decimal: ValueReader<number> = defineReader(numeric('number'), (nod
 });
 
 export const wholeNumber: ValueReader<number> = defineReader(
-  numeric('whole number', { whole: true, minimum: 0 }),
+  numeric('integer', { whole: true, minimum: 0 }),
   (node, context) => {
     const value = decimal(node, context);
     if (value === undefined || (Number.isSafeInteger(value) && value >= 0)) return value;
@@ -289,7 +289,7 @@ const FALSE_WORDS = new Set(['n', 'no', 'false', 'off']);
 export const isYes = (text = ''): boolean => TRUE_WORDS.has(text.toLowerCase());
 export const isNo = (text: string): boolean => FALSE_WORDS.has(text.toLowerCase());
 
-export const flagForm = scalar(['true', 'false'], {
+export const flagForm = scalar('boolean', {
   pattern: toCaseInsensitivePattern([...TRUE_WORDS, ...FALSE_WORDS]),
   booleans: true,
 });

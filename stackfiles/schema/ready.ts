@@ -5,7 +5,7 @@
  * mapping, which would otherwise count as unset.
  */
 import { shellCommand } from './container.js';
-import { duration } from './deploy.js';
+import { duration } from './duration.js';
 import { either, scalar } from './form.js';
 import { defineReader, field, record, text, wholeNumber, withZero, reportWrongType, type ValueReader } from './read.js';
 

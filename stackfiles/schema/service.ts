@@ -20,8 +20,9 @@ import {
   ulimits,
 } from './container.js';
 import { dependsOn } from './depends-on.js';
-import { bytes, cpus, deploy, duration, memoryAndSwap, pidsLimit, swappiness } from './deploy.js';
+import { bytes, cpus, deploy, memoryAndSwap, pidsLimit, swappiness } from './deploy.js';
 import { device, gpus } from './devices.js';
+import { duration } from './duration.js';
 import {
   envFile,
   labelFile,

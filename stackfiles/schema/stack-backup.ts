@@ -8,7 +8,8 @@
  */
 import { findNearestWords } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';
-import { duration, schedule } from './deploy.js';
+import { schedule } from './deploy.js';
+import { duration } from './duration.js';
 import { anything, either, type FieldForm } from './form.js';
 import { findChild, field, isYes, oneOf, reportMissing, record, text, withZero, type ReadFunction } from './read.js';
 import { retention, NEEDS_TARGET } from './volume-policy.js';

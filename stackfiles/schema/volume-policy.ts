@@ -19,7 +19,8 @@ import {
   METHODS_TEXT,
 } from '../../model/volume/methods/table.js';
 import { shellCommand } from './container.js';
-import { bytes, duration, schedule } from './deploy.js';
+import { bytes, schedule } from './deploy.js';
+import { duration } from './duration.js';
 import { either, keywords } from './form.js';
 import {
   defineReader,

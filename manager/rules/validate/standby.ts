@@ -1,6 +1,6 @@
 /** Validates services whose volume has `x-standby`, which keeps a synchronous replica of a database on another node. */
 import { listUnsharedFolders } from '../../../model/host-paths/binds.js';
-import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
+import { formatSetting } from '../../../model/service/label-settings.js';
 import { listClusterNetworks } from '../../../model/network/needs.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
@@ -61,7 +61,7 @@ function findHostFolderProblem(spec: ServiceSpec): string | undefined {
   return (
     folder &&
     `the service may write to ${folder} on its host, so it would wait for that node. Mount the path read-only, ` +
-      `or add the label ${SHARED_PATHS_LABEL}=${folder} if any node's will do`
+      `or add ${formatSetting('x-shared-paths', [folder])} if any node's will do`
   );
 }
 

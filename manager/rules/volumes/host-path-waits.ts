@@ -7,7 +7,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { pathExists, getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
 import { formatFolderCopySteps } from '../../../model/host-paths/copy-advice.js';
-import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
+import { formatSetting } from '../../../model/service/label-settings.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { TaskError } from '../../../model/reasons.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -102,7 +102,7 @@ function createFolderWaitError(
       ? `To end the wait, ${isActive(node) ? 'remove that cause' : activate}. To move the data, ${steps}`
       : `To end the wait, bring the node back${isActive(node) ? '' : ` and ${activate}`}. ` +
         `To go on with a copy from a backup, ${steps}`;
-  const sharedLabelHint = `If all nodes have the same files there, give the service the label ${SHARED_PATHS_LABEL}=${path}`;
+  const sharedLabelHint = `If all nodes have the same files there, give the service ${formatSetting('x-shared-paths', [path])}`;
   return {
     err: `the data in ${path} is on node ${getNodeName(node)}, which ${describeNodeProblem(node, rejections)}. ${remedies}. ${sharedLabelHint}`,
     reason_code: 'awaits_volume',

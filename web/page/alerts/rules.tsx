@@ -48,8 +48,8 @@ export const AlertRulesCard = () => (
           ))}
           <p class="alerts-foot soft small">
             An alert is resolved when the problem has been gone for {calm}.{' '}
-            <code class="inline">swarm update --alert-delay</code> scales all these times. The label{' '}
-            <code class="inline">swarm.alerts.after=10m</code> sets them for one service.
+            <code class="inline">swarm update --alert-delay</code> scales all these times. The key{' '}
+            <code class="inline">x-alerts: {'{after: 10m}'}</code> sets them for one service.
           </p>
         </>
       )}

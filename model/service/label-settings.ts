@@ -1,0 +1,32 @@
+/**
+ * Settings of a service that stack files write as keys, and that the cluster stores as labels. So `swarm service` and
+ * Docker's clients can set them too.
+ */
+import { shellQuote } from '../../lib/shell-quote.js';
+import {
+  ALERTS_LABEL,
+  CACHE_LABEL,
+  EXEC_LABEL,
+  LAST_LINES_LABEL,
+  MULTI_WRITER_LABEL,
+  ON_LOSS_LABEL,
+  SHARED_PATHS_LABEL,
+} from '../labels.js';
+
+export const SETTING_LABELS = {
+  'x-alerts': ALERTS_LABEL,
+  'x-cache-volumes': CACHE_LABEL,
+  'x-exec': EXEC_LABEL,
+  'x-folders-on-loss': ON_LOSS_LABEL,
+  'x-last-lines': LAST_LINES_LABEL,
+  'x-multi-writer': MULTI_WRITER_LABEL,
+  'x-shared-paths': SHARED_PATHS_LABEL,
+} as const;
+
+export type SettingKey = keyof typeof SETTING_LABELS;
+
+/** For advice. It has both spellings, since a service need not come from a stack file. */
+export function formatSetting(key: SettingKey, value: string | readonly string[]): string {
+  const yaml = typeof value === 'string' ? value : `[${value.join(', ')}]`;
+  return `"${key}: ${yaml}" or the label ${shellQuote(`${SETTING_LABELS[key]}=${[value].flat().join(',')}`)}`;
+}
