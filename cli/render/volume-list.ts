@@ -14,6 +14,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { getNodeName } from '../../model/node/name.js';
 import { listVolumeNamesOnNode } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
+import { summarizeCopy, type CopySummary } from '../../model/volume/copy-status.js';
 import { formatCloneVolumeName, listClonesWithData } from '../../model/volume/standby.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
@@ -54,6 +55,8 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   isStandby: boolean;
   /** Why no engine has listed the volume ('missing', 'no answer' or 'node removed'), or "" if an engine has. */
   absence: string;
+  /** Whether the node has answered, but does not have the volume. */
+  isMissing: boolean;
 }
 
 /**
@@ -102,6 +105,7 @@ export function toVolumeRows({
       anonymous,
       isStandby: standbyVolumes.has(volume.Name),
       absence,
+      isMissing: absence !== '' && volumesByNode.has(nodeId),
     };
   };
   const listed = [...volumesByNode].flatMap(([nodeId, { volumes }]) =>
@@ -120,14 +124,19 @@ export function toVolumeRows({
   );
 }
 
-/** `trueCopyLabel` is the table's text for the state "true". */
-export const buildVolumeColumns = (now: Millis, trueCopyLabel = 'true'): ListColumn<VolumeRow>[] => [
+/** With `isForPeople`, the table shows a summary of each state. Scripts read the exact one. */
+export const buildVolumeColumns = (now: Millis, { isForPeople = false } = {}): ListColumn<VolumeRow>[] => [
   { key: 'Node', header: 'NODE', value: ({ node }) => node },
   { key: 'Name', header: 'VOLUME NAME', value: ({ Name }) => Name },
   { key: 'Driver', header: 'DRIVER', value: ({ Driver }) => Driver },
   { key: 'Tasks', header: 'TASKS', value: ({ tasks }) => tasks.join(', ') },
   { key: 'Size', header: 'SIZE', value: ({ bytes }) => (bytes === undefined ? '' : formatDockerBytes(bytes)) },
-  { key: 'State', header: 'STATE', value: getState, cell: (row) => formatStateCell(row, now, trueCopyLabel) },
+  {
+    key: 'State',
+    header: 'STATE',
+    value: getState,
+    cell: (row) => (isForPeople ? formatSummaryCell : formatStateCell)(row, now),
+  },
   { key: 'Services', header: 'SERVICES', value: ({ services }) => services.join(', ') },
   { key: 'LastBackup', header: 'LAST BACKUP', value: (row) => formatLastBackup(findTrueCopyRecord(row), now) },
   {
@@ -157,15 +166,34 @@ function listAnonymousRemarks({ target, kept_until, is_written }: AnonymousVolum
 }
 
 /** The record's `missing` is 'present', unless the managers have found the true copy gone or replaced. */
-function formatStateCell(row: VolumeRow, now: Millis, trueCopyLabel: string): string {
+function listRemarks(row: VolumeRow, now: Millis): string[] {
   const { operation, missing: trueCopyPresence = 'present' } = findTrueCopyRecord(row) ?? {};
-  const remarks = [
+  return [
     row.absence || (trueCopyPresence === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
     ...(row.anonymous && !row.copy ? listAnonymousRemarks(row.anonymous, now) : []),
-  ].filter((remark) => remark !== '');
-  const state = getState(row);
-  return `${state === 'true' ? trueCopyLabel : state}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
+  ];
+}
+
+function appendRemarks(state: string, remarks: readonly string[]): string {
+  const text = [...new Set(remarks)].filter((remark) => remark !== '').join(', ');
+  return text === '' ? state : `${state} (${text})`;
+}
+
+const formatStateCell = (row: VolumeRow, now: Millis): string => appendRemarks(getState(row), listRemarks(row, now));
+
+function formatSummaryCell(row: VolumeRow, now: Millis): string {
+  const summary = summarizeRow(row);
+  return summary ? appendRemarks(summary.status, [summary.remark, ...listRemarks(row, now)]) : '';
+}
+
+/** Returns undefined for a volume that no service uses or has used. */
+function summarizeRow({ copy, anonymous, isStandby, isMissing }: VolumeRow): CopySummary | undefined {
+  if (isStandby) return { status: 'in use', remark: 'standby' };
+  // The engine shows the loss before the managers have recorded it.
+  if (isMissing) return { status: 'needs a decision', remark: '' };
+  if (copy) return summarizeCopy(copy);
+  return anonymous && { status: anonymous.kept_until === '' ? 'in use' : 'old', remark: 'anonymous' };
 }
 
 function formatLastBackup(volume: Volume | undefined, now: Millis): string {

@@ -38,14 +38,17 @@ export const addVolumeLs: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-States of a local volume that services use:
-  true    Tasks use this copy. "(missing)": it was removed, or another volume has taken its place
-  stale   Another copy has replaced it, and nothing has written to it since. "swarm volume rm --stale" removes it
-  split   It may have data that the true copy lacks. "swarm volume use" decides
-  copied  "swarm volume cp" has put it there, and no task has run since
+On a terminal, the state of a volume that services use is one of:
+  in use            Tasks use it
+  old               Tasks do not use it. "swarm volume rm --stale" removes the copies that another has replaced
+  needs a decision  It is missing, or the copies differ. A note below the table says what to do
 
-States of an anonymous volume, with its path in the container:
-  anonymous  A running task has it. The next task gets a new one
+In a pipe and in JSON, it is more exact:
+  true       Tasks use this copy. "(missing)": it was removed, or another volume has taken its place
+  stale      Another copy has replaced it, and nothing has written to it since
+  split      It may have data that the true copy lacks. "swarm volume use" decides
+  copied     "swarm volume cp" has put it there, and no task has run since
+  anonymous  A running task has it, at the path shown. The next task gets a new one
   kept       Its task has ended. "swarm volume cp" copies it into a named volume until the time shown
 
 A size is missing if the node cannot measure it within a few seconds.`,
@@ -63,7 +66,7 @@ async function printVolumes(app: App, { node: refs = [], all, format = '' }: Opt
       (selectedNodeIds.size === 0 || selectedNodeIds.has(nodeId)) &&
       (all || !isAnonymousName(Name) || anonymous?.is_written),
   );
-  const columns = buildVolumeColumns(app.io.clock.now(), app.io.isOnTerminal ? 'true copy' : 'true');
+  const columns = buildVolumeColumns(app.io.clock.now(), { isForPeople: app.io.isOnTerminal });
   app.io.out(toRawOutput(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
   if (!isTable || clusterState.records.length === 0) return code;
   const shownVolumes = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];

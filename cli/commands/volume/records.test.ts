@@ -64,6 +64,23 @@ test('volume ls: a true copy that its engine no longer has is shown as missing',
   assert.match((await swarm('volume ls')).out, /^host-1 +lost +local +true \(missing\) +db *$/m);
 });
 
+test('volume ls: a terminal shows a copy as in use, old or needing a decision, and JSON stays exact', async () => {
+  const listStates = async (more: VolumeInput): Promise<string[] | null> => {
+    record(more);
+    return (await swarm('volume ls', { isOnTerminal: true })).out.match(/(in use|old|needs a decision)( \(.*\))?/g);
+  };
+  assert.deepEqual(await listStates(on('n2', 'stale')), ['in use', 'old (no answer)']);
+  assert.deepEqual(await listStates({ name: 'lost' }), ['needs a decision (missing)']);
+  assert.deepEqual(await listStates(on('n2', 'split')), [
+    'in use',
+    'needs a decision (may have other data, no answer)',
+  ]);
+  assert.match(
+    (await swarm('volume ls --format json', { isOnTerminal: true })).out,
+    /"State":"true"[^]*"State":"split"/,
+  );
+});
+
 test('lists work with a manager that knows nothing of volumes', async () => {
   fake.onRequest = (method) => {
     if (method.includes('Volume')) throw swarmError('UNIMPLEMENTED', { addr: 'a', method });
