@@ -63,9 +63,7 @@ export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSigna
   signal.throwIfAborted();
   const shadow = writtenVolumes.find(({ isShadow }) => isShadow);
   if (shadow)
-    throw createNotLoadedError(
-      `${describeShadowing(volumes, shadow.target)}. ${formatCacheAdvice([shadow.target])}`,
-    );
+    throw createNotLoadedError(`${describeShadowing(volumes, shadow.target)}. ${formatCacheAdvice([shadow.target])}`);
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
   const [otherWrittenVolume] = writtenVolumes;
   const advice = otherWrittenVolume

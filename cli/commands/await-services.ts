@@ -16,7 +16,7 @@ export interface WaitFlags {
   /** 0 means no limit. */
   timeout?: Nanos;
   /**
-   * On a terminal: the names of the services that this command changes. Each of them gets a progress line; other
+   * For brief output: the names of the services that this command changes. Each of them gets a progress line; other
    * services get one only while they have too few running tasks.
    */
   focus?: ReadonlySet<string>;
@@ -38,12 +38,14 @@ interface ServiceWaitOptions extends Omit<ConvergenceOptions, 'serviceIds'> {
   services: readonly { id: string; name: string }[];
   /** Command that the user is told to run after Ctrl-C, to check the progress. */
   hint: string;
+  /** Prints what should precede the errors of failed services. */
+  explainFailure?: () => Promise<void>;
 }
 
 /** Shows progress until the services have converged, unless `--detach` is given. */
 export async function waitForConvergence(
   app: App,
-  { services, hint, ...criteria }: ServiceWaitOptions,
+  { services, hint, explainFailure, ...criteria }: ServiceWaitOptions,
   flags: WaitFlags,
 ): Promise<ExitCode> {
   if (flags.detach || services.length === 0) return exitCodes.done;
@@ -60,9 +62,13 @@ export async function waitForConvergence(
     view.printContinuesInBackground();
     throw error;
   });
-  if (!result.interrupted) return view.conclude({ names, ...result });
-  view.printContinuesInBackground({ names, ...result });
-  return exitCodes.interrupted;
+  if (result.interrupted) {
+    view.printContinuesInBackground({ names, ...result });
+    return exitCodes.interrupted;
+  }
+  view.showFinalProgress({ names, ...result });
+  if (result.verdicts.some(({ phase }) => phase === 'failed')) await explainFailure?.();
+  return view.printResults({ names, ...result });
 }
 
 export function chooseDisplay({ io }: App, { quiet }: Pick<WaitFlags, 'quiet'>): ProgressDisplay {

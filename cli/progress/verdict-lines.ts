@@ -83,10 +83,14 @@ export function formatFocusedLines(
     const name = names[i] ?? '';
     const isReplacing = !hasSucceeded(verdict) && !verdict.rollingBack;
     if (changingServices.has(name)) return formatSummaryLines(name, verdict, isReplacing ? 'new tasks' : 'tasks');
-    const lines = formatSummaryLines(name, verdict);
-    return hasSucceeded(verdict) || (verdict.running === verdict.wanted && lines.length === 1) ? [] : lines;
+    return needsAttention(verdict) ? formatSummaryLines(name, verdict) : [];
   });
 }
+
+/** Whether the service lacks tasks, has errors, or waits for something. */
+export const needsAttention = (verdict: ConvergenceVerdict): boolean =>
+  !hasSucceeded(verdict) &&
+  (verdict.running !== verdict.wanted || formatErrors(verdict).length + formatWaitLines(verdict).length > 0);
 
 /**
  * For output that is not a terminal: omits the lines for each slot, which would be many, but prints every error in

@@ -16,6 +16,7 @@ import {
   formatPlainLines,
   formatServiceLines,
   formatSummaries,
+  needsAttention,
   withoutRepeatedErrors,
 } from './verdict-lines.js';
 
@@ -37,8 +38,8 @@ interface Options {
   quiet?: boolean | undefined;
   hint: string;
   /**
-   * On a terminal: the names of the services that the command changes. Each of them gets a line; other services get one
-   * only while they have too few running tasks.
+   * For brief output: the names of the services that the command changes. Each of them gets a line; other services get
+   * one only while they have too few running tasks.
    */
   focus?: ReadonlySet<string>;
 }
@@ -67,7 +68,11 @@ export class ConvergenceView {
     const verdicts = rawVerdicts.map((verdict, i) => this.#hideWaitReasonUntilStalled(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
     const [onlyVerdict] = verdicts.length === 1 ? verdicts : [];
-    if (!terminalSize) this.#lines = verdicts.flatMap((verdict, i) => formatPlainLines(names[i] ?? '', verdict));
+    if (!terminalSize)
+      this.#lines = verdicts.flatMap((verdict, i) => {
+        const name = names[i] ?? '';
+        return !this.#focus || this.#focus.has(name) || needsAttention(verdict) ? formatPlainLines(name, verdict) : [];
+      });
     else if (this.#focus) this.#lines = formatFocusedLines(names, verdicts, this.#focus);
     else
       this.#lines = onlyVerdict
@@ -110,14 +115,18 @@ export class ConvergenceView {
     });
   }
 
+  /** Ends the display. Other output before this call could be overwritten on a terminal. */
+  showFinalProgress({ names, verdicts }: NamedVerdicts): void {
+    // On a terminal, the final message contains the full errors. In a pipe, the progress lines already contain them.
+    if (this.#io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepeatedErrors) });
+    else this.#display.show(this.#lines.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
+  }
+
   /**
    * Prints the result of each service, and returns the overall exit code. Services that are still waiting get no line.
    */
-  conclude({ names, verdicts, warnings }: NamedVerdicts & { warnings: readonly string[] }): ExitCode {
+  printResults({ names, verdicts, warnings }: NamedVerdicts & { warnings: readonly string[] }): ExitCode {
     const io = this.#io;
-    // On a terminal, the final message contains the full errors. In a pipe, the progress lines already contain them.
-    if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepeatedErrors) });
-    else this.#display.show(this.#lines.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
     for (const line of warnings) io.err(`Warning: ${line}\n`);
     const areErrorsPrinted = !io.terminalSize && !this.#isQuiet;
     let code: ExitCode = exitCodes.done;

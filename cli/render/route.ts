@@ -122,7 +122,11 @@ function describeProxyProblem({ status, absence }: ProxyReport): string {
 const ROUTES_LISTED_MAX = 10;
 
 /** Returns the last lines of a deploy: where its routes are served, and what they still wait for. */
-export function listDeployRouteNotes({ routes, proxies, maintenance }: RouteList, now: Millis): string[] {
+export function listDeployRouteNotes(
+  { routes, proxies, maintenance }: RouteList,
+  now: Millis,
+  { onlyIfPending = false } = {},
+): string[] {
   const listed = routes.slice(0, ROUTES_LISTED_MAX);
   const omittedCount = routes.length - listed.length;
   const hosts = new Set(routes.map(({ route }) => route.host));
@@ -137,6 +141,7 @@ export function listDeployRouteNotes({ routes, proxies, maintenance }: RouteList
     ...listClosedRouteNotes(routes),
     ...listProxyNotes(proxies),
   ];
+  if (onlyIfPending && pendingNotes.length === 0) return [];
   const serving = proxies.filter(
     ({ status, node_name }) =>
       status?.state === 'serving' && !routes.some(({ closed_on }) => closed_on.includes(node_name)),

@@ -5,15 +5,20 @@ import { listDeployRouteNotes } from '../../render/route.js';
 
 /**
  * After a change: prints the addresses at which the cluster's reverse proxy serves the routes (host names and paths) of
- * these services, and what the routes still lack.
+ * these services, and what the routes still lack. With `onlyIfPending`, prints nothing if they lack nothing.
  */
-export async function printRouteStatus(app: App, specs: readonly ServiceSpec[]): Promise<void> {
+export async function printRouteStatus(
+  app: App,
+  specs: readonly ServiceSpec[],
+  { onlyIfPending = false } = {},
+): Promise<void> {
   const names = new Set(specs.filter(({ routes }) => routes.length > 0).map(({ name }) => name));
   if (names.size === 0) return;
   try {
     const response = await app.cluster.listRoutes({});
     const routes = response.routes.filter(({ service_name }) => names.has(service_name));
-    for (const note of listDeployRouteNotes({ ...response, routes }, app.io.clock.now())) app.io.err(`${note}\n`);
+    for (const note of listDeployRouteNotes({ ...response, routes }, app.io.clock.now(), { onlyIfPending }))
+      app.io.err(`${note}\n`);
   } catch (error) {
     // Only warn, because the change itself has succeeded.
     if (!(error instanceof SwarmError)) throw error;

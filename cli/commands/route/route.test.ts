@@ -72,6 +72,17 @@ ${TROUBLES}Use "swarm route ls" to see the present state
   );
 });
 
+test('stack deploy: without a change, shows the routes only while something is pending', async (t) => {
+  const redeploy = async (fake: FakeSwarm): Promise<string> => {
+    await runStack(fake, FILES, ['deploy', '-c', 'a.yml', 'shop']);
+    return (await runStack(fake, FILES, ['deploy', '-c', 'a.yml', 'shop'])).err;
+  };
+  assert.match(await redeploy((await start(t)).fake), /^Nothing changed in stack shop\nRoute [^]* is pending/m);
+  const routes = [{ route: parseRoute('a.example:80'), ...owner, certificate: valid }];
+  const proxies = [{ node_name: 'n1', status: { state: 'serving' } } as const];
+  assert.match(await redeploy((await start(t, { routes, proxies })).fake), /Nothing changed in stack shop\n$/);
+});
+
 test('routes are not sent to an older manager, which would drop them', async (t) => {
   const { fake, swarm } = await start(t);
   fake.cluster.feature_level = ROUTES_LEVEL - 1;

@@ -21,6 +21,7 @@ import { ConvergenceView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { CircleWatch } from './circle-watch.js';
 import { printFailedTaskLogs } from './last-lines.js';
+import { printServingVersion } from './serving-version.js';
 
 const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
 
@@ -82,20 +83,23 @@ export async function waitForRevision(
   const failure = { since: parseTime(startedRevision.created_at), faultyService: revision.fault?.service };
   const printCircle = (): void => circleWatch.listFailureNotes(outcome).forEach((note) => io.err(`${note}\n`));
   if (rollback) {
-    printError(`${revisionLabel} has failed: ${revision.message}`);
     await printFailedTaskLogs(app, deployed, failure);
+    printError(`${revisionLabel} has failed: ${revision.message}`);
     printCircle();
+    await printServingVersion(app, deployed, failure.since);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     await warnAboutRetainedPolicies(app, rollback);
     const code = await waitForRevision(app, rollback, [], flags);
     return code === exitCodes.interrupted ? code : exitCodes.failed;
   }
-  const code = progressView.conclude(outcome);
+  progressView.showFinalProgress(outcome);
+  if (revision.state === 'failed') await printFailedTaskLogs(app, deployed, failure);
+  const code = progressView.printResults(outcome);
   if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
-    await printFailedTaskLogs(app, deployed, failure);
     printCircle();
+    await printServingVersion(app, deployed, failure.since);
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,

@@ -81,7 +81,8 @@ Examples:
         operation.kind === 'service' && operation.spec ? [operation.spec] : [],
       );
       app.result.add({ routes: [...new Set(specs.flatMap(({ routes }) => routes.map(formatRouteUrl)))] });
-      if (code === exitCodes.done && !options.quiet) await printRouteStatus(app, specs);
+      if (code === exitCodes.done && !options.quiet)
+        await printRouteStatus(app, specs, { onlyIfPending: !options.verbose && !hasChanges(planned.plan) });
       return code;
     }),
   );

@@ -79,7 +79,7 @@ test('a deploy that is rolled back exits with 1, and keeps the secret that the r
   ]);
   assert.match(
     failed.err,
-    /^Downtime: shop_web is down during the update.*\nError: revision 2 of stack shop has failed: service shop_web: update paused .*\nRolling back stack shop: returning to revision 1\nStack shop is back at revision 1 \(stored as revision 3\)\n$/,
+    /^Downtime: shop_web is down during the update.*\nError: revision 2 of stack shop has failed: service shop_web: update paused .*\nNo task of shop_web serves now\nRolling back stack shop: returning to revision 1\nStack shop is back at revision 1 \(stored as revision 3\)\n$/,
   );
   assert.deepEqual([failed.code, world.serving], [1, ['db:1', 'old:1', 'web:1']]);
 });
@@ -117,7 +117,10 @@ test('a failed service, a timeout and waiting canaries end the command, each in 
   const canary = ', deploy: {x-canary: {tasks: 1, promote: manual}}';
   await deploy(file('1'));
   const bad = await deploy(file('bad'));
-  assert.match(bad.err, /Error: shop_web: service update paused.*\nError: revision 2 of stack shop has failed\n$/);
+  assert.match(
+    bad.err,
+    /Error: shop_web: service update paused.*\nNo task of shop_web serves now\nError: revision 2 of stack shop has failed\n$/,
+  );
   const late = await deploy(file('huge'), '--timeout', '10s');
   assert.match(late.err, /Error: revision 3 of stack shop has failed: service shop_web: it is not done after 10s/);
   await deploy(file('4'));

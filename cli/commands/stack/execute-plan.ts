@@ -10,6 +10,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { deploy } from '../../../client/stack/deploy.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import type { PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { hasChanges } from '../../../stackfiles/plan/operations.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -19,6 +20,7 @@ import { runAndReportDisruptions } from '../disruptions.js';
 import { runWithOlderDataPrompt } from '../older-data.js';
 import { waitForRevision, warnAboutFault } from './await-revision.js';
 import { printFailedTaskLogs } from './last-lines.js';
+import { printServingVersion } from './serving-version.js';
 
 export type DeployFlags = WaitFlags & DeployOptions & { verbose?: boolean };
 
@@ -35,7 +37,7 @@ export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags
     revision: null,
     operations: operations.map(({ action, kind, name }) => ({ action, kind, name })),
   });
-  const isBrief = !flags.verbose && app.io.isOnTerminal;
+  const isBrief = !flags.verbose && (app.io.isOnTerminal || !hasChanges(planned.plan));
   /** In brief output, only these services always get a progress line. */
   const changedServiceNames = new Set(
     operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
@@ -61,7 +63,8 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
   const { io } = app;
   const { stack, restores } = planned.plan;
   const startedAt = io.clock.now();
-  const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
+  // The steps go to stdout, where scripts expect a line for each service.
+  const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined && io.isOnTerminal });
   /**
    * The managers refuse a deploy that would run a service on older data than it has last written. A user at a terminal
    * is then asked whether to accept that, and the deploy is repeated with the answer.
@@ -90,14 +93,15 @@ async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlag
         rollback: restores !== undefined,
         deployed: specs,
         endsEarly: !flags.rollbackOnFailure,
+        explainFailure: () => printFailedTaskLogs(app, specs, { since: startedAt }),
       },
       flags,
     );
     if (code === exitCodes.failed) {
       app.result.addError(swarmError('DEPLOY_FAILED', { what: `the deploy of stack ${stack}`, why: `see "${hint}"` }));
-      await printFailedTaskLogs(app, specs, { since: startedAt });
-    } else if (code === exitCodes.done && flags.focus?.size === 0 && !flags.quiet)
-      io.err(`No service of stack ${stack} has changed\n`);
+      await printServingVersion(app, specs, startedAt);
+    } else if (code === exitCodes.done && !hasChanges(planned.plan) && !flags.quiet)
+      io.err(`Nothing changed in stack ${stack}\n`);
     /** The last revision may have a `fault`: a problem that appeared after its tasks had started, such as crashes. */
     const lastRevision = planned.history.revisions.at(-1);
     if (lastRevision?.fault) await warnAboutFault(app, lastRevision);

@@ -16,7 +16,7 @@ test('a deploy shows the last lines of a job that has failed, if they can be rea
     });
   const { code, err } = await deploy('a');
   assert.equal(code, 1);
-  assert.match(err, /\nLast lines of shop_job\.1:\n {2}no such table \\x1b\[2J\n$/);
+  assert.match(err, /\nLast lines of shop_job\.1:\n {2}no such table \\x1b\[2J\nError: shop_job: /);
   fake.breaksLogs = swarmError('NOT_FOUND', { kind: 'task', ref: 'its id' });
   assert.match((await deploy('b')).err, /\nError: shop_job: a task failed .*\n$/);
 });
@@ -30,7 +30,7 @@ test('a deploy shows the last lines of a service whose task has crashed', async 
   fake.logs = [{ lines: [{ data: Buffer.from('no queue') }] }];
   const readFile = (): string => 'services: {worker: {image: a}}';
   const { err } = await fake.swarm(['stack', 'deploy', '-c', 'shop.yml', 'shop'], { readFile, clock });
-  assert.match(err, /\nLast lines of shop_worker\.1:\n {2}no queue\n$/);
+  assert.match(err, /\nLast lines of shop_worker\.1:\n {2}no queue\nError: shop_worker: /);
 });
 
 test('a deploy shows the last lines of a task that is not ready in time, and those of a removed one', async (t) => {

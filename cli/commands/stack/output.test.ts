@@ -50,12 +50,37 @@ test('a terminal shows only the services that change, and a pipe still gets all'
   assert.equal(out, 'Updating service shop_web: image\n');
   assert.doesNotMatch(err, /shop_db|verify|0 out of 1 tasks/);
   assert.match(err, /shop_web: 1 out of 1 tasks, converged\nStack shop is deployed as revision 2\n/);
-  assert.match((await deploy(file('2'), '', terminal)).err, /No service of stack shop has changed\n$/);
   for (const full of [
     await deploy(file('2'), '--verbose', terminal),
     await deploy(file('2'), '', { terminalSize: size }),
   ])
     assert.match(full.out, /^Unchanged service shop_db \(id: /m);
+});
+
+test('a deploy without changes says so in one line, and a pipe still gets its line for each service', async (t) => {
+  const { deploy } = await liveSwarm(t);
+  await deploy(file('1'));
+  const onTerminal = await deploy(file('1'), '', { terminalSize: size, isOnTerminal: true });
+  const inPipe = await deploy(file('1'));
+  for (const { err } of [onTerminal, inPipe, await deploy(file('1'), '--detach')])
+    assert.match(err, /^Target: .*\nNothing changed in stack shop\n$/);
+  assert.equal(onTerminal.out, '');
+  assert.match(inPipe.out, /^(Unchanged service shop_\w+ \(id: \w+\)\n){3}$/);
+  assert.doesNotMatch((await deploy(file('2'))).err, /Nothing changed/);
+});
+
+test('a failed deploy says whether the old version still serves', async (t) => {
+  const { deploy } = await liveSwarm(t);
+  const order = (name: string): string => `, deploy: {replicas: 2, update_config: {order: ${name}, parallelism: 0}}`;
+  const fail = async (more: string, flags = ''): Promise<string[] | null> =>
+    (await deploy(file('bad', more), flags)).err.match(/^.* serves.*$/gm);
+  assert.equal(await fail(order('start-first'), '--rollback-on-failure'), null);
+  await deploy(file('1', order('start-first')));
+  const serving = ['The old version still serves: shop_web (2 tasks)'];
+  assert.deepEqual(await fail(order('start-first'), '--rollback-on-failure'), serving);
+  assert.deepEqual(await fail(order('start-first')), serving);
+  await deploy(file('1', order('stop-first')));
+  assert.deepEqual(await fail(order('stop-first')), ['No task of shop_web serves now']);
 });
 
 test('the JSON of commands that read has plain values', async (t) => {

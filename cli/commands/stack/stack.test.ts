@@ -267,7 +267,7 @@ test('images are pinned always, when changed, or never; a registry that does not
   assert.match(silent.out, /^Unchanged/);
   assert.equal(
     silent.err,
-    'Warning: Docker Hub does not answer (no route), so services keep the versions that they have\n',
+    'Warning: Docker Hub does not answer (no route), so services keep the versions that they have\nNothing changed in stack shop\n',
   );
 
   fake.resolves = (image) => ({ image: `${image}@sha256:2`, platforms });
@@ -386,7 +386,7 @@ test('deploy creates networks before the services that use them by id; external 
   const warned = await deploy();
   assert.equal(
     warned.err,
-    'Warning: network shop_front already exists with different Attachable (false, in the file true), Internal (true, in the file false): it stays unchanged until you remove it\n',
+    'Warning: network shop_front already exists with different Attachable (false, in the file true), Internal (true, in the file false): it stays unchanged until you remove it\nNothing changed in stack shop\n',
   );
   assert.match(warned.out, /^Unchanged/);
   const plan = JSON.parse((await stack('plan', '--format', 'json', '-c', 'shop.yml', 'shop')).out) as {

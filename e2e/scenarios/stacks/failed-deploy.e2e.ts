@@ -33,7 +33,7 @@ test('a failed deploy shows the last lines of the task that failed, and is rolle
     assert.equal((await deploy('command: sleep 1d')).code, 0);
     await shows(
       `command: [sh, -c, 'echo waiting for db; exec sleep 1d'], x-ready: {path: /, port: 80, start_period: 2s}`,
-      /Last lines of shop_web\.1:\n {2}waiting for db\n/,
+      /Last lines of shop_web\.1:\n {2}waiting for db\nError: revision /,
     );
   });
 
