@@ -11,6 +11,8 @@ import { whileFrozen } from './freeze.js';
 import { Freezer, type FreezerCgroup } from './freezer.js';
 
 const mounts = process.getuid?.() === 0 ? parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8')) : [];
+const findMount = (controller: string) => mounts.find(({ controllers }) => controllers.includes(controller))?.folder;
+const unitsFolder = findMount('') ?? findMount('name=systemd');
 const clock = new SystemClock();
 
 /** Starts a script in a new cgroup. `echo` resolves when it has answered. */
@@ -35,7 +37,7 @@ async function stop(child: ChildProcessWithoutNullStreams): Promise<void> {
 }
 
 /** Starts a process that stands for swarmd, and resolves when it has frozen the cgroup. It never thaws by itself. */
-async function startDaemon(t: TestContext, cgroup: FreezerCgroup, limit: number) {
+async function startDaemon(t: TestContext, cgroup: FreezerCgroup, limit: number, unit?: string) {
   const script = `
     const { whileFrozen } = await import('${new URL('freeze.js', import.meta.url).href}');
     const { Freezer } = await import('${new URL('freezer.js', import.meta.url).href}');
@@ -46,6 +48,7 @@ async function startDaemon(t: TestContext, cgroup: FreezerCgroup, limit: number)
       return new Promise((resolve) => process.stdin.once('data', resolve));
     }).catch((error) => console.log(error.code));`;
   const daemon = spawn(process.execPath, ['--input-type=module', '-e', script]);
+  if (unit !== undefined) writeFileSync(`${unit}/cgroup.procs`, String(daemon.pid));
   t.after(() => stop(daemon));
   await once(daemon.stdout, 'data');
   return daemon;
@@ -55,7 +58,7 @@ for (const [version, controller] of [
   [1, 'freezer'],
   [2, ''],
 ] as const) {
-  const folder = mounts.find(({ controllers }) => controllers.includes(controller))?.folder;
+  const folder = findMount(controller);
   if (folder === undefined) continue;
   const root = { version, folder };
 
@@ -89,6 +92,16 @@ for (const [version, controller] of [
     const { cgroup, freezer, echo } = startWriter(t, root);
     const daemon = await startDaemon(t, cgroup, 3_600_000);
     assert.equal(await freezer.isFrozen(), true);
+    await stop(daemon);
+    await echo();
+  });
+
+  test(`cgroup v${version}: the timer leaves the cgroup of swarmd's unit, whose processes systemd may all kill`, async (t) => {
+    const { cgroup, echo } = startWriter(t, root);
+    const unit = mkdtempSync(`${unitsFolder}/swarm-test-`);
+    const daemon = await startDaemon(t, cgroup, 3_600_000, unit);
+    t.after(() => rmdirSync(unit));
+    assert.equal(readFileSync(`${unit}/cgroup.procs`, 'utf8'), `${daemon.pid}\n`);
     await stop(daemon);
     await echo();
   });

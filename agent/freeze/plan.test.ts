@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ListedEntry } from './listing.js';
-import { isSettled, planPass, type CopyState } from './plan.js';
+import { isSettled, planPass, type CopyState, type PlanOptions } from './plan.js';
 import { computeHealthTolerance } from './writers.js';
 
 const MIB = 2 ** 20;
@@ -14,11 +14,11 @@ function file(inode: string, more: Partial<ListedEntry> = {}): ListedEntry {
 const ROOT = file('1', { kind: 'folder' });
 
 type Files = Record<string, ListedEntry>;
-type Options = { state?: CopyState; canClone?: boolean };
-function plan(before: Files, after: Files, { state = 'settled', canClone = false }: Options = {}) {
+type Options = Partial<PlanOptions> & { state?: CopyState };
+function plan(before: Files, after: Files, { state = 'settled', canClone = false, isLive = true }: Options = {}) {
   const record = new Map(Object.entries(before).map(([path, entry]) => [path, { entry, state }]));
   record.set('.', { entry: ROOT, state: 'settled' });
-  return planPass(record, new Map(Object.entries({ '.': ROOT, ...after })), { canClone });
+  return planPass(record, new Map(Object.entries({ '.': ROOT, ...after })), { canClone, isLive });
 }
 
 test('freeze plan: a ctime that differs by a nanosecond is a change', () => {
@@ -40,6 +40,12 @@ test('freeze plan: an unsettled file is compared, and an incomplete one is writt
   const files = { './a': file('2') };
   assert.deepEqual(plan(files, files, { state: 'unsettled' }), { ...NOTHING, compared: ['./a'] });
   assert.deepEqual(plan(files, files, { state: 'incomplete' }).archived, ['.', './a']);
+});
+
+test('freeze plan: with reflinks, a freeze compares no large file', () => {
+  const files = { './db': file('2', { size: 8 * MIB }) };
+  assert.deepEqual(plan(files, files, { state: 'unsettled', canClone: true }).compared, ['./db']);
+  assert.deepEqual(plan(files, files, { state: 'unsettled', canClone: true, isLive: false }).cloned, ['./db']);
 });
 
 test('freeze plan: all names of a file are archived together', () => {

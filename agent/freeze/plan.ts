@@ -56,7 +56,12 @@ export function isSettled(entry: ListedEntry, { at, open, mapped }: OpenFiles): 
 const isPatchable = ({ kind, links, size, bytes }: ListedEntry): boolean =>
   kind === 'file' && links === 1 && size - bytes < Math.max(bytes, LARGE_FILE_BYTES);
 
-export function planPass(record: CopyRecord, listing: Listing, { canClone }: { canClone: boolean }): PassPlan {
+export interface PlanOptions {
+  canClone: boolean;
+  isLive: boolean;
+}
+
+export function planPass(record: CopyRecord, listing: Listing, { canClone, isLive }: PlanOptions): PassPlan {
   const plan: PassPlan = { removed: [], patched: [], cloned: [], compared: [], archived: [] };
   const changed = new Set<TreePath>();
   const changedInodes = new Set<string>();
@@ -65,7 +70,8 @@ export function planPass(record: CopyRecord, listing: Listing, { canClone }: { c
     const copied = record.get(path);
     const isSame = copied !== undefined && copied.state !== 'incomplete' && isSameVersion(copied.entry, entry);
     if (isSame && copied.state === 'settled') continue;
-    if (isSame && isPatchable(entry)) plan.compared.push(path);
+    // A reflink is quicker, but only a comparison can show that a round needs no freeze.
+    if (isSame && isPatchable(entry) && (isLive || !canClone)) plan.compared.push(path);
     else changed.add(path);
     if (entry.links > 1) changedInodes.add(entry.inode);
   }

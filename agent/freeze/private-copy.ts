@@ -5,7 +5,7 @@
  * What it contains is recorded only in memory. After a restart, which may have been a power loss, it is made anew.
  */
 import { constants, existsSync } from 'node:fs';
-import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
@@ -54,8 +54,9 @@ export class PrivateCopy {
   static async create(volume: EngineVolume, random: Random): Promise<PrivateCopy> {
     const [parent, folderName] = [getCopiesFolder(volume), generateId(random)];
     await removeCopiesFolder(volume);
-    // The copy gets the mode of the volume. An engine that remaps users must be able to reach it.
-    await mkdir(join(parent, folderName), { recursive: true, mode: 0o711 });
+    await mkdir(join(parent, folderName), { recursive: true, mode: 0o700 });
+    // An engine that remaps users must reach the copy, which gets the mode of the volume.
+    await chmod(parent, 0o711);
     const probe = join(parent, 'probe');
     await writeFile(probe, 'probe');
     const [cloning] = await Promise.allSettled([copyFile(probe, `${probe}-clone`, constants.COPYFILE_FICLONE_FORCE)]);
@@ -105,7 +106,8 @@ export class CopyUpdater {
 
   async plan(openFiles: OpenFiles, options: PassOptions): Promise<Pass> {
     const listing = await listTree({ ...options, cwd: this.#folders.source });
-    return { listing, plan: planPass(this.copy.record, listing, this.copy), openFiles };
+    const { record, canClone } = this.copy;
+    return { listing, plan: planPass(record, listing, { canClone, isLive: options.isLive }), openFiles };
   }
 
   /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE and FREEZE_COPY_FAILED. */
