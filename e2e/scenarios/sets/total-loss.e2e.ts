@@ -5,16 +5,18 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { postgresImage } from '../../images/postgres.js';
 import { resticProgram } from '../../images/restic.js';
+import { sqliteImage } from '../../images/sqlite.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { printedIn } from '../printed.js';
 import { hostOf } from '../probe.js';
+import { Album, ALBUM_VOLUME } from './album.js';
 import { DB_PASSWORD, Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
 import { clusterIdOf, Vault } from './vault.js';
 
 test('total loss: a new host serves the site from the target alone, and each row has its file', async (t) => {
-  const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 3, 2));
+  const cluster = await clusterWith(t, [postgresImage(), sqliteImage()], () => Cluster.up(t, 3, 2));
   if (!cluster) return;
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
@@ -22,7 +24,7 @@ test('total loss: a new host serves the site from the target alone, and each row
 
   await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
     await cluster.waitLongForNodes();
-    await vault.addTo(cluster, GALLERY_REPOSITORIES);
+    await vault.addTo(cluster, [...GALLERY_REPOSITORIES, ALBUM_VOLUME, '_stack.album']);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
     if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');
@@ -30,6 +32,21 @@ test('total loss: a new host serves the site from the target alone, and each row
     before = await site.rows('h1');
     assert.match(await cluster.swarm('stack', 'backup', 'shop'), /stored the backup set \w+ in vault, .* 2 volumes/);
     assert.deepEqual(await cluster.containers(db!, 'shop_db'), database);
+  });
+
+  await chapter('swarmd stalls while SQLite is frozen: no upload fails, and the last backup is whole', async () => {
+    const album = new Album(t, cluster, 'h1');
+    await album.deploy({ method: 'freeze' });
+    await album.startUploads();
+    const container = await album.findContainer();
+    await album.backUp();
+    await album.stallInFreeze();
+    await album.uploader.assertGoesOn();
+    await lab.signal('h1', 'swarmd', 'SIGCONT');
+    await album.assertRestores();
+    await album.uploader.assertGoesOn();
+    album.uploader.stop();
+    assert.equal(await album.findContainer(), container);
   });
 
   await chapter("restic alone restores the files, but the workers' password opens no secret", async () => {
