@@ -1,7 +1,7 @@
 /**
  * Collects what a deploy has read from its machine, so that the managers can store it and the web UI can read it again
  * with the same result. Takes no more than that needs: no content of a secret, no value that only a build uses, and no
- * unused variable of the shell or of `.env`. Pure.
+ * unused variable of the shell or of the project's own `.env`. Pure.
  */
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { fitsStackFilesLimit } from '../model/stack/definition.js';

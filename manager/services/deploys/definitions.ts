@@ -94,12 +94,16 @@ export function planDefinitionUpdate(
   history: History,
   foundRevision: StackRevision | undefined,
   { sources, newDefinition }: SourcesToStore,
+  request: Pick<DeployStackRequest, 'services'>,
 ): StoreChange[] {
   const last = listRevisionsSinceRemoval(history).at(-1);
   // A record of services that do not run well would count as a failed deploy.
   const revision = last ?? (foundRevision?.state === 'succeeded' ? foundRevision : undefined);
   if (!revision || !sources || !newDefinition) return [];
   const previous = last && findDeploySources(history);
+  // If an edit has added a service, which this deploy leaves running, the edit's files are the only ones that have it.
+  const hasAllServices = revision.services.every(({ name }) => request.services.some(({ spec }) => spec.name === name));
+  if (previous?.is_from_web_ui && !hasAllServices) return [];
   const updated = previous && !previous.is_from_web_ui ? { ...previous, definition_id: newDefinition.id } : sources;
   return withDefinition([writeRevision(last ? 'update' : 'create', { ...revision, sources: updated })], newDefinition);
 }

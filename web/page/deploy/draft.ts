@@ -137,11 +137,14 @@ export function load(upload: StackUpload): void {
   });
 }
 
-/** Notes that a deploy has stored the draft under this id, so that the next edit starts from there. */
-export function markStored(definition: string): void {
+/**
+ * Notes that a deploy has stored the draft under this id, so that the next edit starts from there. If the deploy may
+ * roll back, the draft still counts as changed, since the earlier files would otherwise replace it unasked.
+ */
+export function markStored(definition: string, { mayRollBack }: { mayRollBack: boolean }): void {
   if (definition === '') return;
   if (base.value !== undefined) base.value = definition;
-  savedContent.value = { files: files.value, variables: variables.value };
+  if (!mayRollBack) savedContent.value = { files: files.value, variables: variables.value };
 }
 
 export function clear(): void {

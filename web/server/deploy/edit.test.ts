@@ -131,6 +131,14 @@ test('edit: a checkout is told that it replaces an edit, and the files follow ro
   assert.equal(world.store.view.stackDefinitions.size, 0);
 });
 
+test('edit: a deploy that changes nothing keeps an edit that has added a service', async (t) => {
+  const { folder, open, deploy } = await start(t);
+  await folder(SHOP)('deploy shop');
+  await deploy(edit(await open(), 'services: {', 'services: {worker: {image: "worker:1", deploy: {replicas: 0}}, '));
+  await folder(SHOP)('deploy shop');
+  assert.match(decode((await open()).files[0]?.data ?? ''), /worker/);
+});
+
 test('edit: after a rollback, a secret keeps the version that runs', async (t) => {
   const { folder, open, deploy, containerOf } = await start(t);
   const file =
