@@ -41,7 +41,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'gives tasks to a suspect node',
-    file: 'manager/rules/placement/filters/available.ts',
+    file: 'model/node/schedulable.ts',
     find: '!isSuspect(node)',
     replace: 'true',
     rules: ['no tasks for a suspect node'],
