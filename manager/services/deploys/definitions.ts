@@ -102,7 +102,9 @@ export function planDefinitionUpdate(
   if (!revision || !sources || !newDefinition) return [];
   const previous = last && findDeploySources(history);
   // If an edit has added a service, which this deploy leaves running, the edit's files are the only ones that have it.
-  const hasAllServices = revision.services.every(({ name }) => request.services.some(({ spec }) => spec.name === name));
+  const hasAllServices = revision.services.every(({ name }) =>
+    request.services.some(({ spec }) => spec?.name === name),
+  );
   if (previous?.is_from_web_ui && !hasAllServices) return [];
   const updated = previous && !previous.is_from_web_ui ? { ...previous, definition_id: newDefinition.id } : sources;
   return withDefinition([writeRevision(last ? 'update' : 'create', { ...revision, sources: updated })], newDefinition);
