@@ -5,8 +5,10 @@ import { parseArgs } from 'node:util';
 import { loadImage } from '../e2e/images/load.js';
 import { postgresImage } from '../e2e/images/postgres.js';
 import { resticImage, resticProgram } from '../e2e/images/restic.js';
+import { sqliteImage } from '../e2e/images/sqlite.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { until } from '../e2e/lab/run.js';
+import { compareMethods } from './sets/methods.js';
 
 /*
  * Measures the pause of a stack's backup, and its restore on a new cluster:
@@ -14,7 +16,10 @@ import { until } from '../e2e/lab/run.js';
  *
  * The app has the files, notes the time every 20 ms, and serves a page from PostgreSQL. Its pause is the longest gap in
  * these notes. The restore counts from the command to the first page. Beside it, restic restores the same snapshots
- * one after the other, and the disk is synced. Exit code 1 if an aim is missed. The machine must be idle.
+ * one after the other, and the disk is synced.
+ *
+ * Before that, it compares the methods of backups (sets/methods.ts). `--only methods` or `--only set` runs one part.
+ * Exit code 1 if an aim is missed. The machine must be idle.
  */
 
 const PAUSE_S = 3;
@@ -25,6 +30,7 @@ const { values } = parseArgs({
   options: {
     mib: { type: 'string', default: '1024' },
     files: { type: 'string', default: '10000' },
+    only: { type: 'string' },
     rounds: { type: 'string', default: '3' },
   },
 });
@@ -94,16 +100,8 @@ async function measureRestore(): Promise<number> {
   return seconds(() => shell('h2', visit));
 }
 
-try {
-  mkdirSync(join(home, 'vault'));
-  for (const [name, text] of Object.entries({
-    password: 'a password',
-    key: 'a recovery key for the benchmark',
-    'compose.yaml': JSON.stringify(STACK),
-  }))
-    writeFileSync(join(home, name), text);
-  for (const image of [await postgresImage(), await resticImage()]) await loadImage(lab, image);
-  await newCluster('h1');
+/** Returns whether the aims are met. */
+async function measureSet(): Promise<boolean> {
   await shell('h1', 'swarm stack deploy --resolve-image never shop');
   const orders = `CREATE TABLE orders (n int PRIMARY KEY, note text); INSERT INTO orders SELECT n, md5(n::text) FROM generate_series(1, ${ROWS}) n`;
   await until(
@@ -124,7 +122,24 @@ try {
   console.log(
     `restore: the site serves after ${ours.toFixed(1)} s. restic alone needs ${restic.toFixed(1)} s: ${(ours / restic).toFixed(2)} times`,
   );
-  process.exitCode = Number(Math.max(...pauses) > PAUSE_S || ours > RESTORE_RATIO * restic);
+  return Math.max(...pauses) <= PAUSE_S && ours <= RESTORE_RATIO * restic;
+}
+
+try {
+  mkdirSync(join(home, 'vault'));
+  for (const [name, text] of Object.entries({
+    password: 'a password',
+    key: 'a recovery key for the benchmark',
+    'compose.yaml': JSON.stringify(STACK),
+  }))
+    writeFileSync(join(home, name), text);
+  for (const image of [await postgresImage(), await sqliteImage(), await resticImage()]) await loadImage(lab, image);
+  await newCluster('h1');
+  const areAimsMet = [
+    values.only === 'set' || (await compareMethods({ shell: (script) => shell('h1', script), home, rounds })),
+    values.only === 'methods' || (await measureSet()),
+  ];
+  process.exitCode = Number(areAimsMet.includes(false));
 } finally {
   await lab.down();
   rmSync(home, { recursive: true });
