@@ -31,10 +31,7 @@ test('a misspelled command suggests one of its own group, or of docker, and neve
   assert.equal(await advice('volume', 'delete', 'db'), 'Did you mean "swarm volume rm"?');
   assert.equal(await advice('volume', 'create', 'db'), `Did you mean "docker volume create", on the volume's node?`);
   assert.equal(await advice('down', 'shop'), 'Did you mean "swarm stack rm"?');
-  assert.match(
-    (await advice('volume', 'copy')) ?? '',
-    /^"swarm volume" has these commands: backup, .*, cp, .*, use$/,
-  );
+  assert.match((await advice('volume', 'copy')) ?? '', /^"swarm volume" has these commands: backup, .*, cp, .*, use$/);
   assert.equal(
     await advice('inspect', 'web'),
     `Did you mean ${['node', 'service', 'network', 'secret', 'config', 'task', 'volume', 'backup-target', 'context'].map((noun) => `"swarm ${noun} inspect"`).join(' or ')}?`,
