@@ -96,7 +96,7 @@ const tour: Tour = async (stage) => {
   await stage.step('a drain tells what stays behind, and takes the volume along on request', async () => {
     const host = dbHost();
     await propose(tab, `Drain ${host}`);
-    await tab.sees(/local volumes stay on|their data stays on/, dialog);
+    await tab.sees(/Local volumes stay on/, dialog);
     await dialog.getByRole('checkbox').check();
     await tab.sees(`together with the data, after a short stop: ${SHOP.db}.1`, dialog);
     await tab.check();
