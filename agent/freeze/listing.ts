@@ -18,7 +18,7 @@ export interface ListedEntry {
 }
 
 /** Each folder comes before its content. Sockets are left out, since no backup has them. */
-export type Listing = Map<TreePath, ListedEntry>;
+export type TreeListing = Map<TreePath, ListedEntry>;
 
 const FIND_ARGS = ['.', '-ignore_readdir_race', '!', '-type', 's', '-printf', '%y %i %n %s %b %m:%U:%G:%T@ %C@ %p\\0'];
 const FIELD_COUNT = 7;
@@ -26,8 +26,8 @@ const FIELD_COUNT = 7;
 const BLOCK_BYTES = 512;
 
 /** Lists `options.cwd`. */
-export async function listTree(options: ToolOptions): Promise<Listing> {
-  const listing: Listing = new Map();
+export async function listTree(options: ToolOptions): Promise<TreeListing> {
+  const listing: TreeListing = new Map();
   let rest = '';
   for await (const chunk of streamTool(['find', ...FIND_ARGS], options)) {
     const records = (rest + chunk.toString('latin1')).split('\0');
@@ -59,8 +59,8 @@ export const isSameVersion = (a: ListedEntry, b: ListedEntry): boolean =>
 
 /** Returns a path that only one listing has, or whose entries fail `isSame`. */
 export function findDifference(
-  a: Listing,
-  b: Listing,
+  a: TreeListing,
+  b: TreeListing,
   isSame: (a: ListedEntry, b: ListedEntry) => boolean,
 ): TreePath | undefined {
   for (const [path, entry] of a) {

@@ -1,7 +1,7 @@
 /** Decides what a pass must do to make a private copy equal to its volume. Pure. */
 import type { Millis } from '../../lib/clock.js';
 import type { TreePath } from '../volumes/tree.js';
-import { getChangeTime, isSameVersion, type ListedEntry, type Listing } from './listing.js';
+import { getChangeTime, isSameVersion, type ListedEntry, type TreeListing } from './listing.js';
 
 /**
  * - `settled`: the copy has this version, and each further write will change the ctime.
@@ -61,7 +61,7 @@ export interface PlanOptions {
   isLive: boolean;
 }
 
-export function planPass(record: CopyRecord, listing: Listing, { canClone, isLive }: PlanOptions): PassPlan {
+export function planPass(record: CopyRecord, listing: TreeListing, { canClone, isLive }: PlanOptions): PassPlan {
   const plan: PassPlan = { removed: [], patched: [], cloned: [], compared: [], archived: [] };
   const changed = new Set<TreePath>();
   const changedInodes = new Set<string>();

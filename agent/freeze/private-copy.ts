@@ -20,7 +20,7 @@ import { withDiskReserve, type DiskShortage } from '../backups/disk-reserve.js';
 import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
-import { findDifference, formatPath, isSameVersion, listTree, sumBytes, type Listing } from './listing.js';
+import { findDifference, formatPath, isSameVersion, listTree, sumBytes, type TreeListing } from './listing.js';
 import { isSettled, listWritten, planPass, type CopyRecord, type OpenFiles, type PassPlan } from './plan.js';
 import { withSafeMount } from './safe-mount.js';
 import type { PassOptions } from './tools.js';
@@ -81,13 +81,13 @@ export class PrivateCopy {
 }
 
 /** One comparison of the volume with its copy. */
-export interface Pass {
-  listing: Listing;
+export interface CopyPass {
+  listing: TreeListing;
   plan: PassPlan;
   openFiles: OpenFiles;
 }
 
-export const measureCopy = ({ listing }: Pass): PrivateCopySize => ({
+export const measureCopy = ({ listing }: CopyPass): PrivateCopySize => ({
   bytes: sumBytes(listing.values()),
   files: listing.size,
 });
@@ -104,14 +104,14 @@ export class CopyUpdater {
     this.#clock = clock;
   }
 
-  async plan(openFiles: OpenFiles, options: PassOptions): Promise<Pass> {
+  async plan(openFiles: OpenFiles, options: PassOptions): Promise<CopyPass> {
     const listing = await listTree({ ...options, cwd: this.#folders.source });
     const { record, canClone } = this.copy;
     return { listing, plan: planPass(record, listing, { canClone, isLive: options.isLive }), openFiles };
   }
 
   /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE and FREEZE_COPY_FAILED. */
-  async apply({ listing, plan, openFiles }: Pass, options: PassOptions): Promise<void> {
+  async apply({ listing, plan, openFiles }: CopyPass, options: PassOptions): Promise<void> {
     const { copy } = this;
     const { record, frozen } = copy;
     const written = listWritten(plan);
@@ -135,7 +135,7 @@ export class CopyUpdater {
   }
 
   /** Throws FREEZE_DISTURBED if the volume has changed since the pass, as by a writer that is not frozen. */
-  async checkVolumeUnchanged({ listing }: Pass, options: PassOptions): Promise<void> {
+  async checkVolumeUnchanged({ listing }: CopyPass, options: PassOptions): Promise<void> {
     const path = findDifference(listing, await listTree({ ...options, cwd: this.#folders.source }), isSameVersion);
     if (path === undefined) return;
     const why = `${formatPath(path)} has changed during the freeze`;
@@ -143,7 +143,7 @@ export class CopyUpdater {
   }
 
   /** Throws FREEZE_COPY_FAILED unless the copy has the names, sizes, modes, owners and times of the pass. */
-  async checkCopy({ listing }: Pass, options: PassOptions): Promise<void> {
+  async checkCopy({ listing }: CopyPass, options: PassOptions): Promise<void> {
     const copied = await listTree({ ...options, cwd: this.#folders.target });
     const path = findDifference(listing, copied, (a, b) => a.attributes === b.attributes);
     if (path !== undefined)
@@ -161,7 +161,7 @@ export class CopyUpdater {
   }
 
   #withDiskReserve<Result>(
-    { listing, growth }: { listing: Listing; growth: number },
+    { listing, growth }: { listing: TreeListing; growth: number },
     signal: AbortSignal,
     work: (signal: AbortSignal) => Promise<Result>,
   ): Promise<Result> {

@@ -22,14 +22,14 @@ import type { FreezeDeps } from './deps.js';
 import { whileFrozen } from './freeze.js';
 import { isGone, type Freezer } from './freezer.js';
 import { sumBytes } from './listing.js';
-import { measureCopy, PrivateCopy, type CopyUpdater, type Pass } from './private-copy.js';
-import { checkFreezable, listOpenFiles, listWriters, type Writer } from './writers.js';
+import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass } from './private-copy.js';
+import { checkFreezable, listOpenFiles, listWriters, type WritingContainer } from './writers.js';
 
 /** What both steps work with. */
 interface Round {
   deps: FreezeDeps;
   updaters: CopyUpdater[];
-  writers: Writer[];
+  writers: WritingContainer[];
   freezers: Freezer[];
   maxFreeze: Millis;
   signal: AbortSignal;
@@ -85,7 +85,7 @@ export function freezeCopies(
   });
 }
 
-async function runLivePasses({ deps, freezers, maxFreeze, signal }: Round, updater: CopyUpdater): Promise<Pass> {
+async function runLivePasses({ deps, freezers, maxFreeze, signal }: Round, updater: CopyUpdater): Promise<CopyPass> {
   const options = { isLive: true, signal };
   for (let count = 1; ; count++) {
     const pass = await updater.plan(await listOpenFiles(freezers, deps.clock, signal), options);
@@ -136,7 +136,7 @@ async function checkSameWriters({ deps, updaters, writers }: Round): Promise<voi
 
 function checkSize(
   { volume: { Name: name } }: PrivateCopy,
-  { listing, plan }: Pass,
+  { listing, plan }: CopyPass,
   { maxFreeze, isLast }: { maxFreeze: Millis; isLast: boolean },
 ): void {
   const [seconds, limit] = [maxFreeze / SECOND, formatMillis(maxFreeze)];

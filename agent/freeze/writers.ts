@@ -10,7 +10,7 @@ import { Freezer, ignoreGone } from './freezer.js';
 import type { OpenFiles } from './plan.js';
 import { streamTool } from './tools.js';
 
-export interface Writer {
+export interface WritingContainer {
   id: string;
   name: string;
   /** Tells a container from itself after a restart. */
@@ -21,10 +21,10 @@ export interface Writer {
 }
 
 /** Includes containers that are no tasks. */
-export async function listWriters(engine: VolumeEngine, volumes: readonly string[]): Promise<Writer[]> {
+export async function listWriters(engine: VolumeEngine, volumes: readonly string[]): Promise<WritingContainer[]> {
   const listed = await Promise.all(volumes.map((volume) => engine.listContainers({ volume })));
   const inspect = (id: string) => engine.client.find<ContainerInspectInfo>(`/containers/${id}/json`);
-  const writers: Writer[] = [];
+  const writers: WritingContainer[] = [];
   for (const id of new Set(listed.flat().map(({ Id }) => Id))) {
     const container = await inspect(id);
     if (!container?.State.Pid || !container.Mounts.some(({ Name = '', RW }) => RW && volumes.includes(Name))) continue;
@@ -57,7 +57,10 @@ export function computeHealthTolerance({ Test = [], Interval, Timeout, Retries }
 }
 
 /** Returns the writer's freezer. Throws FREEZE_UNSUPPORTED if a freeze would miss a process, or harm the container. */
-export async function checkFreezable({ name, healthCheck, freezer }: Writer, maxFreeze: Millis): Promise<Freezer> {
+export async function checkFreezable(
+  { name, healthCheck, freezer }: WritingContainer,
+  maxFreeze: Millis,
+): Promise<Freezer> {
   const refuse = (why: string): Error => swarmError('FREEZE_UNSUPPORTED', { name: `the container ${name}`, why });
   if (!freezer) throw refuse('swarmd cannot find its cgroup');
   if (await freezer.hasNestedCgroups()) throw refuse('it manages cgroups of its own');
