@@ -1,8 +1,6 @@
 /**
- * The interface through which the agent uses its end of tunnels, and the factory of the real implementation. A tunnel
- * is a connection that the node opens to a manager when asked, so that the manager can send requests to the node, as
- * for `swarm exec` or a volume copy. The object that serves those requests also owns the node's helpers for volumes, so
- * tasks get those helpers from here.
+ * The interface through which the agent uses its end of tunnels, and the factory of the real implementation. The object
+ * that serves those requests also owns the node's helpers for volumes, so tasks get those helpers from here.
  */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskRuntime } from './backups/deps.js';
@@ -21,8 +19,8 @@ export interface AgentTunnels {
   /** Connects to the manager that has requested a tunnel, and serves its requests. */
   open(request: TunnelRequest): void;
   /**
-   * Checks and writes volume marks: random ids that tell the authoritative copy of a volume from other volumes of the
-   * same name. Also knows which volumes are incomplete, because copying is in progress or was interrupted.
+   * Checks and writes volume marks. Also knows which volumes are incomplete, because copying is in progress or was
+   * interrupted.
    */
   readonly volumeWork: Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'>;
   /**

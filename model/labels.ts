@@ -1,7 +1,4 @@
-/**
- * The labels that the swarm sets or interprets. A stored variable is a value that the cluster keeps for a stack. It is
- * either "sealed" (secret: only tasks can read it) or plain.
- */
+/** The labels that the swarm sets or interprets. It is either "sealed" or plain. */
 
 /** Marks everything that belongs to a stack. */
 export const STACK_LABEL = 'com.docker.stack.namespace';
@@ -28,11 +25,11 @@ export const COPY_LABEL = 'swarm-ts.stack.copy-of';
  */
 export const ROUTE_LABEL = 'swarm-ts.route';
 /**
- * Marks the service that receives a PostgreSQL database's write-ahead log (WAL), and its secret. The value is the id of
- * the database's volume.
+ * Marks the service that receives a PostgreSQL database's WAL, and its secret. The value is the id of the database's
+ * volume.
  */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
-/** On the service that runs a PostgreSQL standby (a streaming replica), and on its secret: the id of the volume. */
+/** On the service that runs a PostgreSQL standby, and on its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
 /** On a standby's service, which belongs to no stack: the stack of its primary. */
 export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';

@@ -24,7 +24,7 @@ const TASK_REASONS = [
   'directory_in_use', // the task would be a second server on a data directory
   'older_data', // would start on outdated data, which no user has confirmed
   'volume_held', // stopped or waiting: a move, a backup or a restore briefly needs the task's volume
-  'volume_replaced', // stopped: another copy of the task's volume has become the authoritative copy
+  'volume_replaced', // stopped: another copy of the task's volume has become the true copy
   'node_unfit', // stopped: the node no longer meets the task's constraints
   'node_unhealthy', // stopped before running: the node cannot start containers
   'owner_ended', // stopped: the task whose network namespace it shares is terminating

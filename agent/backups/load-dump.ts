@@ -1,6 +1,6 @@
 /**
- * Restores a database dump. Starts a loader (an isolated copy of the service's container) on a staging volume (a new
- * volume that can later replace the real one), pipes the dump into the user's `load` command, and stops the container.
+ * Restores a database dump. Starts a loader (an isolated copy of the service's container) on a staging volume, pipes
+ * the dump into the user's `load` command, and stops the container.
  */
 import type { ContainerInspectInfo } from 'dockerode';
 import { sleep } from '../../lib/clock.js';

@@ -1,7 +1,6 @@
 /**
  * Derives the configuration of a loader from a task. A loader is a temporary copy of the task's container that loads a
- * backup into a staging volume (a new volume that can later replace the real one). It must not be able to affect the
- * running service. No I/O.
+ * backup into a staging volume. It must not be able to affect the running service. No I/O.
  */
 import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';

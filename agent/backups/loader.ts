@@ -1,8 +1,7 @@
 /**
  * Runs a loader: a temporary copy of a service's container that loads a backup, such as a database dump. It has no
- * network, and mounts a staging volume (a new volume that can later replace the real one) in place of the service's
- * volume. Like a task, it gets the service's secrets, configs and "project files" (the local files that were uploaded
- * with the stack).
+ * network, and mounts a staging volume in place of the service's volume. Like a task, it gets the service's secrets,
+ * configs and "project files" (the local files that were uploaded with the stack).
  */
 import { getErrorMessage } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';

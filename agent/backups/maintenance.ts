@@ -2,10 +2,10 @@
  * Maintains a restic repository: confirms a snapshot so that it counts as a backup, applies the retention policy, and
  * checks for damage.
  *
- * A snapshot's `hostname` field is used to store its status: unconfirmed, confirmed, or suspect (the data was empty or
- * much smaller than before). Retention spares a snapshot that is pinned, which means that it is part of a whole-stack
- * backup that still exists (listed in `keptSets`). It also spares the PostgreSQL base backup that starts a "chain" (an
- * unbroken history of the WAL) while an older backup is kept.
+ * A snapshot's `hostname` field is used to store its status: unconfirmed, confirmed, or suspect. Retention spares a
+ * snapshot that is pinned, which means that it is part of a whole-stack backup that still exists (listed in
+ * `keptSets`). It also spares the PostgreSQL base backup that starts a "chain" (an unbroken history of the WAL) while
+ * an older backup is kept.
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

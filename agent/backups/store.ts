@@ -1,9 +1,8 @@
 /**
- * Handles the leader's request to back up a volume on this node. Stores the data as a snapshot of restic (the backup
- * tool), and runs the user's `before` and `after` hooks. The data (`source`) is the volume's files, the output of a
- * command, or bytes from the leader. restic runs in a container that the calls of one backup reuse (their `pool`). The
- * snapshot counts as a backup only after the leader has confirmed it, and until then has UNCONFIRMED_HOST as its host
- * name.
+ * Handles the leader's request to back up a volume on this node. Stores the data as a snapshot of restic, and runs the
+ * user's `before` and `after` hooks. The data (`source`) is the volume's files, the output of a command, or bytes from
+ * the leader. restic runs in a container that the calls of one backup reuse (their `pool`). The snapshot counts as a
+ * backup only after the leader has confirmed it, and until then has UNCONFIRMED_HOST as its host name.
  *
  * If the request has `onCue`, the node prepares the backup and then waits at a barrier until the leader releases it, so
  * that tasks are paused only briefly. `context.download` sends bytes to the leader, and `context.upload` receives bytes
@@ -210,9 +209,9 @@ function createDataMount({ freezes }: BackupDeps, { volume, frozenCopy }: FilesS
 }
 
 /**
- * Checks that the volume exists and has the expected `mark`, a random id that tells it from other volumes of the same
- * name. With `atRest`, also checks that no container uses it. Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE.
- * Also throws if an interrupted copy has left the volume incomplete, or if the frozen copy has changed.
+ * Checks that the volume exists and has the expected `mark`. With `atRest`, also checks that no container uses it.
+ * Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING or IN_USE. Also throws if an interrupted copy has left the volume
+ * incomplete, or if the frozen copy has changed.
  */
 async function checkVolume({ volumeGuard, freezes }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;

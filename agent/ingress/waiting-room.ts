@@ -1,7 +1,6 @@
 /**
- * The HAProxy configuration that holds (pauses) requests while a service has no task, or waits for one that it needs.
- * Such a period is a "hold". The agent lists the backends that are on hold, with their deadlines, in the map
- * HOLDS_FILE. Pure.
+ * The HAProxy configuration that holds requests while a service has no task, or waits for one that it needs. Such a
+ * period is a "hold". The agent lists the backends that are on hold, with their deadlines, in the map HOLDS_FILE. Pure.
  *
  * HAProxy queues nothing in a backend without a server, and cannot pause a request that is already trying to reach a
  * dead server. So each backend has a backup server, the "waiting room", which leads back into the proxy. There a

@@ -1,7 +1,6 @@
 /**
- * This node's end of tunnels. A tunnel is a connection that the node opens to a manager on request, so that the manager
- * can send requests without the node needing an open port. This file also creates everything that serves those
- * requests: the server (node-server.ts), and the components for volumes, images and backups.
+ * This node's end of tunnels. This file also creates everything that serves those requests: the server
+ * (node-server.ts), and the components for volumes, images and backups.
  *
  * It never listens, or connects to anything but a manager of this cluster.
  */
@@ -178,10 +177,7 @@ export class NodeTunnels {
     this.#server.serve(stream);
   }
 
-  /**
-   * The volume checks that tasks need. A "mark" is a random id that tells a volume's authoritative copy from others of
-   * the same name.
-   */
+  /** The volume checks that tasks need. */
   get volumeWork(): Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'> {
     const { volumeGuard } = this.#volumes;
     return {

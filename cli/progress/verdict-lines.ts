@@ -1,7 +1,7 @@
 /**
  * Formats the progress lines and final messages of commands that wait for services to converge. The input is one
- * "verdict" for each service: its phase, its errors, the state of each slot (replica), and its task counts, of which
- * `wanted` is the desired number.
+ * "verdict" for each service: its phase, its errors, the state of each slot, and its task counts, of which `wanted` is
+ * the desired number.
  */
 import { toKebabCase, truncateToWidth } from '../../lib/human.js';
 import { hasSucceeded } from '../../model/convergence/checker.js';

@@ -132,7 +132,7 @@ export class ConvergenceView {
     let code: ExitCode = exitCodes.done;
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'waiting') return;
-      /** The service's canaries (tasks of the new version) run, and its update waits until they are promoted. */
+      /** The service's canaries run, and its update waits until they are promoted. */
       const awaitsPromotion = verdict.phase === 'awaits_promotion';
       const failed = !hasSucceeded(verdict) && !awaitsPromotion;
       const name = names[i] ?? '';

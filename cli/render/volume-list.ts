@@ -3,7 +3,7 @@
  * records of volumes.
  *
  * A volume can have copies on several nodes, each with a state:
- * - 'true': the authoritative "true copy", which tasks use
+ * - 'true': the copy that tasks use
  * - 'stale': replaced by another copy
  * - 'split': may have data that the true copy lacks
  * - 'copied': put there by a user

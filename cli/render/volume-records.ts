@@ -1,7 +1,7 @@
 /**
- * Renders what the managers know about volumes: their copies, backups and operations. The "true copy" of a volume is
- * the authoritative one, which tasks use; other nodes may have older copies. A volume's `generation` rises whenever
- * another copy becomes the true one, or its data is replaced. A backup is `suspect` if it was empty or had shrunk.
+ * Renders what the managers know about volumes: their copies, backups and operations. A volume's `generation` rises
+ * whenever another copy becomes the true one, or its data is replaced. A backup is `suspect` if it was empty or had
+ * shrunk.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';

@@ -1,7 +1,7 @@
 /**
- * Submits the service changes of a stack deploy's plan to the managers in one request. They store it as a revision (an
- * entry of the stack's history), which the leader applies. `OlderDataConsent` is the user's consent that a service gets
- * older data than it has last written.
+ * Submits the service changes of a stack deploy's plan to the managers in one request. They store it as a revision,
+ * which the leader applies. `OlderDataConsent` is the user's consent that a service gets older data than it has last
+ * written.
  */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Nanos } from '../../lib/clock.js';

@@ -1,8 +1,8 @@
 /**
- * Limits and timing of the backups and restores of volumes, which use restic and a backup target (S3, SFTP or a
- * folder). For PostgreSQL, they also cover standby servers and the WAL archive: a service (the "WAL receiver") streams
- * the WAL to another node, from where it is uploaded to the target. A restore test restores a backup only to check it.
- * Names such as `max_pause` are backup settings in a stack file.
+ * Limits and timing of the backups and restores of volumes, which use restic and a backup target. For PostgreSQL, they
+ * also cover standby servers and the WAL archive: a service (the "WAL receiver") streams the WAL to another node, from
+ * where it is uploaded to the target. A restore test restores a backup only to check it. Names such as `max_pause` are
+ * backup settings in a stack file.
  */
 export const backupRunLimits = {
   /**
@@ -137,8 +137,8 @@ export const backupRunLimits = {
   /** The timeout of a checkpoint or a promotion, after which it is retried. */
   standby_call_ms: 10 * 60_000,
   /**
-   * A switchover (a planned promotion of the standby) fails if it cannot begin within this time. Otherwise it could
-   * stop the primary much later, when nobody expects that.
+   * A switchover fails if it cannot begin within this time. Otherwise it could stop the primary much later, when nobody
+   * expects that.
    */
   switchover_wait_ms: 20_000,
   /** The same timeout for a forced failover, whose standby may have to start first. */

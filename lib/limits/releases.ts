@@ -1,7 +1,7 @@
 /**
- * Limits of deploys, of their rollbacks, and of the checks that decide when a new task gets traffic. A revision is a
- * stored version of a stack or service, to which a rollback can return. A release is what one deploy rolls out. A route
- * sends HTTP requests to a port of a service (a "routed port"), through the reverse proxy on each node.
+ * Limits of deploys, of their rollbacks, and of the checks that decide when a new task gets traffic. A release is what
+ * one deploy rolls out. A route sends HTTP requests to a port of a service (a "routed port"), through the reverse proxy
+ * on each node.
  */
 export const releaseLimits = {
   /** Revisions that are kept of each service and each stack, as in Helm. The last good revision is kept in addition. */
@@ -51,8 +51,8 @@ export const releaseLimits = {
   /** The value of a stored variable. Linux starts no program with a variable of 128 KiB. */
   variable_bytes_max: 64 * 1024,
   /**
-   * Sealed (secret) values are redacted from messages. Shorter values, such as "false" or "error", occur too often to
-   * be redacted wherever they appear.
+   * Sealed values are redacted from messages. Shorter values, such as "false" or "error", occur too often to be
+   * redacted wherever they appear.
    */
   sealed_value_length_min: 6,
   /**
@@ -108,8 +108,8 @@ export const releaseLimits = {
    */
   listeners_pause_ms_min: 250,
   /**
-   * The delay between a program's first open port and its first quick check (a check that the node runs ahead of its
-   * interval). The delay is needed because that port may belong to a helper process, such as Erlang's epmd.
+   * The delay between a program's first open port and its first quick check. The delay is needed because that port may
+   * belong to a helper process, such as Erlang's epmd.
    */
   listener_settle_ms: 1_000,
   /** Milliseconds for which a prepared task lets its dependencies start first, after a planned stop. */
@@ -146,9 +146,6 @@ export const releaseLimits = {
    * this long after the earlier deploy, since an urgent fix must not wait for a long check interval.
    */
   deploy_watch_wait_ms: 60_000,
-  /**
-   * How long a canary (a task of a new version that runs beside the old tasks) may take to start, as in Nomad. Then it
-   * counts as failed.
-   */
+  /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
   canary_start_ms: 600_000,
 } as const;

@@ -1,7 +1,6 @@
 /**
  * Limits and timeouts for the cluster store's records of local volumes, and for operations on their data (moves,
- * backups and restores). Several nodes may each have a copy of a volume. Tasks use the authoritative one. A plan is the
- * dry run that precedes a deploy.
+ * backups and restores). A plan is the dry run that precedes a deploy.
  */
 export const volumeLimits = {
   /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */

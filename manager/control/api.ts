@@ -178,9 +178,8 @@ type Handlers = {
  * each method of the gRPC service `Control`.
  *
  * In the method names, a "run" is a one-off task of `swarm run`, and a revision is a stored version of a service or
- * stack. A "grant" is the record of a user's certificate or sign-in. A backup set is the backup of a whole stack, and a
- * backup target is where backups are stored. `promote` promotes a canary, and `promoteStandby` a PostgreSQL replica.
- * `testPaths` probes the network paths between nodes.
+ * stack. A "grant" is the record of a user's certificate or sign-in. `promote` promotes a canary, and `promoteStandby`
+ * a PostgreSQL replica. `testPaths` probes the network paths between nodes.
  */
 function createHandlers(options: ClusterApiOptions): Handlers {
   const { store, clock } = options;

@@ -12,10 +12,9 @@ import type { ClusterMethod } from '../cluster-api.js';
 
 /**
  * The methods of the cluster API. In their names, a "run" is a one-off task (`swarm run`), a "fileset" is a local file
- * or folder of a Compose project that a deploy uploads, and a "grant" is a user's certificate or sign-in. A "revision"
- * is a stored version of a stack or service, and a "backup set" is the backup of a whole stack. `promote` continues an
- * update after its canaries, `promoteStandby` concerns a PostgreSQL standby, and `testPaths` probes the network between
- * nodes.
+ * or folder of a Compose project that a deploy uploads, and a "grant" is a user's certificate or sign-in. `promote`
+ * continues an update after its canaries, `promoteStandby` concerns a PostgreSQL standby, and `testPaths` probes the
+ * network between nodes.
  */
 export const CLUSTER_CALL_ROLES = {
   getCluster: 'view',

@@ -14,7 +14,7 @@ export interface ObservedState {
   /** Tasks by service id, then by task id, so that an event of one service costs nothing for the others. */
   tasks: Map<string, Map<string, Task>>;
   nodes: Map<string, Node>;
-  /** The stack's revisions (one for each deploy) by number, if a stack is watched. */
+  /** The stack's revisions by number, if a stack is watched. */
   revisions: Map<number, StackRevision>;
   /** Whether the initial snapshot is complete. */
   synced: boolean;

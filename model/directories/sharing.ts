@@ -88,8 +88,8 @@ export interface MountOverlap {
 type WorkloadTask = MountingTask & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
 /**
- * `spec` is the current specification of the task's service, if known. A database's standby (a second server that
- * replicates the first) never counts as a conflicting writer.
+ * `spec` is the current specification of the task's service, if known. A database's standby never counts as a
+ * conflicting writer.
  */
 export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const { container_spec: container } = task.spec;

@@ -271,8 +271,8 @@ export const ROUTES_LEVEL = 7;
 /** From this level on, a proxy applies the rules of routes, and shows maintenance pages. */
 export const ROUTE_RULES_LEVEL = 10;
 /**
- * From this level on, a node keeps the marks of volumes (ids that identify the authoritative copy), and stores empty or
- * much smaller backups apart from the good ones.
+ * From this level on, a node keeps the marks of volumes (ids that identify the true copy), and stores empty or much
+ * smaller backups apart from the good ones.
  */
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
@@ -305,7 +305,7 @@ export const REBOOT_LEVEL = 10;
 export const POINT_IN_TIME_LEVEL = 11;
 /** From this level on, the store records that the test of a restore has failed. */
 export const RESTORE_TESTS_LEVEL = 11;
-/** From this level on, a node stores base backups, and the write-ahead log (WAL) of a database. */
+/** From this level on, a node stores base backups, and the WAL of a database. */
 export const ARCHIVE_LEVEL = 11;
 /**
  * From this level on, a node reports which sources of bind mounts it has, and the store knows where tasks have written.
@@ -341,10 +341,7 @@ export const UNAPPROVED_HOSTS_LEVEL = 13;
 export const PURPOSES_LEVEL = 13;
 /** From this level on, a node keeps the backups that belong to the backup of a whole stack. */
 export const BACKUP_SETS_LEVEL = 13;
-/**
- * From this level on, tasks get quick checks (health checks ahead of their interval). An older manager would drop the
- * field that asks for them.
- */
+/** From this level on, tasks get quick checks. An older manager would drop the field that asks for them. */
 export const QUICK_CHECKS_LEVEL = 16;
 /**
  * From this level on, a new task stays `starting` until it listens on the ports of its HTTP routes. An older manager

@@ -89,8 +89,7 @@ function describeVolumeWork({ id, operation, hold }: Volume): string | undefined
 
 /**
  * `up` of `wanted` tasks serve. Three kinds of update are described by their own status message: one that tries
- * canaries (tasks of the new version beside the old ones), one that is deferred until other services are ready, and one
- * that only monitors its new tasks.
+ * canaries, one that is deferred until other services are ready, and one that only monitors its new tasks.
  */
 function describeServiceWork(
   { service, slots, up, wanted }: ServiceHealth,

@@ -112,7 +112,7 @@ export function findLogicalSlotsAtRisk(volume: Volume, { now }: HealthContext): 
 
 export function findExcessStaleCopies(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   const stale = volume.copies.filter(({ state }) => state === 'stale');
-  // Never advise deleting a copy that may be needed soon, as when the authoritative ("true") copy is lost.
+  // Never advise deleting a copy that may be needed soon, as when the true copy is lost.
   if (stale.length < limits.standby_stale_copies || !isStandbyInSync(volume) || isTrueCopyLost(volume, view))
     return undefined;
   const title = `volume ${volume.id} has ${stale.length} stale copies`;

@@ -1,4 +1,4 @@
-/** The images that nodes run for the swarm itself: HAProxy (the reverse proxy) and restic (the backup tool). */
+/** The images that nodes run for the swarm itself: HAProxy (the reverse proxy) and restic. */
 import type { SystemImage } from '../../proto/gen/swarm/v1/SystemImage.js';
 import type { BackupTarget, Cluster, Service } from '../../proto/types.js';
 import { getProxyImage } from '../route/settings.js';

@@ -1,7 +1,7 @@
 /**
  * Decides which volumes the stack file's top-level option `x-backup` covers, and with which settings. That option
  * schedules "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
- * repositories at a backup target (S3, SFTP or a folder). A policy is the stored form of backup settings. Pure.
+ * repositories at a backup target. A policy is the stored form of backup settings. Pure.
  */
 import { makeBackupPolicy, makeVolumePolicy } from '../../proto/blank.js';
 import type {

@@ -41,10 +41,7 @@ export function computeArchivedUntil(base: BaseBackup, parts: readonly ArchivePa
   return reached.map(({ until }) => until).reduce(pickLaterTime, '');
 }
 
-/**
- * Returns the spans of the base backups that are not `suspect` (suspiciously small), oldest first. Overlapping spans
- * are merged.
- */
+/** Returns the spans of the base backups that are not `suspect`, oldest first. Overlapping spans are merged. */
 export function listRestorableSpans(backups: readonly StoredBackup[], parts: readonly ArchivePart[]): RestorableSpan[] {
   const spans: RestorableSpan[] = [];
   for (const { base, suspect } of backups) {

@@ -4,7 +4,6 @@
  *
  * The managers keep a record (`Volume`) of where a volume's data is. A task is "bound" to the volume if it must run on
  * that node. The volume's on-loss policy says whether a task that cannot run there waits, or starts `empty` elsewhere.
- * A "standby" is a second PostgreSQL server that replicates a volume's database.
  */
 import { capitalize } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
@@ -275,8 +274,7 @@ interface TaskImpact {
 
 function computeTaskImpact(node: Node, tasks: readonly Task[], records: VolumeRecordsWithMoves): TaskImpact {
   const impact = { waiting: [] as string[], empty: [] as string[], isMovable: false };
-  // Skip WAL receivers (helper services that archive a database's log): the next receiver gets the WAL that it needs
-  // from its database.
+  // Skip WAL receivers: the next receiver gets the WAL that it needs from its database.
   for (const task of tasks.filter(
     (candidate) => willBeReplaced(candidate) && !isWalReceiver(candidate.service_labels),
   )) {

@@ -54,10 +54,7 @@ const LOGS_FOLDER = 'logs';
 const PROJECT_FILES_FOLDER = 'project-files';
 /** Everything that is removed or set aside when a membership ends or is replaced. */
 const MEMBERSHIP_ENTRIES = [SPARE_FOLDER, LOGS_FOLDER, PROJECT_FILES_FOLDER, ...CORE_ENTRIES];
-/**
- * Cluster backups do not contain filesets (a stack's local files that a deploy has uploaded, also called project
- * files), so this folder is kept during a restore.
- */
+/** Cluster backups do not contain filesets, so this folder is kept during a restore. */
 const FILESETS_FOLDER = 'filesets';
 /** Prefix of folders that contain the state that a restore has replaced. */
 const SET_ASIDE_PREFIX = 'replaced-';

@@ -1,9 +1,8 @@
 /**
  * Validates a volume's policy against its other settings, and against the services that mount it. The policy consists
  * of `x-backup`, `x-on-loss` (what to do if the volume's node is lost), `x-shared` (several tasks use the same data)
- * and `x-standby` (a PostgreSQL standby). A volume is untracked if the cluster cannot record which node has its data. A
- * `Project` is a parsed stack file. If it `isTemplate`, its variables are not interpolated, so checks that need their
- * values are skipped.
+ * and `x-standby`. A volume is untracked if the cluster cannot record which node has its data. A `Project` is a parsed
+ * stack file. If it `isTemplate`, its variables are not interpolated, so checks that need their values are skipped.
  */
 import { suggestWord } from '../../lib/suggestion.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../model/stack/backup.js';
@@ -113,9 +112,8 @@ function explainInvalidBackupService({ services }: Project, key: string, name: s
 }
 
 /**
- * Returns why the mounted volume `key` cannot have `x-standby` (a synchronous PostgreSQL standby on another node), or
- * undefined if it can. The checks of inherited backup policies and of bind mounts are left to the managers. A pod is a
- * group of services that share a network namespace.
+ * Returns why the mounted volume `key` cannot have `x-standby`, or undefined if it can. The checks of inherited backup
+ * policies and of bind mounts are left to the managers. A pod is a group of services that share a network namespace.
  */
 function findStandbyProblem(project: Project, key: string): string | undefined {
   const { services, volumes } = project;

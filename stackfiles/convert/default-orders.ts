@@ -76,10 +76,7 @@ async function isCalledInStack(service: ServiceSpec, stack: StackContents): Prom
   return false;
 }
 
-/**
- * Returns the text of a small fileset (one uploaded file or folder). A larger fileset holds code or data rather than
- * settings, and is skipped.
- */
+/** Returns the text of a small fileset. A larger fileset holds code or data rather than settings, and is skipped. */
 async function readSettingsText(fileset: LocalFileset): Promise<string> {
   const entries = [...parseManifest(fileset.manifest).values()];
   const size = entries.reduce((sum, entry) => sum + (entry.kind === 'file' ? entry.size : 0), 0);

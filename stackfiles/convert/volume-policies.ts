@@ -1,7 +1,7 @@
 /**
  * Converts the volume settings of a parsed Compose file (`project`). Each service gets the policies of the volumes that
  * it mounts: `x-backup`, `x-on-loss` (what to do if the volume's node is lost), `x-shared` (several tasks use the same
- * data) and `x-standby` (a PostgreSQL standby).
+ * data) and `x-standby`.
  */
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { resolveNodeIndependentVolumeName } from '../../model/volume/names.js';

@@ -1,7 +1,7 @@
 /**
- * The schema of the top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target (the
- * storage), and a backup set is one backup of the whole stack. The target's recovery key encrypts the secrets in a set.
- * Project folders are local folders that a deploy uploads into volumes.
+ * The schema of the top-level key `x-backup`: the backup policy of the whole stack. `to` names the backup target, and a
+ * backup set is one backup of the whole stack. The target's recovery key encrypts the secrets in a set. Project folders
+ * are local folders that a deploy uploads into volumes.
  *
  * Some stack files use `x-backup` for something else, such as a YAML template for their volumes' policies. Such a value
  * is treated like any unknown `x-` key, with a warning if the user may expect backups from it.

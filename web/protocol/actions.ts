@@ -8,8 +8,8 @@ import type { AlertReceiverKind } from './alerts.js';
 import type { CallSignature } from './messages.js';
 
 /**
- * Services, stacks, nodes, volumes and alert channels are given by name. An update may first run canaries (trial tasks
- * of the new version). To promote is to accept them, so that the update continues.
+ * Services, stacks, nodes, volumes and alert channels are given by name. An update may first run canaries. To promote
+ * is to accept them, so that the update continues.
  */
 export type WebUiAction =
   | { kind: 'scale'; service: string; replicas: number }

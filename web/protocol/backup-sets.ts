@@ -1,7 +1,6 @@
 /**
- * The web UI's data about backup sets. A backup set is a backup of a whole stack at one point in time. It is stored in
- * a backup target, such as an S3 bucket, and can be restored in place, as a copy under another name, or as a temporary
- * copy for a test.
+ * The web UI's data about backup sets. It is stored in a backup target, such as an S3 bucket, and can be restored in
+ * place, as a copy under another name, or as a temporary copy for a test.
  */
 import type { BackupSet, StackOperation } from '../../proto/types.js';
 import type { CallSignature } from './messages.js';

@@ -1,6 +1,6 @@
 /**
- * The web UI's data about stacks and their revisions. A revision is a stored version of a stack, which a deploy or a
- * rollback creates. The status of a stack's services is in the cluster summary (picture.ts).
+ * The web UI's data about stacks and their revisions. The status of a stack's services is in the cluster summary
+ * (picture.ts).
  */
 import type { VariableUsage } from '../../model/variables/usage.js';
 import type { SettingDifference } from '../../model/words/differences.js';

@@ -1,7 +1,4 @@
-/**
- * The web UI's data about the local volumes that the managers track. Several nodes may have a copy of a volume. Its
- * "true copy" is the authoritative one, which tasks use.
- */
+/** The web UI's data about the local volumes that the managers track. Several nodes may have a copy of a volume. */
 import type { CopySummary } from '../../model/volume/copy-status.js';
 import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import type { CallSignature, EmptyRequest } from './messages.js';
@@ -36,10 +33,7 @@ export interface VolumeNodeLocation {
   standing: 'up' | 'down' | 'removed';
 }
 
-/**
- * An operation on stored data, such as a move, a backup or a restore. A `switchover` is the planned promotion of a
- * standby database, and a `failover` its promotion after a failure.
- */
+/** An operation on stored data, such as a move, a backup or a restore. */
 export interface DataOperationSummary extends Pick<VolumeOperation, 'id' | 'automatic'> {
   kind: VolumeOperation['kind'] | 'switchover' | 'failover';
   /** `suspect`: the operation stored a backup that was empty or had shrunk, and so does not count as good. */

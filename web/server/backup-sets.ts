@@ -1,8 +1,8 @@
 /**
- * Handles the web UI's calls for backup sets (backups of whole stacks). They return what `swarm stack backups` shows.
- * The stack "" selects all stacks. A backup set is `suspect` if its data has shrunk so much that it does not count as
- * good. Its `revision` and `release` are the number and the name of the stack's deploy that it contains. `mirror` is
- * the server's cache of the cluster state.
+ * Handles the web UI's calls for backup sets. They return what `swarm stack backups` shows. The stack "" selects all
+ * stacks. A backup set is `suspect` if its data has shrunk so much that it does not count as good. Its `revision` and
+ * `release` are the number and the name of the stack's deploy that it contains. `mirror` is the server's cache of the
+ * cluster state.
  */
 import * as v from 'valibot';
 import { parseTime, type Millis } from '../../lib/clock.js';

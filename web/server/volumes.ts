@@ -96,9 +96,9 @@ function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
   const existingServices = new Set([...state.services.values()].map(({ spec }) => spec.name));
   const listTasks = ({ id }: Volume): Task[] => (pairsByVolumeId.get(id) ?? []).map(({ task }) => task);
   /**
-   * `home` is the node with the volume's authoritative copy, and `copies` are its copies on other nodes.
-   * `volume.missing` is 'present' unless the authoritative copy has disappeared. `setAsideAs` is the name under which a
-   * copy was set aside, if it was renamed.
+   * `home` is the node with the volume's true copy, and `copies` are its copies on other nodes. `volume.missing` is
+   * 'present' unless the true copy has disappeared. `setAsideAs` is the name under which a copy was set aside, if it
+   * was renamed.
    */
   const toSummary = (volume: Volume): VolumeSummary => {
     const services = new Set([...volume.services, ...listTasks(volume).map(({ service_name }) => service_name)]);
@@ -167,8 +167,7 @@ export const formatOptionalTime = (time: number): string => (Number.isFinite(tim
 
 /**
  * In the result, `tests` are the scheduled test restores, `onLoss` says what happens if the volume's node is lost,
- * `checkedAt` is the time of the last integrity check of the backups, and `log` is the archive of PostgreSQL's
- * write-ahead log.
+ * `checkedAt` is the time of the last integrity check of the backups, and `log` is the archive of PostgreSQL's WAL.
  */
 async function fetchVolumeDetail(ref: string, context: WebUiCallContext): Promise<VolumeDetail> {
   const { cluster, clock, mirror } = context;

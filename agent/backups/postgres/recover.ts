@@ -1,8 +1,8 @@
 /**
- * Turns a PostgreSQL base backup and its WAL into a database that is promoted and shut down, in a staging volume (a new
- * volume that can later replace the real one). Unpacking the files needs root, so it happens in a sandbox container
- * without network or credentials. Then the server from the service's image replays the WAL as the owner of the files,
- * in a loader (an isolated copy of the service's container).
+ * Turns a PostgreSQL base backup and its WAL into a database that is promoted and shut down, in a staging volume.
+ * Unpacking the files needs root, so it happens in a sandbox container without network or credentials. Then the server
+ * from the service's image replays the WAL as the owner of the files, in a loader (an isolated copy of the service's
+ * container).
  */
 import { posix } from 'node:path';
 import { must } from '../../../lib/assert.js';

@@ -29,10 +29,10 @@ const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a 
  * Shows the revision's progress until it ends, and returns the exit code. `deployed` are the desired specifications of
  * the revision, or empty if they are unknown.
  *
- * The wait also ends while the revision is still in progress, if its canaries (trial tasks of the new version) wait for
- * a user to promote them. If a deploy with a timeout (0 means none) fails and is not rolled back, its tasks may still
- * start later, so the user is told that. `watched_services` are services whose new tasks the leader still monitors
- * after the revision has succeeded.
+ * The wait also ends while the revision is still in progress, if its canaries wait for a user to promote them. If a
+ * deploy with a timeout (0 means none) fails and is not rolled back, its tasks may still start later, so the user is
+ * told that. `watched_services` are services whose new tasks the leader still monitors after the revision has
+ * succeeded.
  */
 export async function waitForRevision(
   app: App,

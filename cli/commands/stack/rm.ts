@@ -1,7 +1,7 @@
 /**
  * `swarm stack rm`: removes a stack's services, secrets, configs and networks. For some hours a rollback can undo that,
- * because the managers keep the stack's history of revisions (its earlier deploys). --purge deletes that history too,
- * and --volumes also the volumes and the variables that the cluster stores for the stack.
+ * because the managers keep the stack's history of revisions. --purge deletes that history too, and --volumes also the
+ * volumes and the variables that the cluster stores for the stack.
  */
 import { Option } from 'commander';
 import { formatCount } from '../../../lib/format.js';

@@ -1,6 +1,5 @@
 /**
- * `swarm stack rollback`: returns a stack to an earlier revision (a stored deploy, which messages also call a release).
- * The plan's `restores` is the number of that revision.
+ * `swarm stack rollback`: returns a stack to an earlier revision. The plan's `restores` is the number of that revision.
  */
 import { Option } from 'commander';
 import { limits } from '../../../lib/limits.js';

@@ -105,9 +105,8 @@ function checkMembership({ error, manager }: LocalStatus): HostCheckFinding[] {
 }
 
 /**
- * Reports backups that have failed, are overdue or are "suspect" (empty, or much smaller than before). Also reports
- * "doubts": warnings that a volume's data is uncertain, for example missing. Returns no findings for a swarm that has
- * neither backups nor doubts.
+ * Reports backups that have failed, are overdue or are "suspect". Also reports "doubts": warnings that a volume's data
+ * is uncertain, for example missing. Returns no findings for a swarm that has neither backups nor doubts.
  */
 async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   const subject = 'backups';

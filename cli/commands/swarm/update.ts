@@ -1,6 +1,6 @@
 /**
  * `swarm update`: changes the cluster's settings, including those of the reverse proxy's routes and their ACME
- * certificates. EAB is ACME's External Account Binding. The "timeline" is the cluster's event history.
+ * certificates. EAB is ACME's External Account Binding.
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';

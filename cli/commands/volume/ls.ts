@@ -1,8 +1,7 @@
 /**
- * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. A
- * local volume may have copies on several nodes, and tasks use only the authoritative one, its "true copy".
- * Three kinds of warnings follow the table: a volume may not have the right data (a "doubt"), its backups have
- * problems, or nobody has chosen what happens when its node is lost (--on-loss).
+ * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. Three
+ * kinds of warnings follow the table: a volume may not have the right data (a "doubt"), its backups have problems, or
+ * nobody has chosen what happens when its node is lost (--on-loss).
  */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';

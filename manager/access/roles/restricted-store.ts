@@ -3,8 +3,7 @@
  * since the rights come with a credential that the user holds.
  *
  * The check is on what an API call writes to the cluster store, within its transaction. So it does not depend on the
- * form of the request, and nothing can change between the check and the write. A revision is a stored version of a
- * stack or service, to which a rollback can return.
+ * form of the request, and nothing can change between the check and the write.
  */
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -138,8 +137,7 @@ const toStoredSpec = (view: StoreView, input: Parameters<typeof toValidatedSpec>
  * with its certificate.
  *
  * In the names of the calls, a "run" is a one-off task of `swarm run`, and a "backup set" is the backup of a whole
- * stack. A "fileset" is a file or folder that a deploy uploads from the user's "project", the folder with the stack
- * file.
+ * stack.
  */
 export const REQUEST_CHECKS: {
   readonly [Name in MethodsWithMinRole<'deploy'> | 'listBackups' | 'listBackupSets']: RequestCheck<Name>;

@@ -46,7 +46,7 @@ async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Pro
       else if ((await runFreezeRound(backup, callNode, signal)) === 'unchanged') return undefined;
       operationRun.report({ step: 'removing old backups' });
       // Ends the hold, by a write to the cluster store. The write fails if another copy of the volume has become the
-      // authoritative one, or if another manager has become the leader. The snapshot is then not confirmed.
+      // true copy, or if another manager has become the leader. The snapshot is then not confirmed.
       await operationRun.release();
       return backup.confirm(signal);
     },

@@ -148,7 +148,7 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
       if (!target) return [];
       // Also records whether workers have got the target's password. Older versions did not store that, so it is
       // inferred from the volumes that use the target, and those may change later. It stays 'unrecorded' while the
-      // cluster's feature level (version) is too low for the field.
+      // cluster's feature level is too low for the field.
       const password_known_to =
         getClusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : getPasswordExposure(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };

@@ -1,7 +1,4 @@
-/**
- * Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers' state. A
- * backup target is the place that stores repositories (S3, SFTP or a folder).
- */
+/** Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers' state. */
 import { must } from '../../../lib/assert.js';
 import { parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';

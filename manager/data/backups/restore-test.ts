@@ -32,9 +32,9 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
   const node = formatNodeName(view, operation.node_id);
   const summary = `${describeStagedBackup(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
   /**
-   * Records the test as passed. This is applied only if the backup is not `suspect` (empty or unusually small), and all
-   * of it was restored. After a partial restore, `shortfall` says what is missing. For a PostgreSQL backup, `replayed`
-   * is the result of replaying its WAL.
+   * Records the test as passed. This is applied only if the backup is not `suspect`, and all of it was restored. After
+   * a partial restore, `shortfall` says what is missing. For a PostgreSQL backup, `replayed` is the result of replaying
+   * its WAL.
    */
   const withTestPassed = (stored: Volume): Volume =>
     withBackupStatus(stored, {

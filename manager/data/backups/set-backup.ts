@@ -241,8 +241,8 @@ class SetBackup {
         ? round.capture(hasOtherWriters ? readClocks : undefined)
         : readClocks(signal).then(() => new Map<string, CapturedCopy>()),
     ]);
-    // Ends the hold. This write fails if another node's copy of a volume has become the authoritative one, or another
-    // manager leads. Then nothing is confirmed.
+    // Ends the hold. This write fails if another node's copy of a volume has become the true copy, or another manager
+    // leads. Then nothing is confirmed.
     await run.release();
     await Promise.all(passes.map(({ ended }) => ended));
     const [copy] = copies.values();

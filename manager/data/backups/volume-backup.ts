@@ -113,8 +113,8 @@ export class VolumeBackup {
 
   /**
    * Stores what has changed since the first pass. Fails if a task uses the volume (`atRest`). `mark` is the id by which
-   * the node recognizes the volume's authoritative copy. With `barrier`, the node starts restic and then waits for the
-   * leader's signal (`onCue`), so that several volumes are read at the same time.
+   * the node recognizes the volume's true copy. With `barrier`, the node starts restic and then waits for the leader's
+   * signal (`onCue`), so that several volumes are read at the same time.
    */
   async runSecondPass(signal: AbortSignal, barrier?: BarrierCallOptions): Promise<void> {
     const { name, mark } = this.run.volume;
@@ -199,7 +199,7 @@ export class VolumeBackup {
     run.report({ step });
     /**
      * Stored with the snapshot. `generation` rises whenever the volume's data is replaced, or another copy becomes the
-     * authoritative one. `set` identifies the whole-stack backup that the snapshot is part of.
+     * true copy. `set` identifies the whole-stack backup that the snapshot is part of.
      */
     const tags = { generation, node: formatNodeName(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
     const request = { ...pass, ...tags, repository: this.plan.repository, ...(barrier && { onCue: true }) };
@@ -237,7 +237,7 @@ async function checkDataLocation(
 ): Promise<void> {
   const { name, node_id: nodeId } = volume;
   const node = view.nodes.get(nodeId);
-  /** The tasks on the volume's authoritative copy, without one-off tasks (`swarm run`) and jobs. */
+  /** The tasks on the volume's true copy, without one-off tasks (`swarm run`) and jobs. */
   const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
   if (!node || getNodeLevel(node) < ANONYMOUS_VOLUMES_LEVEL || tasks.length === 0) return;
   const services = [...new Set(tasks.map(({ service_name }) => service_name))];

@@ -5,7 +5,7 @@
  * - Owns: the volume's field `standby`; during a promotion, also its fields `operation` and `hold` (which has the
  *   primary's task stopped); the service and the secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
- * - Writes: what it owns; which copy of the volume is authoritative after a promotion. If the primary has reverted to
+ * - Writes: what it owns; which copy of the volume is the true copy after a promotion. If the primary has reverted to
  *   older data, it also raises the volume's `generation` (a counter of data replacements), and records which of the
  *   standbys' copies of the data are kept.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.

@@ -6,7 +6,7 @@
  * - Owns: a volume's `survey` (whether one is due or 'done'), `awaited_nodes` (whose answers the survey still needs)
  *   and `has_driver` (whether a node has reported a volume driver for it).
  * - Watches: volumes; nodes that go down, come back or are removed.
- * - Writes: these fields; what the answers show about the volume's copies; which copy is authoritative, if the record
+ * - Writes: these fields; what the answers show about the volume's copies; which copy is the true copy, if the record
  *   names none or after a recovery.
  * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */

@@ -8,7 +8,7 @@
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
  *   cluster's feature level, since `tracksVolumes` is false until all managers support the records.
  * - Writes: volumes.
- * - Never: changes which node's copy is authoritative for one of a record's `services`.
+ * - Never: changes which node's copy is the true copy for one of a record's `services`.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';

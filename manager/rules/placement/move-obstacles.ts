@@ -13,8 +13,8 @@ import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.
 
 /**
  * Returns a member of the tasks' quorum that is unavailable and will not recover by itself, if stopping the volumes'
- * tasks would have to wait for it (`awaited`). Only tasks on the authoritative ("true") copy of a volume count.
- * `clusterState` is the cluster store's content with the current time.
+ * tasks would have to wait for it (`awaited`). Only tasks on the true copy of a volume count. `clusterState` is the
+ * cluster store's content with the current time.
  */
 function findBrokenPeer(clusterState: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
@@ -24,10 +24,7 @@ function findBrokenPeer(clusterState: StoreMoment, volumes: readonly Volume[]): 
   return awaited && isMemberBroken(awaited) ? awaited : undefined;
 }
 
-/**
- * Returns why a move of these volumes would wait until a user acts: a peer in their quorum group (such as an etcd
- * cluster) is broken.
- */
+/** Returns why a move of these volumes would wait until a user acts: a peer in their quorum group is broken. */
 export function findMoveObstacle(clusterState: StoreMoment, volumes: readonly Volume[]): string | undefined {
   const peer = findBrokenPeer(clusterState, volumes);
   return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;

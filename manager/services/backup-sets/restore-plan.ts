@@ -1,9 +1,8 @@
 /**
- * Plans everything that the restore of a backup set (the backup of a whole stack) does. Both the plan that the user
- * sees and the leader's procedure come from here. The set's manifest lists its services, volumes and images, and a
- * backup target is the storage that holds it. A restore test (rehearsal) restores an isolated copy under a reserved
- * name, and then removes it. A step that "resets" a volume puts the files that a deploy has uploaded back into it.
- * Pure.
+ * Plans everything that the restore of a backup set does. Both the plan that the user sees and the leader's procedure
+ * come from here. The set's manifest lists its services, volumes and images, and a backup target is the storage that
+ * holds it. A restore test (rehearsal) restores an isolated copy under a reserved name, and then removes it. A step
+ * that "resets" a volume puts the files that a deploy has uploaded back into it. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';

@@ -1,5 +1,5 @@
 /**
- * Restores a backup set (the backup of a whole stack). A restore test does the same with a temporary copy of the stack.
+ * Restores a backup set. A restore test does the same with a temporary copy of the stack.
  *
  * The stored operation goes through the phases `preparing`, `copying` (the data is staged beside the volumes),
  * `replacing` and `starting`. No service stops before all data is staged, and none starts before all data is in place.

@@ -1,7 +1,7 @@
 /**
- * Chooses which version of each service goes into a backup set (the backup of a whole stack, "set" in names). After a
- * failed deploy, the current specifications describe versions that do not run. A restore would create these services
- * anew, without a history to roll back to. So the backup set prefers the last working version.
+ * Chooses which version of each service goes into a backup set. After a failed deploy, the current specifications
+ * describe versions that do not run. A restore would create these services anew, without a history to roll back to. So
+ * the backup set prefers the last working version.
  *
  * A stack revision records one deploy (release), and a service revision records one version. A version's outcome is
  * `well` once it has run stably, and `untried` until that is known. A job with `run_skipped` does not run again after a

@@ -126,8 +126,8 @@ export function acceptDeploy(
   /**
    * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
    * the services that must run before HTTP routes switch. `conversion` is set if the deploy copies host folders into
-   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level (the version that
-   * all managers support) is below the field's `…_LEVEL` constant.
+   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level is below the
+   * field's `…_LEVEL` constant.
    */
   const drafted = createStackRevision(stack, nextNumber + untrackedRevisions.length, {
     ...content,

@@ -1,7 +1,6 @@
 /**
- * Creates the revision that automatically rolls back a failed deploy. A revision is the stored record of one deploy of
- * a stack, with a step for each service. A rollback is a new revision that `restores` the specifications of an earlier
- * one (the target). Pure.
+ * Creates the revision that automatically rolls back a failed deploy. A rollback is a new revision that `restores` the
+ * specifications of an earlier one (the target). Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';

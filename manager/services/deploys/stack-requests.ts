@@ -18,8 +18,8 @@ import { applyStep, isChangingStep } from './steps.js';
 import { planVariableUpdate } from './variables.js';
 
 /**
- * Serves the users' API requests for stacks. It does not carry out a deploy: it only stores it as a revision (an entry
- * in the stack's history, with a step for each service), which a loop on the leader then executes.
+ * Serves the users' API requests for stacks. It does not carry out a deploy: it only stores it as a revision, which a
+ * loop on the leader then executes.
  */
 export class StackApi {
   readonly #store: Store;

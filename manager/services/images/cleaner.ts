@@ -2,7 +2,7 @@
  * The leader's loop that tells each node which of the images that deploys have built (`--build`) are still needed, so
  * that the node removes the others (agent/disk/built-images.ts). The loop's keys are node ids.
  *
- * - Watches: services, revisions (stored versions of services and stacks) and tasks with such images.
+ * - Watches: services, revisions and tasks with such images.
  * - Writes: nothing.
  */
 import type { Millis } from '../../../lib/clock.js';

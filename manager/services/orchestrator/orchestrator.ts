@@ -7,7 +7,7 @@
  * - Of tasks, it writes: new tasks (`pending`, or `new` while they wait for addresses or other services), the step from
  *   `new` to `pending` (unless a task waits only for addresses), and `desired_state`. It ends tasks whose node has left
  *   the cluster, and flags a status as `unheard` (only the last known one) while the node is down. In `awaited_member`,
- *   it records which other member of a quorum group (such as an etcd cluster) a task's stop waits for.
+ *   it records which other member of a quorum group a task's stop waits for.
  * - Of services, it writes: `update_status`, the spec during a rollback, a job's `schedule_status` and `force_update`
  *   when a run is due, and a warning about a schedule's time zone.
  * - It never places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
@@ -212,9 +212,7 @@ function isAboutToTakeOver({ desired_state, status: { state } }: Task, hasNewErr
 const changesOnLoss = (old: Cluster, cluster: Cluster): boolean =>
   old.spec.on_loss !== cluster.spec.on_loss || old.spec.defaults !== cluster.spec.defaults;
 
-/**
- * Whether the node's members of quorum groups (such as etcd) may have become available, or may now be stopped by force.
- */
+/** Whether the node's members of quorum groups may have become available, or may now be stopped by force. */
 const affectsQuorumMembers = (old: Node, node: Node): boolean =>
   old.status.reason_code !== node.status.reason_code ||
   old.reboot?.state !== node.reboot?.state ||

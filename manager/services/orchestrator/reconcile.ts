@@ -10,7 +10,7 @@
  * - canary.ts: canaries, which are tasks of a new version that run beside those of the old ("stable") version
  * - update.ts, update-progress.ts and update-status.ts: rolling updates
  * - prepare-ahead.ts: the next batch of an update
- * - voluntary-stop.ts: when a member of a quorum group (such as etcd) may stop
+ * - voluntary-stop.ts: when a member of a quorum group may stop
  * - stopped.ts: services that a user has stopped
  */
 import { formatRfc3339 } from '../../../lib/clock.js';

@@ -202,10 +202,9 @@ export interface BackupCalls {
   };
   /**
    * Confirms a snapshot, which changes its id. Then deletes unconfirmed snapshots, and applies the retention `keep`. A
-   * failure of these two steps is only a warning.
-   * With `suspect`, the snapshot is instead marked as suspect (empty or shrunk), and `keep` applies only to suspect
-   * snapshots. Nodes with an older version (a feature level below MARKS_LEVEL) ignore that flag.
-   * A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
+   * failure of these two steps is only a warning. With `suspect`, the snapshot is instead marked as suspect, and `keep`
+   * applies only to suspect snapshots. Nodes with an older version (a feature level below MARKS_LEVEL) ignore that
+   * flag. A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
    */
   'backup-confirm': {
     request: PooledRequest & {

@@ -1,7 +1,6 @@
 /**
- * Calls from a manager to a node that copy a file or folder of the host into a staging volume (a temporary volume that
- * no task sees) on the same node. A deploy uses them to convert a bind mount to a volume. The copy is made in
- * incremental passes.
+ * Calls from a manager to a node that copy a file or folder of the host into a staging volume on the same node. A
+ * deploy uses them to convert a bind mount to a volume. The copy is made in incremental passes.
  */
 import type { TransferRef } from './transfer.js';
 

@@ -1,8 +1,8 @@
 /**
- * Calls from a manager to nodes that copy a volume into a staging volume (a temporary volume that no task sees) on
- * another node. The manager relays the bytes: what the old node streams to it (a call's download), it streams to the
- * new node (a call's upload). The copy takes several passes, each of which transfers what has changed since the
- * previous one. Only the last pass transfers folders, symbolic links and special files.
+ * Calls from a manager to nodes that copy a volume into a staging volume on another node. The manager relays the bytes:
+ * what the old node streams to it (a call's download), it streams to the new node (a call's upload). The copy takes
+ * several passes, each of which transfers what has changed since the previous one. Only the last pass transfers
+ * folders, symbolic links and special files.
  */
 import type { MovedSeed } from '../../project/calls.js';
 

@@ -48,8 +48,7 @@ export interface ActionFlowState<TAction = WebUiAction, Result = ActionResult> {
 export const PLAN_DEBOUNCE_MS: Millis = 250;
 /**
  * A longer debounce for expensive plans. Planning an action with an `image` queries the registry, which may limit
- * requests. Planning the restore of a backup set (the backup of a whole stack, in the action's field `set`) starts the
- * backup tool restic.
+ * requests. Planning the restore of a backup set (the action's field `set`) starts the backup tool restic.
  */
 const COSTLY_PLAN_DEBOUNCE_MS: Millis = 700;
 /** How long a new plan must be visible before it can be confirmed. */

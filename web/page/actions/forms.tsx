@@ -33,10 +33,7 @@ interface ActionForm<TAction> {
 const getServiceUrl = (action: { service: string }): string => urls.service(action.service);
 const getStackUrl = (action: { stack: string }): string => urls.stack(action.stack);
 const getAlertsUrl = (): string => '/alerts';
-/**
- * Restores link to the view of backup sets (backups of whole stacks), since a stack has no view of its own until its
- * services are restored.
- */
+/** Restores link to the view of backup sets, since a stack has no view of its own until its services are restored. */
 const getBackupSetsUrl = (): string => urls.backupSets();
 /** `ref` is the name or the id of a node. */
 const resolveNodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;

@@ -1,7 +1,7 @@
 /**
- * The section about backup sets (backups of a whole stack) in a stack's view. Backup problems are not shown here, since
- * they are listed with the stack's other problems. A set is "suspect" if its data has shrunk so much that it does not
- * count as a good backup until a user accepts it.
+ * The section about backup sets in a stack's view. Backup problems are not shown here, since they are listed with the
+ * stack's other problems. A set is "suspect" if its data has shrunk so much that it does not count as a good backup
+ * until a user accepts it.
  */
 import { Archive } from 'lucide-preact';
 import type { ProtectedStack, BackupSetsStatus } from '../../protocol/backup-sets.js';

@@ -1,7 +1,6 @@
 /**
- * The view of one stack: its problems, the deploy in progress, its services in start order, its revisions (the versions
- * that deploys have stored), and its backup sets (backups of the whole stack). Canaries are trial tasks of a new
- * version, which run beside the old tasks until they are promoted.
+ * The view of one stack: its problems, the deploy in progress, its services in start order, its revisions, and its
+ * backup sets. Canaries are trial tasks of a new version, which run beside the old tasks until they are promoted.
  */
 import './stacks.css';
 import { BadgeCheck, Layers, Pencil, Play, ScrollText, Square, Trash2, Undo2 } from 'lucide-preact';

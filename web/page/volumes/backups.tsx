@@ -87,8 +87,8 @@ const RestorableRange = ({ from, until }: RestorableTimeRange) => (
 );
 
 /**
- * Shows how much of PostgreSQL's write-ahead log is stored in the backup target, and how much has reached the WAL
- * receiver: the service that streams it to another node, from where it is archived.
+ * Shows how much of PostgreSQL's WAL is stored in the backup target, and how much has reached the WAL receiver: the
+ * service that streams it to another node, from where it is archived.
  */
 const ArchiveLag = ({ stored, received }: { stored: string; received: string }) => (
   <>

@@ -1,8 +1,4 @@
-/**
- * The view of one volume: where its data is, who uses it, and how it is protected. The "true copy" is the authoritative
- * copy of a local volume, which tasks use. It is on the node `home`. A `standby` is a second PostgreSQL server that
- * replicates the database in the volume.
- */
+/** The view of one volume: where its data is, who uses it, and how it is protected. It is on the node `home`. */
 import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
 import type { VolumeDetail } from '../../protocol/volumes.js';
 import { ActionButton } from '../actions/action-button.js';

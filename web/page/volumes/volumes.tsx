@@ -1,7 +1,7 @@
 /**
- * The Volumes view: lists all volumes that the managers track. `home` is the node with a volume's true copy, which is
- * the authoritative copy that tasks use. `copies` are the other copies that nodes still have. A volume with a driver or
- * driver options (`hasDriver`) may be reachable from every node, so no node is shown for it.
+ * The Volumes view: lists all volumes that the managers track. `home` is the node with a volume's true copy. `copies`
+ * are the other copies that nodes still have. A volume with a driver or driver options (`hasDriver`) may be reachable
+ * from every node, so no node is shown for it.
  */
 import { HardDrive } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';

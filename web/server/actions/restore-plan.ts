@@ -1,7 +1,7 @@
 /**
- * Converts the web UI's action that restores a backup set (a backup of a whole stack) to a request for the managers,
- * and the result of their dry run to the plan that the user confirms. The stack is restored in place, as a copy under
- * another name, or as a temporary copy for a test. `target` is the storage that holds the set. Pure.
+ * Converts the web UI's action that restores a backup set to a request for the managers, and the result of their dry
+ * run to the plan that the user confirms. The stack is restored in place, as a copy under another name, or as a
+ * temporary copy for a test. `target` is the storage that holds the set. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';

@@ -89,8 +89,8 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
       if (status.last_good_at === '')
         throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
       /**
-       * The snapshot "" selects the latest backup. If that backup is `suspect` (it was empty or had shrunk), the
-       * request names the last good backup (`last_snapshot`) instead.
+       * The snapshot "" selects the latest backup. If that backup is `suspect`, the request names the last good backup
+       * (`last_snapshot`) instead.
        */
       const snapshot = status.suspect ? status.last_snapshot : '';
       const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];

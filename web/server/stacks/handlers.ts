@@ -1,8 +1,7 @@
 /**
  * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and a stack's
- * services in tiers by their start order. A revision is a numbered version of a stack, which a deploy or a rollback
- * stores. `mirror` is the server's cache of the cluster state. A live query sends its result again when it changes.
- * `view` is the role that a call needs.
+ * services in tiers by their start order. `mirror` is the server's cache of the cluster state. A live query sends its
+ * result again when it changes. `view` is the role that a call needs.
  */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';

@@ -117,8 +117,8 @@ function handleListResult(
   const { chain } = status;
   const baseBackups = result.backups.flatMap(({ base }) => base ?? []);
   const obsolete = listObsoleteParts(result.parts, baseBackups, chain).map(({ snapshot }) => snapshot);
-  // A restore uses the last base backup that is not suspect (unusually small). After the managers were restored from a
-  // backup, that base backup may belong to a chain that they no longer know.
+  // A restore uses the last base backup that is not suspect. After the managers were restored from a backup, that base
+  // backup may belong to a chain that they no longer know.
   const lastGoodBackup = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
   const { last_good_at: lastGoodAt, last_snapshot: snapshot, suspect } = volume.backup_status;
   const hasLaterBackupOfOtherChain =

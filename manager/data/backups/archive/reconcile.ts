@@ -36,7 +36,7 @@ export type ArchiveReconcileOptions = LoopOptions & { callNode: CallNode };
  * Resolves to the delay until the next reconciliation, or to 'on change' if only a change in the cluster store should
  * trigger one. `memory` is the state that the leader keeps in memory between reconciliations. `withResticPool` lets the
  * remote calls reuse the containers of restic, the backup tool. Throws VOLUME_CHANGED if another copy of the volume
- * becomes the authoritative one meanwhile, which changes its `generation`.
+ * becomes the true copy meanwhile, which changes its `generation`.
  */
 export const reconcileArchive: typeof executeSteps = (options, volume, memory, signal) =>
   withResticPool(options, `archive ${volume.id}`, (pooled) => executeSteps(pooled, volume, memory, signal));
