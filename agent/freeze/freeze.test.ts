@@ -88,6 +88,15 @@ for (const [version, controller] of [
     }
   });
 
+  test(`cgroup v${version}: the cgroup of a container that has exited is not created again`, async (t) => {
+    const gone = mkdtempSync(`${folder}/swarm-test-`);
+    rmdirSync(gone);
+    const freezers = [new Freezer({ version, folder: gone })];
+    const freezing = whileFrozen({ freezers, clock, limit: 60_000, signal: t.signal }, () => Promise.resolve());
+    await assert.rejects(freezing, { code: 'ENOENT' });
+    assert.equal(existsSync(gone), false);
+  });
+
   test(`cgroup v${version}: the freeze ends when swarmd is killed`, async (t) => {
     const { cgroup, freezer, echo } = startWriter(t, root);
     const daemon = await startDaemon(t, cgroup, 3_600_000);

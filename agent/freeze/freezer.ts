@@ -53,7 +53,8 @@ export class Freezer {
   /** Creates the frozen child, which is empty. */
   async prepare(): Promise<void> {
     await this.release();
-    await mkdir(this.#child, { recursive: true });
+    // `recursive` would create the cgroup of a container that has exited, and nobody would remove it.
+    await mkdir(this.#child).catch(ignoreCode('EEXIST'));
     await writeFile(this.thawCommand.file, this.#interface.freeze);
   }
 
@@ -101,7 +102,7 @@ async function moveProcesses(from: string, to: string, signal?: AbortSignal): Pr
     if (pids.length === 0) return;
     for (const pid of pids) {
       signal?.throwIfAborted();
-      await writeFile(`${to}/cgroup.procs`, pid, { flag: 'r+' }).catch(ignoreExited);
+      await writeFile(`${to}/cgroup.procs`, pid, { flag: 'r+' }).catch(ignoreCode('ESRCH'));
       moved.add(pid);
     }
   }
@@ -116,6 +117,8 @@ export function ignoreGone(error: unknown): undefined {
   throw error;
 }
 
-function ignoreExited(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ESRCH') throw error;
+function ignoreCode(code: string): (error: NodeJS.ErrnoException) => void {
+  return (error) => {
+    if (error.code !== code) throw error;
+  };
 }
