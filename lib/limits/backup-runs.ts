@@ -15,7 +15,11 @@ export const backupRunLimits = {
   /** The range of `max_freeze`. A shorter freeze cannot copy anything, and a longer one is an outage. */
   freeze_min_ms: 100,
   freeze_max_ms: 10_000,
-  /** The longest freeze of a member of a quorum group. etcd's members, the least patient, vote after a silent second. */
+  /**
+   * The longest freeze of a member of a quorum group. By default, etcd holds an election 1 s after the last heartbeat,
+   * which may be 100 ms old when the freeze begins. The rest is for a late thaw. The other known stores wait longer:
+   * CockroachDB 2 s, Galera 5 s, MongoDB 10 s, and Redis Cluster 15 s.
+   */
   freeze_member_ms: 750,
   /** What even a fast, idle host cannot exceed in a freeze: files listed twice, and bytes compared. */
   freeze_files_per_second: 150_000,
