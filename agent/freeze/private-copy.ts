@@ -138,7 +138,7 @@ export class CopyUpdater {
   async checkVolumeUnchanged({ listing }: CopyPass, options: PassOptions): Promise<void> {
     const path = findDifference(listing, await listTree({ ...options, cwd: this.#folders.source }), isSameVersion);
     if (path === undefined) return;
-    const why = `${formatPath(path)} has changed during the freeze`;
+    const why = `a process that was not frozen has changed ${formatPath(path)}`;
     throw swarmError('FREEZE_DISTURBED', { name: this.copy.volume.Name, why });
   }
 

@@ -132,7 +132,7 @@ test('the method freeze on a node', async (t) => {
     const bind = ['--name', 'outsider', '--volume', `${VOLUMES}/shared/_data:/v`];
     await node.runTask(...bind, TOOLS_IMAGE, 'sh', '-c', 'while :; do echo >>/v/log; usleep 1000; done');
     await until('it writes', async () => (await refresh('shared')).files > 1);
-    await assert.rejects(freeze('shared'), /"\.\/log" has changed during the freeze/);
+    await assert.rejects(freeze('shared'), /a process that was not frozen has changed "\.\/log"/);
     await node.docker('rm', '--force', 'outsider');
     await runRound('shared');
     await assertCopyEquals('shared');
