@@ -164,9 +164,10 @@ export class Agent {
     const { nodeId, engine, allowed, tunnels } = this.#options;
     const tasks = this.#taskLookup;
     const findRedactor = (id: string) => tasks.findRedactor(id);
+    const findReadyCheck = (id: string) => tasks.findReadyCheck(id);
     return tunnels?.(
       (id) => tasks.hasContainer(id),
-      { nodeId, engine, puller: this.#images, allowed, taskFiles: this.#taskFiles, findRedactor },
+      { nodeId, engine, puller: this.#images, allowed, taskFiles: this.#taskFiles, findRedactor, findReadyCheck },
       { ...this.#logKeeper?.calls, ...this.#images.calls, ...createProxyCallHandlers(() => this.#networks.proxy) },
       () => this.#data.handleVolumeRemoved(),
     );

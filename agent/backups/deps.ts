@@ -8,6 +8,7 @@ import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
+import type { ReadyCheck } from '../../proto/types.js';
 import type { TaskFileStore } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
 import type { FreezeService } from '../freeze/service.js';
@@ -37,6 +38,8 @@ export interface TaskRuntime {
    * may see.
    */
   findRedactor: (containerId: string) => TextRedactor;
+  /** Returns the readiness check of the container's task, if it has one. */
+  findReadyCheck: (containerId: string) => ReadyCheck | undefined;
 }
 
 export interface BackupServiceOptions extends TaskRuntime {

@@ -22,12 +22,15 @@ import type { FreezeDeps } from './deps.js';
 import { whileFrozen } from './freeze.js';
 import { isGone, type Freezer } from './freezer.js';
 import { sumBytes } from './listing.js';
+import type { OpenFiles } from './plan.js';
 import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass } from './private-copy.js';
 import { checkFreezable, listOpenFiles, listWriters, type WritingContainer } from './writers.js';
 
 /** What both steps work with. */
 interface Round {
   deps: FreezeDeps;
+  /** Of the volumes. */
+  names: string[];
   updaters: CopyUpdater[];
   writers: WritingContainer[];
   freezers: Freezer[];
@@ -85,10 +88,14 @@ export function freezeCopies(
   });
 }
 
-async function runLivePasses({ deps, freezers, maxFreeze, signal }: Round, updater: CopyUpdater): Promise<CopyPass> {
+const findOpenFiles = ({ deps: { volumeGuard, clock }, names, signal }: Round): Promise<OpenFiles> =>
+  listOpenFiles(volumeGuard.engine, names, { clock, signal });
+
+async function runLivePasses(round: Round, updater: CopyUpdater): Promise<CopyPass> {
+  const { deps, maxFreeze, signal } = round;
   const options = { isLive: true, signal };
   for (let count = 1; ; count++) {
-    const pass = await updater.plan(await listOpenFiles(freezers, deps.clock, signal), options);
+    const pass = await updater.plan(await findOpenFiles(round), options);
     // Only the last pass shows how much keeps changing. The others may have a file that was written once.
     checkSize(updater.copy, pass, { maxFreeze, isLast: count === LIVE_PASSES_MAX });
     const startedAt = deps.clock.monotonic();
@@ -97,10 +104,10 @@ async function runLivePasses({ deps, freezers, maxFreeze, signal }: Round, updat
   }
 }
 
-async function runFrozenPasses({ deps, updaters, freezers, maxFreeze, signal }: Round, barrier: FreezeBarrier) {
-  const { clock } = deps;
-  const openFiles = await listOpenFiles(freezers, clock, signal);
-  return whileFrozen({ freezers, limit: maxFreeze, clock, signal }, async (signal) => {
+async function runFrozenPasses(round: Round, barrier: FreezeBarrier) {
+  const { deps, updaters, freezers, maxFreeze, signal } = round;
+  const openFiles = await findOpenFiles(round);
+  return whileFrozen({ freezers, limit: maxFreeze, clock: deps.clock, signal }, async (signal) => {
     const options = { isLive: false, signal };
     await barrier.reportFrozen();
     const results = [];
@@ -122,8 +129,7 @@ async function runFrozenPasses({ deps, updaters, freezers, maxFreeze, signal }: 
 }
 
 /** A container that has started meanwhile was not frozen, and may have written through a mapping. */
-async function checkSameWriters({ deps, updaters, writers }: Round): Promise<void> {
-  const names = updaters.map(({ copy }) => copy.volume.Name);
+async function checkSameWriters({ deps, names, writers }: Round): Promise<void> {
   const added = (await listWriters(deps.volumeGuard.engine, names)).find(
     ({ id, startedAt }) => !writers.some((known) => known.id === id && known.startedAt === startedAt),
   );
@@ -157,9 +163,11 @@ async function withRound<Result>(
   const names = volumes.map(({ name }) => name);
   const writers = await listWriters(deps.volumeGuard.engine, names);
   try {
-    const freezers = await Promise.all(writers.map((writer) => checkFreezable(writer, maxFreeze)));
+    const freezers = await Promise.all(
+      writers.map((writer) => checkFreezable(writer, deps.findReadyCheck(writer.id), maxFreeze)),
+    );
     return await withUpdaters(deps, found, (updaters) =>
-      work({ deps, updaters, writers, freezers, maxFreeze, signal }),
+      work({ deps, names, updaters, writers, freezers, maxFreeze, signal }),
     );
   } catch (cause) {
     const error = toRoundError(cause, names.join(', '));

@@ -10,8 +10,8 @@ export class FreezeService {
   readonly #deps: FreezeDeps;
   readonly #volumeMutex = new KeyedMutex();
 
-  constructor({ volumeGuard, clock, random }: FreezeServiceOptions) {
-    this.#deps = { volumeGuard, clock, random, copies: new Map(), containerMutex: new KeyedMutex() };
+  constructor({ volumeGuard, findReadyCheck, clock, random }: FreezeServiceOptions) {
+    this.#deps = { volumeGuard, findReadyCheck, clock, random, copies: new Map(), containerMutex: new KeyedMutex() };
   }
 
   get calls(): NodeCallHandlers<keyof FreezeCalls> {

@@ -1,9 +1,13 @@
 /** Finds the containers that can write to a volume, and the files that they use. */
 import { readFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import type { ContainerInspectInfo, HealthConfig } from 'dockerode';
 import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { formatMillis } from '../../lib/units.js';
+import { isWithin } from '../../model/host-paths/binds.js';
+import { withReadyDefaults } from '../../model/service/ready-check.js';
+import type { ReadyCheck } from '../../proto/types.js';
 import { findCgroupFolder, parseCgroupMounts } from '../usage/cgroups.js';
 import type { VolumeEngine } from '../volumes/engine.js';
 import { Freezer, ignoreGone } from './freezer.js';
@@ -27,13 +31,23 @@ export async function listWriters(engine: VolumeEngine, volumes: readonly string
   const writers: WritingContainer[] = [];
   for (const id of new Set(listed.flat().map(({ Id }) => Id))) {
     const container = await inspect(id);
-    if (!container?.State.Pid || !container.Mounts.some(({ Name = '', RW }) => RW && volumes.includes(Name))) continue;
+    if (!container?.State.Pid || !canWrite(container, volumes)) continue;
     const { Name, State, Config } = container;
     const freezer = await findFreezer(id, State.Pid);
     if (!freezer && (await inspect(id))?.State.Pid !== State.Pid) continue; // it has just exited
     writers.push({ id, name: Name.slice(1), startedAt: State.StartedAt, healthCheck: Config.Healthcheck, freezer });
   }
   return writers;
+}
+
+/**
+ * An engine without subpaths gets a read-only mount of the volume, and a bind mount of a path in or beside its data
+ * (project/subpaths.ts).
+ */
+function canWrite({ Mounts }: ContainerInspectInfo, volumes: readonly string[]): boolean {
+  const named = Mounts.filter(({ Name = '' }) => volumes.includes(Name));
+  const isInVolume = (path: string): boolean => named.some(({ Source }) => isWithin(path, dirname(Source)));
+  return Mounts.some((mount) => mount.RW && (named.includes(mount) || isInVolume(mount.Source)));
 }
 
 async function findFreezer(id: string, pid: number): Promise<Freezer | undefined> {
@@ -51,37 +65,49 @@ const HEALTH_DEFAULTS = { interval: 30e9, timeout: 30e9, retries: 3 };
 /** Returns how long a container may be silent until its health check has failed `Retries` times. */
 export function computeHealthTolerance({ Test = [], Interval, Timeout, Retries }: HealthConfig = {}): Millis {
   if (Test.length === 0 || Test[0] === 'NONE') return Infinity;
-  const retries = Retries || HEALTH_DEFAULTS.retries;
-  const [timeout, interval] = [Timeout || HEALTH_DEFAULTS.timeout, Interval || HEALTH_DEFAULTS.interval];
-  return nanosToMillis(retries * timeout + (retries - 1) * interval);
+  return computeTolerance({
+    interval: Interval || HEALTH_DEFAULTS.interval,
+    timeout: Timeout || HEALTH_DEFAULTS.timeout,
+    retries: Retries || HEALTH_DEFAULTS.retries,
+  });
 }
+
+const computeTolerance = ({ interval, timeout, retries }: Pick<ReadyCheck, keyof typeof HEALTH_DEFAULTS>): Millis =>
+  nanosToMillis(retries * timeout + (retries - 1) * interval);
 
 /** Returns the writer's freezer. Throws FREEZE_UNSUPPORTED if a freeze would miss a process, or harm the container. */
 export async function checkFreezable(
   { name, healthCheck, freezer }: WritingContainer,
+  readyCheck: ReadyCheck | undefined,
   maxFreeze: Millis,
 ): Promise<Freezer> {
   const refuse = (why: string): Error => swarmError('FREEZE_UNSUPPORTED', { name: `the container ${name}`, why });
   if (!freezer) throw refuse('swarmd cannot find its cgroup');
   if (await freezer.hasNestedCgroups()) throw refuse('it manages cgroups of its own');
+  const freeze = `a freeze of ${formatMillis(maxFreeze)}`;
   if (computeHealthTolerance(healthCheck) <= maxFreeze)
-    throw refuse(
-      `a freeze of ${formatMillis(maxFreeze)} could make it unhealthy, unless its health check gets a longer timeout`,
-    );
+    throw refuse(`${freeze} could make it unhealthy, unless its health check gets a longer timeout`);
+  if (readyCheck && computeTolerance(withReadyDefaults(readyCheck)) <= maxFreeze)
+    throw refuse(`${freeze} could take it out of service, unless its readiness check gets a longer timeout`);
   return freezer;
 }
 
 /** A shared, writable mapping in /proc/PID/maps, with its inode. */
 const SHARED_MAPPING = /^\S+ .w.s \S+ \S+ (\d+)/gm;
 
-/** Has inodes of all file systems. A false match only costs a comparison. */
+/**
+ * Has inodes of all file systems. A false match only costs a comparison. The writers are listed anew, since a file that
+ * a new one has mapped would otherwise count as settled, and its further changes would never be copied.
+ */
 export async function listOpenFiles(
-  freezers: readonly Freezer[],
-  clock: Clock,
-  signal: AbortSignal,
+  engine: VolumeEngine,
+  volumes: readonly string[],
+  { clock, signal }: { clock: Clock; signal: AbortSignal },
 ): Promise<OpenFiles> {
   const at = clock.now();
-  const pids = (await Promise.all(freezers.map((freezer) => freezer.listProcesses()))).flat();
+  const pids: string[] = [];
+  for (const { freezer } of await listWriters(engine, volumes))
+    pids.push(...((await freezer?.listProcesses().catch(ignoreGone)) ?? []));
   const mapped = new Set<string>();
   for (const pid of pids) {
     const maps = (await readFile(`/proc/${pid}/maps`, 'latin1').catch(ignoreGone)) ?? '';

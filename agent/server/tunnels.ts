@@ -120,7 +120,7 @@ export class NodeTunnels {
     });
     this.#staging = new StagingVolumeManager(volumeGuard, options);
     this.#sender = new VolumeSender(volumeGuard, options.clock);
-    this.freezes = new FreezeService({ ...options, volumeGuard });
+    this.freezes = new FreezeService({ ...options, ...options.host, volumeGuard });
     const dependencies = {
       client: this.#engine.client,
       volumeGuard,

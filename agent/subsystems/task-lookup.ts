@@ -3,6 +3,7 @@
  * after them, once the agent's state is loaded. Until then, every answer is the cautious one.
  */
 import { keepText, type TextRedactor } from '../../model/variables/redact.js';
+import type { ReadyCheck } from '../../proto/types.js';
 import type { TaskWorker } from '../worker.js';
 
 export class TaskLookup {
@@ -20,6 +21,10 @@ export class TaskLookup {
   }
   findRedactor(id: string): TextRedactor {
     return this.#worker?.findRedactor(id) ?? keepText;
+  }
+  findReadyCheck(containerId: string): ReadyCheck | undefined {
+    const running = this.#worker?.listRunningTasks().find(({ container }) => container.id === containerId);
+    return running?.task.spec.ready ?? undefined;
   }
   getNameservers(taskId: string): readonly string[] {
     return this.#worker?.getNameservers(taskId) ?? [];

@@ -26,10 +26,11 @@ const basics = { clock, random: new SystemRandom(), log: createLog('info') };
 const client = new EngineClient(addr);
 const volumeGuard = new VolumeGuard(client, basics);
 const staging = new StagingVolumeManager(volumeGuard, basics);
-const freezes = new FreezeService({ ...basics, volumeGuard });
+const findReadyCheck = () => undefined;
+const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck });
 const backups = new BackupService({
   ...basics,
-  ...{ nodeId, client, volumeGuard, staging, freezes, allowed: [] },
+  ...{ nodeId, client, volumeGuard, staging, freezes, findReadyCheck, allowed: [] },
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,

@@ -1,0 +1,109 @@
+// Tier: rest
+/** Rounds with real files, cgroups and processes. The engine is a fake, so that a test decides when it lists a writer. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { must } from '../../lib/assert.js';
+import { SECOND, SystemClock } from '../../lib/clock.js';
+import { SystemRandom } from '../../lib/random.js';
+import { makeReadyCheck } from '../../proto/blank.js';
+import type { ReadyCheck } from '../../proto/types.js';
+import type { NodeCallContext } from '../server/calls.js';
+import { parseCgroupMounts } from '../usage/cgroups.js';
+import type { VolumeGuard } from '../volumes/volume-guard.js';
+import { FreezeService } from './service.js';
+
+const mounts = process.getuid?.() === 0 ? parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8')) : [];
+const findMount = (controller: string) => mounts.find(({ controllers }) => controllers.includes(controller))?.folder;
+const cgroups = findMount('freezer') ?? findMount('');
+const skip = cgroups === undefined && 'needs root';
+
+/** Reads each byte of stdin into a shared mapping of the file, and answers. Node.js cannot map a file. */
+const SYSCALLS = process.arch === 'arm64' ? { mmap: 222, read: 63 } : { mmap: 9, read: 0 };
+const WRITER = `
+  open(FILE, '+<', $ARGV[0]);
+  $page = syscall(${SYSCALLS.mmap}, 0, 1, 3, 1, fileno(FILE), 0);
+  syswrite(STDOUT, "\\n") while syscall(${SYSCALLS.read}, 0, $page, 1) > 0;`;
+
+/** Every file seems to have been changed some seconds ago. */
+const clock = new (class extends SystemClock {
+  override now = () => super.now() + 10 * SECOND;
+})();
+
+function setUp(t: TestContext, readyCheck?: ReadyCheck) {
+  const [root, cgroup] = [mkdtempSync(join(tmpdir(), 'swarm-test-')), mkdtempSync(`${cgroups}/swarm-test-`)];
+  const [id, data] = [basename(cgroup), join(root, 'volume/_data')];
+  for (const folder of [data, join(root, 'containers', id)]) mkdirSync(folder, { recursive: true });
+  writeFileSync(join(data, 'db'), '-');
+  const child = spawn('perl', ['-e', WRITER, join(data, 'db')]);
+  writeFileSync(`${cgroup}/cgroup.procs`, String(child.pid));
+  t.after(async () => {
+    if (child.kill('SIGKILL')) await once(child, 'exit');
+    rmdirSync(cgroup);
+    rmSync(root, { recursive: true });
+  });
+
+  const Mounts: object[] = [{ Name: 'data', Source: data, RW: true }];
+  /** `missedListings`: how many listings of the running containers come before its start. */
+  const writer = { Name: '/db', State: { Pid: child.pid, StartedAt: '' }, Config: {}, Mounts, missedListings: 0 };
+  const engine = {
+    findVolume: () => Promise.resolve({ Name: 'data', Driver: 'local', Mountpoint: data }),
+    listContainers: (_: object, all = false) =>
+      Promise.resolve(all || writer.missedListings-- <= 0 ? [{ Id: id }] : []),
+    client: { find: (path: string) => Promise.resolve(path === '/info' ? { DockerRootDir: root } : writer) },
+  };
+  const volumeGuard = { engine, check: () => Promise.resolve() } as unknown as VolumeGuard;
+  const findReadyCheck = () => readyCheck;
+  const service = new FreezeService({ volumeGuard, findReadyCheck, clock, random: new SystemRandom() });
+  const [volume, context] = [{ name: 'data', mark: '' }, { signal: t.signal } as NodeCallContext];
+  return {
+    data,
+    writer,
+    write: async (byte: string): Promise<void> => {
+      child.stdin.write(byte);
+      await once(child.stdout, 'data');
+    },
+    refresh: (maxFreeze = 60_000) => service.calls['freeze-refresh']({ volume, maxFreeze }, context),
+    /** Returns the content of the frozen copy. */
+    freeze: async (): Promise<string> => {
+      const request = { volumes: [volume], maxFreeze: 60_000, coordinated: false };
+      const { copies } = await service.calls['freeze-copy'](request, context);
+      return readFileSync(join(service.getFrozenCopy('data', must(copies[0], 'a copy').id).folder, 'db'), 'utf8');
+    },
+  };
+}
+
+test('freeze: a copy has the mapped writes of a container that has started during the refresh', { skip }, async (t) => {
+  const { writer, write, refresh, freeze } = setUp(t);
+  writer.missedListings = 1;
+  await write('a');
+  await refresh();
+  await write('b');
+  assert.equal(await freeze(), 'b');
+});
+
+test('freeze: a container that binds a subpath of the volume is a writer', { skip }, async (t) => {
+  const { data, writer, write, refresh, freeze } = setUp(t);
+  writer.Mounts = [
+    { Name: 'data', Source: data, RW: false },
+    { Source: join(data, '../swarm-links/db'), RW: true },
+  ];
+  await write('a');
+  await refresh();
+  await write('b');
+  assert.equal(await freeze(), 'b');
+});
+
+test(
+  'freeze: a task is refused if the freeze could outlast all retries of its readiness check',
+  { skip },
+  async (t) => {
+    const { refresh } = setUp(t, makeReadyCheck({ command: ['true'], timeout: 500e6, retries: 2 }));
+    await assert.rejects(refresh(3_000), /the container db: a freeze of 3s could take it out of service/);
+    await refresh(2_999);
+  },
+);
