@@ -8,7 +8,7 @@ import { swarmError } from '../lib/errors.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Task } from '../proto/types.js';
 import { Agent } from './agent.js';
-import { buildAgentOptions } from './testing/builders.js';
+import { buildAgentOptions, buildTunnels } from './testing/builders.js';
 import type { AgentTunnels } from './tunnels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
@@ -44,7 +44,7 @@ async function setUp(t: TestContext) {
         apiAt: '0.0.0.0:2376',
         commands: host,
         meter: new FakeMeter(clock),
-        tunnels: () => ({ volumeWork, open: () => undefined, close: () => undefined }),
+        tunnels: () => buildTunnels(volumeWork),
         dataPath: () => Promise.resolve({ ...at, announced: at.address, local: at.address }),
         clock,
       }),

@@ -52,7 +52,7 @@ class Managers implements AgentTransport {
         own = events;
         this.#open.set(addr, events);
         this.#answer(addr, events);
-        return { send: (message) => void this.sent.push({ addr, message }) };
+        return { send: (message) => void this.sent.push({ addr, message }), isBehind: () => false };
       },
       publishLogs: () => assert.fail('no logs here'),
       isHostResponsive: () => Promise.resolve(this.#isUp(addr)),

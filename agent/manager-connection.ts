@@ -88,7 +88,7 @@ export class ManagerConnection {
   }
   /** Whether the manager is not keeping up, so that non-urgent messages should be held back. */
   get isBehind(): boolean {
-    return this.heartbeats.isOverdue || (this.#stream.isBehind?.() ?? false);
+    return this.heartbeats.isOverdue || this.#stream.isBehind();
   }
 
   send(message: AgentMessageInput): void {

@@ -5,7 +5,7 @@ import type { Log } from '../lib/log.js';
 import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
 import { NodeNetworkController } from './network/network-controller.js';
-import type { NetworksOptions } from './network/options.js';
+import { NO_NETWORK_CALLBACKS, type NetworksOptions } from './network/options.js';
 import { stopAndRemoveContainer } from './worker.js';
 
 /**
@@ -31,10 +31,13 @@ export async function removeAllNetworks(
   options: Pick<NetworksOptions, 'nodeId' | 'engine' | 'commands' | 'stateDir' | 'clock' | 'random' | 'log'>,
 ): Promise<string> {
   const noopNameServer = { update: () => undefined, listen: () => Promise.resolve(''), close: () => Promise.resolve() };
-  const noopHandlers = { onAttached: () => undefined, onLeft: () => undefined };
   const networks = new NodeNetworkController({
     ...options,
-    ...noopHandlers,
+    ...NO_NETWORK_CALLBACKS,
+    sendSyn: undefined,
+    sendProbe: undefined,
+    ownPort: () => undefined,
+    listeners: [],
     selfAddr: () => '',
     nameServer: noopNameServer,
   });

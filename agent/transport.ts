@@ -33,8 +33,8 @@ export interface ManagerLink {
 
 export interface SessionStream {
   send(message: AgentMessageInput): void;
-  /** Whether many messages are waiting to be sent. Undefined if the transport never queues messages. */
-  isBehind?: () => boolean;
+  /** Whether many messages are waiting to be sent. */
+  isBehind(): boolean;
 }
 
 export interface LogSink {

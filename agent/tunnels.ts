@@ -24,21 +24,21 @@ export interface AgentTunnels {
    */
   readonly volumeWork: Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'>;
   /**
-   * Resolves the volume driver options of a task's mounts. This field and the following ones are missing if the engine
-   * has no volumes, as in some tests.
+   * Resolves the volume driver options of a task's mounts. This field and the following ones are undefined if the
+   * engine has no volumes, as in some tests.
    */
-  readonly driverOptions?: TaskMountResolver;
+  readonly driverOptions: TaskMountResolver | undefined;
   /** Provides the files and folders that a deploy has uploaded from the stack's folder for a task to mount. */
-  readonly projectMounts?: TaskProjectMounts;
-  readonly directoryProbe?: DirectoryProbe;
+  readonly projectMounts: TaskProjectMounts | undefined;
+  readonly directoryProbe: DirectoryProbe | undefined;
   /** Gives a PostgreSQL standby's volume, cloned from the primary, to the container's user. */
-  readonly chownClone?: ChownClone;
+  readonly chownClone: ChownClone | undefined;
   /** Retains volumes whose data would otherwise be removed with a task's container. */
-  readonly keptVolumes?: Pick<VolumeRetainer, 'withRetention'>;
+  readonly keptVolumes: Pick<VolumeRetainer, 'withRetention'> | undefined;
   /** Finds the anonymous volumes to which a container has written. */
-  readonly anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'>;
+  readonly anonymousVolumes: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   /** Keeps the private copies of the backup method `freeze`. */
-  readonly freezes?: Pick<FreezeService, 'removeCopies'>;
+  readonly freezes: Pick<FreezeService, 'removeCopies'> | undefined;
   close(): void;
 }
 
@@ -49,14 +49,14 @@ export interface AgentTunnels {
 export type CreateTunnels = (
   isTaskContainer: (containerId: string) => boolean,
   host: TaskRuntime,
-  calls?: Partial<NodeCallHandlers>,
-  onVolumeRemoved?: () => Promise<void>,
+  calls: Partial<NodeCallHandlers>,
+  onVolumeRemoved: () => Promise<void>,
 ) => AgentTunnels;
 
 /** The real tunnels, over TLS and to a real engine. */
 export function createNodeTunnelsFactory(
   options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'host' | 'calls' | 'onVolumeRemoved'>,
 ): CreateTunnels {
-  return (isTaskContainer, host, calls = {}, onVolumeRemoved) =>
+  return (isTaskContainer, host, calls, onVolumeRemoved) =>
     new NodeTunnels({ ...options, isTaskContainer, host, calls, onVolumeRemoved });
 }

@@ -54,7 +54,7 @@ export interface DockerApiOptions {
   /** Address of the container engine. */
   engine: string;
   /** Rejects while no request may be sent to the engine, for example because it was stopped on purpose. */
-  guard?: EngineGuard | undefined;
+  guard: EngineGuard | undefined;
   /** Path of the socket that gives the API to containers of this host. */
   socket: string;
   /** Version of swarmd. */
@@ -163,7 +163,7 @@ export class DockerApi {
    * Serves clients on the network that have a certificate for this API. `names` returns the host names and addresses
    * for the server's certificate. `onListenResult` gets the error of each attempt to listen, or "".
    */
-  listenNetwork(at: HostPort, names: () => readonly string[], onListenResult?: (err: string) => void): void {
+  listenNetwork(at: HostPort, names: () => readonly string[], onListenResult: (err: string) => void): void {
     const { cluster, clock, log } = this.#backend;
     const identifyCaller = async (socket: Duplex): Promise<Caller> => ({
       kind: 'user',

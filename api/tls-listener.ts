@@ -48,7 +48,7 @@ export interface TlsListenerOptions {
   /** Host names and IP addresses at which clients may reach this host now, the most reliable first. */
   names: () => readonly string[];
   /** Called after each attempt to listen, with its error or "". */
-  onListenResult?: ((err: string) => void) | undefined;
+  onListenResult: (err: string) => void;
   clock: Clock;
   log: Log;
   /** Options of the server, besides those for TLS. */
@@ -158,7 +158,7 @@ export class TlsListener {
     this.#cancelTimer = clock.after(delay, () => {
       this.#isReconciling = true;
       const done = (err: string): void => {
-        this.#options.onListenResult?.(err);
+        this.#options.onListenResult(err);
         this.#isReconciling = false;
         if (!this.#isClosed) this.#schedule(this.#nextDelay);
       };

@@ -3,6 +3,7 @@ import { DockerEngine } from '../agent/engine/docker.js';
 import { SystemCommandRunner } from '../agent/network/commands.js';
 import { NameServer } from '../agent/network/dns/server.js';
 import { NodeNetworkController } from '../agent/network/network-controller.js';
+import { NO_NETWORK_CALLBACKS } from '../agent/network/options.js';
 import { createDirtyRecords, NetworkRecordIndex } from '../agent/network/records.js';
 import { must } from '../lib/assert.js';
 import { sleep, SystemClock } from '../lib/clock.js';
@@ -41,8 +42,11 @@ const networks = new NodeNetworkController({
   commands: new SystemCommandRunner({ clock }),
   stateDir: '/var/lib/bench-network',
   selfAddr: () => selfAddress,
-  onLeft: () => undefined,
-  onAttached: () => undefined,
+  sendSyn: undefined,
+  sendProbe: undefined,
+  ownPort: () => undefined,
+  listeners: [],
+  ...NO_NETWORK_CALLBACKS,
   nameServer: new NameServer({ clock, random, log }),
   clock,
   random,

@@ -16,6 +16,7 @@ import { limits } from '../lib/limits.js';
 import { silentLog as log } from '../lib/log.js';
 import { localStore } from '../manager/testing/store.js';
 import { createNodeCaller } from '../manager/access/tunnels/node-calls.js';
+import { TransferPacer } from '../manager/access/tunnels/pacer.js';
 
 async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Partial<NodeCallHandlers>) {
   const [clock, nodeClock, fake] = [new SimClock(), new SimClock(), new FakeEngine(t)];
@@ -34,7 +35,8 @@ async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Par
   await once(listener, 'listening');
   t.after(() => [listener, server, engine].forEach((each) => each.close()));
   const dial = () => Promise.resolve(connect((listener.address() as AddressInfo).port, '127.0.0.1'));
-  return { call: createNodeCaller({ dial, view: localStore(clock).view, clock }), clock, fake, server };
+  const call = createNodeCaller({ dial, view: localStore(clock).view, clock, pacer: new TransferPacer(clock) });
+  return { call, clock, fake, server };
 }
 const forever = { signal: new AbortController().signal };
 

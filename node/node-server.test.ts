@@ -55,6 +55,7 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
     clock,
     engine: engineProxy,
     volumes,
+    calls: undefined,
     isTaskContainer: (id) => id === OWN,
     log: silentLog,
   });

@@ -69,7 +69,7 @@ class Managers {
 async function started(t: test.TestContext, managers: Managers, names = () => ['127.0.0.1'], log = silentLog) {
   const clock = new SimClock(now);
   let server: Server | undefined;
-  const options = { at: { host: '127.0.0.1', port: 0 }, cluster: managers.api, names };
+  const options = { at: { host: '127.0.0.1', port: 0 }, cluster: managers.api, onListenResult: () => undefined, names };
   const listener = new TlsListener({ ...options, clock, log }, (made) => {
     server = made.on('request', ({ url, socket }, response) => {
       listener.authenticate(socket as TLSSocket).then(
@@ -232,7 +232,14 @@ test('TLS listener: an address that is in use is retried until it is free', asyn
   const clock = new SimClock();
   const [managers, at] = [new Managers(), { host: '127.0.0.1', port }];
   let server: Server | undefined;
-  const options = { at, cluster: managers.api, names: () => [], clock, log: silentLog };
+  const options = {
+    at,
+    cluster: managers.api,
+    onListenResult: () => undefined,
+    names: () => [],
+    clock,
+    log: silentLog,
+  };
   const listener = new TlsListener(options, (made) => (server = made));
   t.after(() => listener.close());
   listener.start();

@@ -45,7 +45,7 @@ export interface GrpcRaftTransportOptions {
    * Called when a member rejects this one, for example with NODE_REMOVED or RAFT_OTHER_GROUP. It is called once, and
    * again only for another reason or after a successful connection.
    */
-  readonly onRefused?: (peer: string, error: SwarmError) => void;
+  readonly onRefused: (peer: string, error: SwarmError) => void;
 }
 
 export class GrpcRaftTransport implements RaftTransport {
@@ -151,7 +151,7 @@ export class GrpcRaftTransport implements RaftTransport {
       clock,
       log,
       onLost: () => this.#listener?.lost(id),
-      onRefused: (error) => onRefused?.(id, error),
+      onRefused: (error) => onRefused(id, error),
     });
     this.#peers.set(id, peer);
     return peer;

@@ -27,8 +27,7 @@ export const BACKUP_LABEL = 'com.docker.swarm.backup';
 export interface TaskRuntime {
   nodeId: string;
   engine: Engine;
-  /** Pulls images. Defaults to `engine`. */
-  puller?: ImagePuller;
+  puller: ImagePuller;
   /** The value of `swarmd --allow`: the extra privileges that this node's administrator allows tasks to have. */
   allowed: readonly string[];
   /** Holds the files that are mounted into containers, such as secrets and configs. */
@@ -54,7 +53,7 @@ export interface BackupServiceOptions extends TaskRuntime {
   /** Keeps the private copies of the method `freeze`. */
   freezes: FreezeService;
   /** Provides the files that were uploaded with a stack, for the containers that mount them. */
-  projectMounts?: TaskProjectMounts;
+  projectMounts: TaskProjectMounts | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
   clock: Clock;

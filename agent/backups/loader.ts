@@ -97,7 +97,7 @@ async function createTaskPreparer(deps: BackupDeps, { secrets, configs }: Restor
 }
 
 async function createLoaderContainer(
-  { engine, puller = engine, clock }: BackupDeps,
+  { engine, puller, clock }: BackupDeps,
   task: Task,
   config: ContainerConfig,
   signal: AbortSignal,

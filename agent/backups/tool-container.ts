@@ -75,7 +75,7 @@ export abstract class ToolContainer {
 
   /** Creates the container, and pulls its image if necessary. Throws RESTIC_IMAGE if the image cannot be found. */
   protected async create(settings: ToolContainerSettings): Promise<void> {
-    const { engine, puller = engine, containersInUse } = this.deps;
+    const { engine, puller, containersInUse } = this.deps;
     const config = this.#buildConfig(settings);
     containersInUse.add(this.name);
     try {

@@ -251,7 +251,7 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
     selfAddr: () => '192.168.0.100',
     tunnels: { reconcile: () => Promise.resolve(), markDue() {}, setLocalStatus() {}, stop() {} },
     ...{ nodeId: 'self', ownPorts: () => new Map(), clock, log: silentLog, commands: host, records },
-    ...{ devices: { listDevices: () => Promise.resolve([...host.devices.values()]) }, onRepaired: undefined },
+    ...{ devices: { listDevices: () => Promise.resolve([...host.devices.values()]) }, onRepaired: () => undefined },
     kernel: new KernelWriter({ commands: host, log: silentLog }),
     nameServer: { update: () => undefined, listen: () => Promise.resolve('') },
   });

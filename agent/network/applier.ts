@@ -61,7 +61,7 @@ export interface NetworkApplierOptions {
   selfAddr: () => string;
   nameServer: Pick<NameServer, 'update' | 'listen'>;
   /** Called after a run has repaired something that another program had changed. */
-  onRepaired: (() => void) | undefined;
+  onRepaired: () => void;
   sendSyn?: SendSyn | undefined;
 }
 
@@ -365,7 +365,7 @@ export class NetworkApplier {
       { count: foreignChanges.length, some: foreignChanges.slice(0, 10) },
       'repaired network settings that somebody had changed',
     );
-    this.#options.onRepaired?.();
+    this.#options.onRepaired();
   }
   #listUpNetworks(): NodeNetwork[] {
     return [...this.#options.records.networks.values()].filter(({ vni }) => this.isNetworkUp(vni));

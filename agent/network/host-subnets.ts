@@ -86,7 +86,7 @@ export interface HostSubnetWatcherOptions {
   commands: CommandRunner;
   clock: Clock;
   log: Log;
-  onChange?: (() => void) | undefined;
+  onChange: () => void;
 }
 
 export class HostSubnetWatcher {
@@ -141,7 +141,7 @@ export class HostSubnetWatcher {
       this.#subnets ??= [];
       this.#warning.update(error.message);
     }
-    if (previous && JSON.stringify(previous) !== JSON.stringify(this.#subnets)) this.#options.onChange?.();
+    if (previous && JSON.stringify(previous) !== JSON.stringify(this.#subnets)) this.#options.onChange();
   }
 
   async #read(): Promise<HostSubnet[]> {

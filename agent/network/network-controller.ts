@@ -97,7 +97,7 @@ export class NodeNetworkController {
   constructor(options: NetworksOptions) {
     const { nodeId, engine, commands, selfAddr, clock, random, log } = options;
     this.#options = options;
-    const faults = new FaultTracker({ clock, onChange: () => options.onFaults?.(), recheck: () => void this.check() });
+    const faults = new FaultTracker({ clock, onChange: () => options.onFaults(), recheck: () => void this.check() });
     this.#faults = faults;
     this.#recordValidator = new NetworkRecordFilter(log);
     this.#diskCopy = new NetworkRecordStore({ ...options, records: this.#records });
@@ -111,11 +111,11 @@ export class NodeNetworkController {
         this.#records.putStages(stages, this.#applier.dirty);
         this.#diskCopy.write([...stages.keys()].map((id) => `pair/${id}` as const));
       },
-      onStatus: () => options.onEncryption?.(),
+      onStatus: () => options.onEncryption(),
     });
     this.#applier = new NetworkApplier({
       nodeId,
-      ownPorts: () => computeOwnPortEntries(options.ownPort?.(), options.listeners ?? []),
+      ownPorts: () => computeOwnPortEntries(options.ownPort(), options.listeners),
       clock,
       log,
       commands,
@@ -134,7 +134,7 @@ export class NodeNetworkController {
       wireguard: this.#wireguard,
       applier: this.#applier,
       onChange: () => {
-        options.onCapabilitiesChange?.();
+        options.onCapabilitiesChange();
         const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
         if (isEncrypting && this.#wireguard.problem === '') void this.check();
       },
@@ -188,7 +188,7 @@ export class NodeNetworkController {
       hasNetworks: () => this.#records.networks.size > 0,
       checkAll: () => this.check(),
       checkKernelFirst: () => this.#deviceReconciler.checkKernelFirst(),
-      checkHost: () => options.onRepaired?.(),
+      checkHost: () => options.onRepaired(),
     });
     this.#standaloneTracker = new StandaloneContainerTracker({
       engine,

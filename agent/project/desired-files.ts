@@ -33,7 +33,7 @@ interface DesiredFilesOptions {
   /** Merges uploaded files into volumes. */
   volumes: SeededVolumeManager;
   /** Reports ongoing problems of this node to the managers. An empty error message clears a problem. */
-  faults?: FaultTracker | undefined;
+  faults: FaultTracker | undefined;
   clock: Clock;
   log: Log;
 }

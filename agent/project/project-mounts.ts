@@ -56,7 +56,7 @@ interface ProjectMountManagerOptions {
   fetch: FetchFileset;
   engine: VolumeEngine;
   volumes: SeededVolumeManager;
-  faults?: FaultTracker | undefined;
+  faults: FaultTracker | undefined;
   clock: Clock;
   random: Random;
   log: Log;

@@ -31,8 +31,8 @@ import { TASK_LABEL } from '../../engine/labels.js';
 export interface NodeServerOptions {
   engine: EngineProxy;
   volumes: VolumeArchiveService;
-  /** Serves the managers' RPC calls. If unset, none are served. */
-  calls?: NodeCallServer;
+  /** Serves the managers' RPC calls. If undefined, none are served. */
+  calls: NodeCallServer | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
   /** Is told when a manager asks for an image, so that the image is not cleaned up just then. */

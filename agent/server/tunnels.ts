@@ -46,7 +46,7 @@ export interface NodeTunnelsOptions {
   /** Address of the container engine. */
   engine: string;
   /** Rejects while no request may be sent to the engine, e.g. because it was stopped on purpose. */
-  guard?: EngineGuard | undefined;
+  guard: EngineGuard | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
   host: TaskRuntime;
@@ -54,11 +54,11 @@ export interface NodeTunnelsOptions {
    * Where this node keeps the files that were uploaded with a stack for its tasks' mounts, and how it downloads them.
    * `faults` reports problems with these files to the managers.
    */
-  projectFiles: { folder: string; fetch: FetchFileset; faults?: FaultTracker | undefined };
+  projectFiles: { folder: string; fetch: FetchFileset; faults: FaultTracker | undefined };
   /** Handlers for the managers' calls that other parts of the agent serve. */
-  calls?: Partial<NodeCallHandlers>;
+  calls: Partial<NodeCallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
-  onVolumeRemoved?: (() => Promise<void>) | undefined;
+  onVolumeRemoved: () => Promise<void>;
   /**
    * Returns the address at which this host reaches a manager. For the manager on this host, that may differ from the
    * address that other nodes use.
@@ -139,7 +139,7 @@ export class NodeTunnels {
       ...volumeInventoryCalls,
       'volume-remove': async (request, context) => {
         const result = await volumeInventoryCalls['volume-remove'](request, context);
-        await options.onVolumeRemoved?.();
+        await options.onVolumeRemoved();
         return result;
       },
       ...uploadedFileVolumes.calls,
@@ -149,7 +149,7 @@ export class NodeTunnels {
       ...this.#sender.calls,
       ...createReceiverHandlers(this.#staging, volumeGuard.engine, options.clock),
       ...new HostFolderCopier(this.#staging, volumeGuard.engine, clock).calls,
-      ...createImageHandlers(this.#engine.client, options.host.puller ?? options.host.engine),
+      ...createImageHandlers(this.#engine.client, options.host.puller),
       ...createLayerHandlers(this.#engine.client, builtImages),
       ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,

@@ -126,7 +126,7 @@ export class FakeTransport implements AgentTransport {
       openSession: (events) => {
         this.#session = events;
         if (!this.blackHoles.has(addr)) events.onConnected();
-        return { send: (message) => void this.#sent.push(message) };
+        return { send: (message) => void this.#sent.push(message), isBehind: () => false };
       },
       publishLogs: () => this.sink(),
       isHostResponsive: () => Promise.resolve(false),

@@ -9,6 +9,7 @@ import { BLIND_PROBE } from '../directories/directory-probe.js';
 import { WriteJournal } from '../directories/write-journal.js';
 import type { RuntimeStatus } from '../engine/runtime-monitor.js';
 import type { AgentOptions } from '../options.js';
+import type { AgentTunnels } from '../tunnels.js';
 import { TaskWorker, type TaskWorkerOptions } from '../worker.js';
 import { FakeProbes } from './probes.js';
 
@@ -100,3 +101,17 @@ export function buildAgentOptions(parts: AgentParts): AgentOptions {
     ...parts,
   };
 }
+
+/** Tunnels of an engine that has no volumes. */
+export const buildTunnels = (volumeWork: AgentTunnels['volumeWork']): AgentTunnels => ({
+  volumeWork,
+  open: ignore,
+  close: ignore,
+  driverOptions: undefined,
+  projectMounts: undefined,
+  directoryProbe: undefined,
+  chownClone: undefined,
+  keptVolumes: undefined,
+  anonymousVolumes: undefined,
+  freezes: undefined,
+});

@@ -31,9 +31,9 @@ export interface UsageSamplerOptions {
   meter: UsageMeter;
   engine: Pick<Engine, 'getContainerTotals'>;
   /** This node's reverse proxy, whose request counts go into each sample. */
-  proxy?: Pick<Proxy, 'takeSamples'> | undefined;
+  proxy: Pick<Proxy, 'takeSamples'> | undefined;
   /** Finds the anonymous volumes to which containers have written. Each sample lists them. */
-  anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
+  anonymousVolumes: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];
   /** Returns the folders whose disk usage is measured. */
   folders: () => MeteredFolders;

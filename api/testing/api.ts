@@ -151,7 +151,15 @@ export async function tunnelEnd(
   const engine = new EngineProxy(addr, clock);
   const volumes = new VolumeArchiveService(engine.client, { clock, random: new SystemRandom(), log: silentLog });
   const builtImages = new BuiltImageCleaner(engine.client, { clock, log: silentLog });
-  const end = new NodeServer({ engine, volumes, isTaskContainer: isTasks, builtImages, clock, log: silentLog });
+  const end = new NodeServer({
+    calls: undefined,
+    engine,
+    volumes,
+    isTaskContainer: isTasks,
+    builtImages,
+    clock,
+    log: silentLog,
+  });
   const server = createNetServer({ allowHalfOpen: true }, (stream) => end.serve(stream));
   const path = `${socket}.tunnel`;
   await new Promise<void>((resolve) => server.listen(path, resolve));

@@ -40,6 +40,7 @@ const transport = new GrpcRaftTransport({
   dialer: createTlsDialer(live, clock),
   advertiseAddr,
   findStoredAddress: (peer) => peers[peer],
+  onRefused: (peer, error) => log.warn({ peer }, error.message),
   clock,
   random: new SystemRandom(),
   log,

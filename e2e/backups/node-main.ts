@@ -28,10 +28,13 @@ const volumeGuard = new VolumeGuard(client, basics);
 const staging = new StagingVolumeManager(volumeGuard, basics);
 const findReadyCheck = () => undefined;
 const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck });
+const engine = new DockerEngine({ addr, clock });
 const backups = new BackupService({
   ...basics,
   ...{ nodeId, client, volumeGuard, staging, freezes, findReadyCheck, allowed: [] },
-  engine: new DockerEngine({ addr, clock }),
+  engine,
+  puller: engine,
+  projectMounts: undefined,
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,
   isTaskContainer: (id) => existsSync(`${TASKS}/${id}`),

@@ -20,6 +20,7 @@ import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import { SystemCommandRunner } from '../../agent/network/commands.js';
 import { NameServer } from '../../agent/network/dns/server.js';
 import { NodeNetworkController } from '../../agent/network/network-controller.js';
+import { NO_NETWORK_CALLBACKS } from '../../agent/network/options.js';
 import { sendSyn } from '../../agent/network/resets/syn.js';
 import { ConcurrencyLimiter } from '../../agent/task/concurrency-limiter.js';
 import { ImageCoordinator } from '../../agent/task/images.js';
@@ -77,8 +78,9 @@ const networks = new NodeNetworkController({
   stateDir: '/var/lib/networks',
   selfAddr: () => address,
   ownPort: () => Number(ownPort),
-  onLeft: () => undefined,
-  onAttached: () => undefined,
+  sendProbe: undefined,
+  listeners: [],
+  ...NO_NETWORK_CALLBACKS,
   nameServer: new NameServer({
     clock,
     random,

@@ -99,7 +99,7 @@ async function bootstrapCluster(
 }
 
 async function listHostSubnets(dependencies: MemberDependencies): Promise<IpBlock[]> {
-  const subnets = new HostSubnetWatcher(dependencies);
+  const subnets = new HostSubnetWatcher({ ...dependencies, onChange: () => undefined });
   await subnets.refresh();
   return subnets.subnets.flatMap(({ subnet }) => parseBlock(subnet) ?? []);
 }

@@ -56,7 +56,13 @@ class FakeNode implements RoleActions {
 async function start(t: TestContext, role: NodeRole) {
   const clock = new SimClock();
   const node = new FakeNode(role);
-  const reconciler = new RoleReconciler({ actions: node, clock, random: new SeededRandom(3), log: silentLog });
+  const reconciler = new RoleReconciler({
+    actions: node,
+    faults: undefined,
+    clock,
+    random: new SeededRandom(3),
+    log: silentLog,
+  });
   t.after(() => reconciler.stop());
   reconciler.start();
   await clock.advance(0);

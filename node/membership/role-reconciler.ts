@@ -49,7 +49,7 @@ const ROLE_STUCK_FAULT = createRetryingFault(
 
 export interface RoleReconcilerOptions {
   actions: RoleActions;
-  faults?: FaultTracker | undefined;
+  faults: FaultTracker | undefined;
   clock: Clock;
   random: Random;
   log: Log;

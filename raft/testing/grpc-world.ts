@@ -66,6 +66,7 @@ export class GrpcWorld {
       dialer: createTlsDialer(identity, clock),
       advertiseAddr: addr,
       findStoredAddress: (peer) => this.addrs.get(peer),
+      onRefused: () => undefined,
       clock,
       random: new SystemRandom(),
       log: silentLog,

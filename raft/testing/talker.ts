@@ -20,6 +20,7 @@ const transport = new GrpcRaftTransport({
   dialer: createTlsDialer(new LiveIdentity(identity), clock),
   advertiseAddr: '127.0.0.1:1',
   findStoredAddress: () => addr,
+  onRefused: () => undefined,
   clock,
   random: new SystemRandom(),
   log: silentLog,

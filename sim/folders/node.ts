@@ -64,6 +64,7 @@ export class FolderNode {
       await save((await disk.openPacked(fileset)).content);
     };
     this.#mounts = new ProjectMountManager({
+      faults: undefined,
       ...host,
       folder: join(this.engine.root, 'project'),
       fetch,

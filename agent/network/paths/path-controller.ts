@@ -26,14 +26,17 @@ import type { SendProbe } from './probe.js';
 
 export interface PathProbeOptions {
   /** If undefined, the node sends no probes. */
-  sendProbe?: SendProbe | undefined;
-  /** Called when `status` or `mtu` has changed. */
-  onPaths?: () => void;
-  /** Called when `avoidedTasks` have changed because of a probe's result, and not because of a change in `records`. */
-  onAvoidedTasksChange?: () => void;
+  sendProbe: SendProbe | undefined;
 }
 
-interface PathControllerOptions extends PathProbeOptions {
+export interface PathCallbacks {
+  /** Called when `status` or `mtu` has changed. */
+  onPaths: () => void;
+  /** Called when `avoidedTasks` have changed because of a probe's result, and not because of a change in `records`. */
+  onAvoidedTasksChange: () => void;
+}
+
+interface PathControllerOptions extends PathProbeOptions, PathCallbacks {
   records: NetworkRecordIndex;
   applier: Pick<NetworkApplier, 'devices' | 'dirty'>;
   networks: { waitUntilApplied(): Promise<NetworkApplyResult>; waitUntilSettled(): Promise<NetworkApplyResult> };
@@ -60,7 +63,7 @@ export class PathController {
         plan: () => planPaths(records, applier.devices, options.selfAddr()),
         countPeers: () => records.peers.size,
         onAvoid: (paths) => this.#avoidPaths(paths),
-        onStatus: () => options.onPaths?.(),
+        onStatus: () => options.onPaths(),
       });
   }
 
@@ -89,7 +92,7 @@ export class PathController {
     const mtu = computeAssumedMtu(records, applier.devices, selfAddr());
     if (mtu === this.#mtu) return;
     this.#mtu = mtu;
-    onPaths?.();
+    onPaths();
   }
   /** Tests the paths to these nodes now. With an empty list, it tests the paths that tasks need. */
   async test(peerIds: readonly string[]): Promise<PathReport> {
@@ -109,7 +112,7 @@ export class PathController {
     );
     records.setUnreachable(destinations, applier.dirty);
     void networks.waitUntilApplied();
-    onAvoidedTasksChange?.();
+    onAvoidedTasksChange();
   }
 }
 

@@ -21,7 +21,7 @@ import {
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { createNodeEngineClient, pingNode } from './node-engine.js';
-import { TransferPacer } from './pacer.js';
+import type { TransferPacer } from './pacer.js';
 
 export interface NodeCallOptions {
   signal: AbortSignal;
@@ -47,12 +47,12 @@ export function createNodeCaller({
   dial,
   view,
   clock,
-  pacer = new TransferPacer(clock),
+  pacer,
 }: {
   dial: TaskContainerAccess['dial'];
   view: StoreView;
   clock: Clock;
-  pacer?: TransferPacer;
+  pacer: TransferPacer;
 }): CallNode {
   return async (nodeId, name, request, { signal: callerSignal, onProgress, upload = [], download }) => {
     const node = formatNodeName(view, nodeId);

@@ -56,7 +56,7 @@ export class Daemon {
     this.#party = { network, listeners, process, host: host.ip, identity: host.identity, log };
     this.#shared = { clock: process.clock, random: new SeededRandom(around.dice.int(2 ** 31)), log };
     this.inbox = new Inbox(around.clock, (assignments) => host.world.onAssignments(host, assignments));
-    this.#roles = new RoleReconciler({ ...this.#shared, actions: this.#roleActs() });
+    this.#roles = new RoleReconciler({ ...this.#shared, actions: this.#roleActs(), faults: undefined });
     this.#agent = this.#newAgent();
   }
 
@@ -147,6 +147,7 @@ export class Daemon {
         driverOptions: process.reach(driverOptions(storage)),
         projectMounts: process.reach(projectMounts(storage)),
         directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
+        ...{ chownClone: undefined, keptVolumes: undefined, anonymousVolumes: undefined, freezes: undefined },
       }),
       probes: host.checks.probes,
       ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },
