@@ -67,6 +67,13 @@ test('the plan names the disk space and the pause of the method freeze, with fig
   assert.doesNotMatch(planned('x-backup: {to: vault}').text, /private copy/);
 });
 
+test('the plan says that frequent sets repeat the base backup of a database, and how to avoid that', () => {
+  const frequent = "x-backup: {to: vault, method: freeze, schedule: '*/5 * * * *'}";
+  assert.match(planned(frequent).text, /^Note: each backup set reads all of shop_db .* a daily schedule/m);
+  assert.doesNotMatch(planned('x-backup: {to: vault, method: freeze}').text, /reads all of/);
+  assert.doesNotMatch(planned(frequent, [], STACK.replace('postgres:18', 'mariadb')).text, /reads all of/);
+});
+
 test('the plan says once what x-standby changes and costs', () => {
   const stack = STACK.replace('db: {},', 'db: {x-standby: true},');
   const { text, services } = planned('', planned('').services, stack);

@@ -2,6 +2,7 @@
 import { millisToNanos } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { listStackData, describeMissingBackups, type StackDataLocation } from '../../model/stack/backup-coverage.js';
+import { isFrequentSchedule } from '../../model/volume/frequent-schedule.js';
 import { describeFreezeForecast, getSharedMaxFreeze } from '../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import type { Service, Volume } from '../../proto/types.js';
@@ -35,9 +36,23 @@ export function describeBackupCoverage(
   /** "Project files" are the local files that a deploy has uploaded for bind mounts. */
   const coverage = [...coveredByMethod, 'services, secrets, configs, project files and built images'].join('; ');
   return {
-    notes: [`backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`, ...freezeNotes],
+    notes: [
+      `backups to ${policy.target} (${policy.schedule || 'on request'}) cover ${coverage}`,
+      ...freezeNotes,
+      ...describeFrequentBaseBackups(data, policy.schedule),
+    ],
     warnings: missingBackupLines,
   };
+}
+
+/** A set cannot share an earlier set's base backup, since that snapshot expires with its own set. */
+function describeFrequentBaseBackups(data: readonly StackDataLocation[], schedule: string): string[] {
+  const databases = data.filter(({ policy }) => policy?.method === 'postgres').map(({ name }) => name);
+  if (databases.length === 0 || !isFrequentSchedule(schedule)) return [];
+  return [
+    `each backup set reads all of ${databases.join(', ')} for a new base backup, although the WAL is archived continuously. ` +
+      'For a large database, give the stack a daily schedule, and the frequent one to the x-backup of the other volumes',
+  ];
 }
 
 /** Says what the method `freeze` costs, with the figures of the last backups if all of the data has one. */
