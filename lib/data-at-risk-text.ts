@@ -10,13 +10,14 @@ const SOURCES = { backup: 'last backup', wal: 'WAL archive', standby: 'lagging s
 
 interface VolumeRisk {
   volume: string;
-  protection: keyof typeof SOURCES | 'none' | 'synchronous';
+  protection: keyof typeof SOURCES | 'none' | 'synchronous' | 'peers';
   saved_until: string;
 }
 
 function describeCost({ protection, saved_until }: VolumeRisk, now: Millis): string {
   if (protection === 'none') return 'everything (no backup)';
   if (protection === 'synchronous') return 'nothing (synchronous standby)';
+  if (protection === 'peers') return 'nothing (peers in its quorum group)';
   if (saved_until === '') return `an unknown span of writes (${SOURCES[protection]})`;
   const age = now - parseTime(saved_until);
   return `${age < MINUTE ? 'under a minute' : formatSpan(age)} of writes (${SOURCES[protection]})`;

@@ -4,9 +4,10 @@ import { compareNaturally } from '../../lib/human.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
 import type { Volume } from '../../proto/types.js';
 import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
+import { findMembership, listMemberVolumes } from '../volume/membership.js';
 import { createNodeNameLookup } from '../volume/refs.js';
 import { getRestorableSpan } from '../volume/restorable.js';
-import type { HealthContext } from './problem.js';
+import type { HealthContext, HealthView } from './problem.js';
 
 /** Returns the worst first. A volume that is lost already is a problem, and is left out. */
 export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRisk[] {
@@ -14,6 +15,7 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
   return [...view.volumes.values()]
     .filter((volume) => volume.in_use && volume.has_data && !volume.has_driver && !isTrueCopyLost(volume, view))
     .map((volume) => {
+      if (isProtectedByPeers(volume, view)) return { volume, protection: 'peers' as const, asOf: Infinity };
       const fallback = listFallbacks(volume, view).find(({ kind }) => kind === 'standby' || kind === 'backup');
       return { volume, protection: classifyProtection(volume, fallback), asOf: fallback?.asOf ?? -Infinity };
     })
@@ -29,6 +31,23 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
       protection,
       saved_until: Number.isFinite(asOf) ? formatRfc3339(asOf) : '',
     }));
+}
+
+/**
+ * Whether a majority of the volume's quorum group would outlive its host, and so have every confirmed write. A group
+ * that is only guessed does not count, since its replicas may be independent shards.
+ */
+function isProtectedByPeers(volume: Volume, view: HealthView): boolean {
+  const isDeclared =
+    volume.policy.backup?.same_dump || volume.services.some((name) => view.services.byName(name)?.spec.quorum?.group);
+  const membership = isDeclared ? findMembership(volume, view.services) : undefined;
+  if (!membership || membership.isGuessed) return false;
+  const wouldSurvive = (other: Volume): boolean =>
+    other.has_data && other.node_id !== volume.node_id && !isTrueCopyLost(other, view);
+  const survivors = membership.members
+    .map((member) => listMemberVolumes(member, view.volumes))
+    .filter((volumes) => volumes.length > 0 && volumes.every(wouldSurvive));
+  return survivors.length > membership.members.length / 2;
 }
 
 function classifyProtection({ backup_status }: Volume, fallback: VolumeFallback | undefined): DataAtRisk['protection'] {

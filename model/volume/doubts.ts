@@ -19,10 +19,11 @@ import {
   findMembership,
   getDataStoreName,
   isMemberRestoreRefused,
+  listMemberVolumes,
   type ServiceLookup,
   type DataStoreMembership,
 } from './membership.js';
-import { listNodeIndependentVolumeNames, type MountingTask } from './names.js';
+import type { MountingTask } from './names.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
@@ -298,10 +299,9 @@ class VolumeAdviceFormatter {
   #describeMemberRecovery(membership: DataStoreMembership): string {
     const [volume, view] = [this.#volume, this.#view];
     const hasData = (member: MountingTask): boolean =>
-      listNodeIndependentVolumeNames(member)
-        .flatMap((name) => [...view.volumes.byName(name)])
-        .filter(({ services }) => services.includes(member.service_name))
-        .every((candidate) => candidate.id !== volume.id && !isTrueCopyLost(candidate, view));
+      listMemberVolumes(member, view.volumes).every(
+        (candidate) => candidate.id !== volume.id && !isTrueCopyLost(candidate, view),
+      );
     const { members, service } = membership;
     const [storeName, survivors] = [getDataStoreName(service.spec), members.filter(hasData).length];
     if (survivors > members.length / 2)

@@ -8,7 +8,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { findQuorumGroup, looksClustered } from '../disruption/members.js';
 import { STACK_LABEL } from '../labels.js';
-import { writesToVolume, type MountingTask } from './names.js';
+import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from './names.js';
 import { buildSlotTasks } from './policy.js';
 
 export interface ServiceLookup {
@@ -48,6 +48,15 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): DataStore
   const isGuessed = !quorum?.group && !volume.policy.backup?.same_dump;
   return members.length > 1 && writers.length === 1 ? { service, services, members, isGuessed } : undefined;
 }
+
+/** Returns the records of the volumes that one of a data store's `members` mounts. */
+export const listMemberVolumes = (
+  member: MountingTask,
+  volumes: { byName(name: string): Iterable<Volume> },
+): Volume[] =>
+  listNodeIndependentVolumeNames(member)
+    .flatMap((name) => [...volumes.byName(name)])
+    .filter(({ services }) => services.includes(member.service_name));
 
 /**
  * Whether restoring only this member is refused. A guessed membership counts only if the cluster's settings enable that

@@ -6,6 +6,7 @@ import { limits } from '../../../lib/limits.js';
 import { servesAsMember } from '../../../model/disruption/availability.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { IDLE_COMMAND } from '../../../model/volume/calls/backup.js';
+import { listDataAtRisk } from '../../../model/health/data-at-risk.js';
 import { listNodeLossSteps } from '../../../model/health/remedies.js';
 import { listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { listVolumePolicyWarnings } from '../../../model/warnings/volume-settings.js';
@@ -121,6 +122,21 @@ test('a lost member waits, and the advice is recovery from its peers, or a whole
   assert.deepEqual(listRecoveryOptions(cluster.volume('kv-1'), cluster.view), [
     'restore all members of kv together with "swarm stack restore shop"',
   ]);
+});
+
+test('the loss of a host costs a declared member nothing, as long as most members would keep their data', async () => {
+  const listProtections = ({ cluster }: SetWorld) => listDataAtRisk(cluster).map(({ protection }) => protection);
+  const world = await openBackedUp(makeReplicas(DUMP, { quorum: { group: 'kv' } }));
+  assert.deepEqual(listProtections(world), ['peers', 'peers', 'peers']);
+  await loseMember(world, 'kv-1');
+  assert.deepEqual(listProtections(world), ['backup', 'backup']);
+
+  assert.deepEqual(listProtections(await openBackedUp(makeReplicas(DUMP))), ['backup', 'backup', 'backup']);
+
+  const crowded = await openBackedUp(makeSeparateServices(DUMP));
+  const object = { ...crowded.cluster.volume('kv-2'), node_id: crowded.cluster.volume('kv-1').node_id };
+  await crowded.cluster.write({ action: 'update', kind: 'volume', object });
+  assert.deepEqual(listProtections(crowded), ['backup', 'backup', 'peers']);
 });
 
 const adviseOnLoss = ({ cluster: { view, clock } }: SetWorld, nodeId: string): string =>

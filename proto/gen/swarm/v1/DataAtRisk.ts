@@ -9,6 +9,7 @@ export const _swarm_v1_DataAtRisk_Protection = {
   wal: 'wal',
   standby: 'standby',
   synchronous: 'synchronous',
+  peers: 'peers',
 } as const;
 
 export type _swarm_v1_DataAtRisk_ProtectionInput =
@@ -22,6 +23,8 @@ export type _swarm_v1_DataAtRisk_ProtectionInput =
   | 3
   | 'synchronous'
   | 4
+  | 'peers'
+  | 5
 
 export type _swarm_v1_DataAtRisk_Protection = typeof _swarm_v1_DataAtRisk_Protection[keyof typeof _swarm_v1_DataAtRisk_Protection]
 
