@@ -10,6 +10,7 @@ import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { findCallerRejection } from '../rules/objects/callers.js';
+import { findPendingRestore } from '../data/backups/loss.js';
 import { explainUnmovable } from '../rules/placement/move-obstacles.js';
 import { findSpreadHints } from '../services/rebalance/hint.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -50,6 +51,7 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const input: HealthContext = {
     ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
+    findPendingRestore: (volume) => findPendingRestore({ view, now: clock.now() }, volume),
   };
   const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, quorumLossReason), clock, signal));
   return { ...health, leader_id: quorumLossReason === undefined ? (group.status().leader ?? '') : '' };

@@ -68,6 +68,12 @@ export interface NodeClockReadings {
 
 export const NO_SAMPLES: HealthSamples = { getHostSample: () => undefined, listRequestPeriods: () => [] };
 
+export interface PendingRestore {
+  /** For how long the host must have been silent. A new leader, or an answer of the host, begins this wait again. */
+  wait: Millis;
+  notBefore: Millis;
+}
+
 export interface HealthContext {
   view: HealthView;
   now: Millis;
@@ -76,6 +82,8 @@ export interface HealthContext {
   samples: HealthSamples;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
+  /** Returns the automatic restore that awaits a lost volume, if any. Only managers can tell, for the same reason. */
+  findPendingRestore?: ((volume: Volume) => PendingRestore | undefined) | undefined;
   /**
    * Returns when a problem began, as the leader has recorded it. Only counts a problem that the leader has seen without
    * interruption since then.

@@ -2,6 +2,7 @@
  * Describes the external causes of a service's problems, such as a drained node, and their remedies. Each command can
  * be pasted as it is, and commands are listed in the order in which they must run.
  */
+import { formatSpan } from '../../lib/format.js';
 import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
@@ -123,11 +124,13 @@ function adviseOnUnmetConstraint(node: Node, constraint: string, service: Servic
   return `Change the constraint${formatStackFileHint(service)} with "swarm service update ${flags} ${service.spec.name}"`;
 }
 
+type LossContext = Pick<HealthContext, 'view' | 'now' | 'findPendingRestore'>;
+
 /**
  * Returns the steps that let services continue without these nodes. Constraints are removed first, because a restore
  * needs an eligible node.
  */
-export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<HealthContext, 'view' | 'now'>): string[] {
+export function listNodeLossSteps(nodeIds: readonly string[], context: LossContext): string[] {
   const { view } = context;
   const volumes = [...view.volumes.values()].filter(
     ({ node_id, in_use, has_data, has_driver, services }) =>
@@ -177,10 +180,16 @@ function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
  * newest data first; `asOf` is the time of their data, or Infinity for a complete copy. The volume of a member of a
  * clustered data store (such as etcd) gets its own options, which never return just that member to older data.
  */
-function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContext, 'view' | 'now'>): string {
+function adviseOnVolumeRecovery(volume: Volume, { view, now, findPendingRestore }: LossContext): string {
   const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
+  const pending = findPendingRestore?.(volume);
+  if (pending) {
+    const { notBefore, wait } = pending;
+    const start = notBefore > now ? `in ${formatSpan(notBefore - now)} at the earliest` : `within ${formatSpan(wait)}`;
+    return `wait for the automatic restore of volume ${name} (it begins ${start})`;
+  }
   const [options, fallbacks] = [listRecoveryOptions(volume, view, now), listFallbacks(volume, view)];
   if (findAdvisedMembership(volume, view))
     return fallbacks[0]?.asOf === Infinity ? (options[0] ?? '') : options.join(', or ');

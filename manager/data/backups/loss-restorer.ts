@@ -11,7 +11,6 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
-import { mayStillWrite } from '../../../model/task/writing.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
@@ -27,6 +26,7 @@ import {
   computeLossWait,
   computeNextAttemptTime,
   explainRestoreCancellation,
+  isHostSilent,
   withLossOperation,
   withoutRestoreFailure,
 } from './loss.js';
@@ -109,15 +109,10 @@ export class LossRestorer extends KeyedLoop {
       : withOperationEnded(volume, { state: 'cancelled', message: reason }, clock.now());
   }
 
-  /**
-   * Returns for how long the node has been lost. Returns undefined while it is up, has a planned reboot, or has tasks
-   * that may still write.
-   */
+  /** Returns for how long the node's host has been silent, or undefined if it is not. */
   #measureSilence(nodeId: string): Millis | undefined {
     const { store, clock } = this.options;
-    const node = store.view.nodes.get(nodeId);
-    const hasWriter = [...store.view.tasks.byNode(nodeId)].some((task) => mayStillWrite(task, node));
-    if (!isNodeGone(store.view, nodeId) || node?.reboot || hasWriter) {
+    if (!isHostSilent(store.view, nodeId)) {
       this.#downSince.delete(nodeId);
       return undefined;
     }

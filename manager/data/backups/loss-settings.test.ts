@@ -10,6 +10,7 @@ import { computeAlertTimes } from '../../../model/health/times.js';
 import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeServiceSpec, makeVolume } from '../../../proto/objects.js';
 import { checkVolumePolicies } from '../../rules/validate/volumes.js';
+import { findPendingRestore } from './loss.js';
 import { BackupWorld } from './testing/backup-world.js';
 
 const restoring = (after: Millis, maxAge: Millis = 0): VolumePolicyInput => ({
@@ -30,12 +31,15 @@ async function backedUp(policies: Record<string, VolumePolicyInput>, age: Millis
 
 function fetchHealth({ cluster: { view, clock } }: BackupWorld) {
   const times = computeAlertTimes(view.cluster());
-  return runToCompletion(buildHealthReport({ view, now: clock.now(), times, samples: NO_SAMPLES }));
+  const moment = { view, now: clock.now() };
+  const context = { ...moment, times, samples: NO_SAMPLES };
+  return runToCompletion(buildHealthReport({ ...context, findPendingRestore: findPendingRestore.bind(null, moment) }));
 }
 
 async function setHostReachable({ cluster }: BackupWorld, host_reachable: boolean): Promise<void> {
+  const down_since = formatRfc3339(cluster.clock.now());
   const node = cluster.view.nodes.get('h1')!;
-  const status = { ...node.status, state: 'down', addr: '192.0.2.1', host_reachable } as const;
+  const status = { ...node.status, state: 'down', addr: '192.0.2.1', host_reachable, down_since } as const;
   await cluster.write({ action: 'update', kind: 'node', object: { ...node, status } });
 }
 
@@ -94,6 +98,32 @@ test('loss: while the address answers, nothing is restored, status names the way
   await setHostReachable(world, false);
   await world.pass(3 * MINUTE + 1000);
   assert.match(world.cluster.volume().backup_status.restore_failure, /was 3 hours old/);
+});
+
+test('status: says when the automatic restore begins, instead of advising one by hand', async () => {
+  const world = await backedUp({ data: restoring(3 * MINUTE), files: restoring(20 * MINUTE) });
+  const getAdvice = (): string => fetchHealth(world).troubles[0]?.advice ?? '';
+  await setHostReachable(world, false);
+  await world.pass(5 * MINUTE);
+  assert.match(
+    getAdvice(),
+    /wait for the automatic restore of volume data \(it begins in 15 minutes at the earliest\)/,
+  );
+  assert.doesNotMatch(getAdvice(), /swarm volume restore/);
+  await world.changeLeader();
+  await world.pass(16 * MINUTE);
+  assert.match(getAdvice(), /\(it begins within 20 minutes\)/);
+});
+
+test('status: promises no automatic restore that will be refused', async () => {
+  for (const files of [restoring(0, HOUR), { on_loss: 'wait' } as const]) {
+    const world = await backedUp({ data: restoring(0), files }, 2 * HOUR);
+    await setHostReachable(world, false);
+    await world.pass(2 * MINUTE);
+    const advice = fetchHealth(world).troubles[0]?.advice ?? '';
+    assert.match(advice, /"swarm volume restore data"/);
+    assert.doesNotMatch(advice, /automatic/);
+  }
 });
 
 test('loss: the managers refuse a wait below three minutes, and settings without "restore"', () => {

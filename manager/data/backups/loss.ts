@@ -12,6 +12,9 @@ import { formatSpan } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { formatMillis } from '../../../lib/units.js';
 import { FORCED_FAILOVER_LEVEL } from '../../../model/features/table.js';
+import type { PendingRestore } from '../../../model/health/problem.js';
+import { mayStillWrite } from '../../../model/task/writing.js';
+import { isBeingRestored } from '../../../model/volume/activity.js';
 import { getMaxRestoreAge, getRestoreWait } from '../../../model/volume/auto-restore.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
@@ -19,7 +22,7 @@ import { listFallbacks } from '../../../model/volume/fallbacks.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
-import type { ReconcileContext } from '../../rules/tasks/plan.js';
+import type { ReconcileContext, StoreMoment } from '../../rules/tasks/plan.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
@@ -150,6 +153,26 @@ export function withLossOperation(context: ReconcileContext, volume: Volume, los
   const [excessiveAge] = limited.flatMap((each) => explainExcessiveAge(view, each, lostAt) ?? []);
   if (excessiveAge !== undefined) return withBackupStatus(volume, { restore_failure: excessiveAge, is_too_old: true });
   return withRecovery(context, volume.backup_status.is_too_old ? withoutRestoreFailure(volume) : volume);
+}
+
+/** Whether the node is gone, has no planned reboot, and has no task that may still write. */
+export function isHostSilent(view: StoreView, nodeId: string): boolean {
+  const node = view.nodes.get(nodeId);
+  const hasWriter = [...view.tasks.byNode(nodeId)].some((task) => mayStillWrite(task, node));
+  return isNodeGone(view, nodeId) && !node?.reboot && !hasWriter;
+}
+
+/** Returns undefined unless the volume will be restored automatically if nothing changes. */
+export function findPendingRestore({ view, now }: StoreMoment, volume: Volume): PendingRestore | undefined {
+  if (chooseLossAction(view, volume) !== 'automatic restore' || !isHostSilent(view, volume.node_id)) return undefined;
+  if (volume.backup_status.restore_failure !== '') return undefined;
+  // A node that was removed has no record of when it went down.
+  const downSince = view.nodes.get(volume.node_id)?.status.down_since;
+  const lostAt = downSince ? parseTime(downSince) : now;
+  if (!isBeingRestored(withLossOperation({ view, now, newId: () => 'preview' }, volume, lostAt))) return undefined;
+  const wait = computeLossWait(view, volume);
+  const waitEnd = downSince ? lostAt + wait : now;
+  return { wait, notBefore: Math.max(waitEnd, computeNextAttemptTime(volume, 'automatic restore', now)) };
 }
 
 export const withoutRestoreFailure = (volume: Volume): Volume =>
