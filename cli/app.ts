@@ -148,8 +148,8 @@ export class App {
     return this.endpoint.addr;
   }
   get cluster(): Clients.ClusterClient {
-    const { createClusterClient: clusterClient, connectControl } = this.#clientModule;
-    return (this.#cluster ??= clusterClient(connectControl(this.endpoint, this.io)));
+    const { createCommandClient, connectControl } = this.#clientModule;
+    return (this.#cluster ??= createCommandClient(connectControl(this.endpoint, this.io)));
   }
   /**
    * Client of the API for the daemon's own node (its status, joining, leaving). "Local" is from the daemon's point of

@@ -34,6 +34,7 @@ import type { ControlCallName } from '../proto/rpc/calls.js';
 import type { RpcRequest, UnaryMethod } from '../proto/rpc/client.js';
 import type { ListMethod } from '../proto/rpc/lists.js';
 import type { DeployContext } from '../client/context.js';
+import { callAfterScheduledBackup } from './backup-wait.js';
 import { callUnary, type UnaryCallOptions } from './call.js';
 import { toStreamError } from './clients.js';
 
@@ -180,19 +181,23 @@ export function createClusterContext({
 
 /**
  * Every unary method goes through `callUnary`, which retries, and checks whether a change without a response was
- * applied.
+ * applied. `send` may add to that.
  */
-export function createClusterClient(control: ControlClient): ClusterClient {
+export function createClusterClient(control: ControlClient, send = callUnary): ClusterClient {
   const methods = buildClusterMethods(({ name, method, responseType, isStream }) => async (request, call, sink) => {
     if (isStream) return pipeToSink(control, name, request, call, must(sink, 'a sink'));
     const options = {
       ...(DEFAULT_CALL_OPTIONS[method] as OptionsFactory<ClusterMethod> | undefined)?.(request),
       ...call,
     };
-    return fillDefaults(responseType, await callUnary(control, name as UnaryMethod<ControlClient>, request, options));
+    return fillDefaults(responseType, await send(control, name as UnaryMethod<ControlClient>, request, options));
   });
   return { ...methods, stream: iterateStream.bind(undefined, control), close: () => control.close() } as ClusterClient;
 }
+
+/** Only a command waits for scheduled backups. In the web UI, nobody could see or interrupt that wait. */
+export const createCommandClient = (control: ControlClient): ClusterClient =>
+  createClusterClient(control, callAfterScheduledBackup);
 
 /** Fills in the default values of the stored objects in a response: either the response itself, or its fields. */
 function fillDefaults(type: string, response: object): object {

@@ -26,6 +26,10 @@ export const backupRunErrors = {
     'a {kind} of the stack {stack} is under way. Wait for it, or stop it with "swarm stack cancel {stack}"',
     'FAILED_PRECONDITION',
   ),
+  SCHEDULED_BACKUP_RUNNING: defineError(
+    'a scheduled backup of the {kind} {name} is under way. To stop it, use "swarm {kind} cancel {name}"',
+    'FAILED_PRECONDITION',
+  ),
   STACK_IDLE: defineError('no backup or restore of the stack {stack} is under way', 'FAILED_PRECONDITION'),
   SET_AMBIGUOUS: defineError(
     'several clusters have backup sets of the stack {stack}. Choose one: {choices}',

@@ -31,6 +31,11 @@ export const backupRunLimits = {
    * scheduled time.
    */
   backup_retry_ms: [60_000, 5 * 60_000, 30 * 60_000],
+  /**
+   * The least time between two scheduled backups of a volume or a stack. Backups that outlast their interval would
+   * otherwise leave no moment for what waits for them, such as a user's command, a reboot or a restore test.
+   */
+  backup_gap_ms: 10_000,
   /** A repository is pruned and checked this often, after a good backup. */
   backup_check_ms: 7 * 24 * 3600_000,
   /**

@@ -71,6 +71,9 @@ export function getStackActivity(record: StackBackup | undefined): DataActivity 
 export const isBeingMoved = ({ operation }: Volume): boolean => operation?.kind === 'move';
 export const isBeingRestored = ({ operation }: Volume): boolean => operation?.kind === 'restore';
 export const isBeingBackedUp = ({ operation }: Volume): boolean => operation?.kind === 'backup';
+/** For the record of a volume or of a stack. */
+export const isInScheduledBackup = ({ operation }: Volume | StackBackup): boolean =>
+  operation?.kind === 'backup' && operation.automatic;
 /**
  * Whether an operation is about to make another copy the true copy. The operation fails if a task changes the true copy
  * first, by starting on another node.

@@ -15,6 +15,7 @@ import {
   ACTIVITIES,
   getVolumeActivity,
   getStackActivity,
+  isInScheduledBackup,
   type DataActivity,
   type StackBackupLookup,
 } from './activity.js';
@@ -23,7 +24,7 @@ import { getOperationName } from './operation-text.js';
 /**
  * - `allow`: both proceed.
  * - `wait`: the loop that made the request retries after the next change.
- * - `refuse`: the request fails.
+ * - `refuse`: the request fails. If a scheduled backup is the cause, the error has its own code, and the CLI waits.
  * - `preempt`: the running activity is cancelled, in the transaction of the request.
  */
 export type ConflictDecision = 'allow' | 'wait' | 'refuse' | 'preempt';
@@ -95,21 +96,33 @@ export const volumeAllows = (view: StackBackupLookup, volume: Volume, request: D
 export const stackAllows = (record: StackBackup | undefined, request: DataRequest): boolean =>
   isGranted(decideConflict(request, getStackActivity(record)));
 
-/** Throws VOLUME_BUSY or DATA_IN_TRANSITION unless the request may proceed now. For callers that cannot wait. */
+/** Throws VOLUME_BUSY, SCHEDULED_BACKUP_RUNNING or DATA_IN_TRANSITION unless the request may proceed now. */
 export function ensureVolumeAllows(view: StackBackupLookup, volume: Volume, request: DataRequest): void {
   const { name, operation } = volume;
   if (!operation || volumeAllows(view, volume, request)) return;
+  if (isInScheduledBackup(volume)) throw swarmError('SCHEDULED_BACKUP_RUNNING', { kind: 'volume', name });
   const kind = getOperationName(operation);
   if (volumeAllows(view, volume, 'cancel')) throw swarmError('VOLUME_BUSY', { name, kind });
   throw swarmError('DATA_IN_TRANSITION', { kind, subject: `volume ${name}` });
 }
 
-/** Throws STACK_BUSY or DATA_IN_TRANSITION unless the request may proceed now. */
+/** Throws STACK_BUSY, SCHEDULED_BACKUP_RUNNING or DATA_IN_TRANSITION unless the request may proceed now. */
 export function ensureStackAllows(record: StackBackup | undefined, request: DataRequest): void {
   if (!record?.operation || stackAllows(record, request)) return;
+  if (isInScheduledBackup(record)) throw swarmError('SCHEDULED_BACKUP_RUNNING', { kind: 'stack', name: record.id });
   const { kind } = record.operation;
   if (stackAllows(record, 'cancel')) throw swarmError('STACK_BUSY', { stack: record.id, kind });
   throw swarmError('DATA_IN_TRANSITION', { kind, subject: `stack ${record.id}` });
+}
+
+/** For previews and advice. A scheduled backup only delays the request, and so is no obstacle. */
+export function ensureVolumeWillAllow(view: StackBackupLookup, volume: Volume, request: DataRequest): void {
+  if (!isInScheduledBackup(volume)) ensureVolumeAllows(view, volume, request);
+}
+
+/** The same for a stack. */
+export function ensureStackWillAllow(record: StackBackup, request: DataRequest): void {
+  if (!isInScheduledBackup(record)) ensureStackAllows(record, request);
 }
 
 const PREEMPTION_MESSAGES: Partial<Record<DataRequest, string>> = {

@@ -176,7 +176,7 @@ async function requestMoves<Response>(
       groups.push(takesAlong);
       plan.moves.push({ volume, ref: hasUniqueName ? volume.name : `${getNodeName(node)}:${volume.name}`, answer });
     } catch (error) {
-      if (!(error instanceof SwarmError) || error.retryable) throw error;
+      if (!(error instanceof SwarmError) || error.retryable || error.code === 'SCHEDULED_BACKUP_RUNNING') throw error;
       plan.unmovable.push({ volume, why: error.message });
     }
   }

@@ -47,7 +47,8 @@ export const conflictsPage = (): string => `# Conflicts between operations on da
 <!-- Generated from model/volume/arbiter.ts by \`npm run docs\`. -->
 
 A volume has one activity at a time, and so has a stack. A request about a volume meets an activity
-of its stack only while that activity works on the volume.
+of its stack only while that activity works on the volume. A command that a scheduled backup
+would refuse waits for it.
 
 | activity | meaning |
 | --- | --- |

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { HOUR, SystemClock } from '../../../lib/clock.js';
+import { HOUR, MINUTE, SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, NEVER } from '../../../manager/data/backups/testing/backup-world.js';
 import { VolumeApi } from '../../../manager/data/volumes/requests.js';
@@ -15,6 +15,7 @@ import { unary } from '../../../proto/rpc/handlers.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
 import type { Io } from '../../app.js';
 import { FakeSwarm, type Result } from '../../testing/fake-swarm.js';
+import { HurriedClock } from '../../testing/hurried-clock.js';
 import { jsonOf } from '../../testing/results.js';
 
 type Swarm = (line: string, io?: Partial<Io>) => Promise<Result>;
@@ -253,4 +254,26 @@ test('volume restore and use: they announce the downtime, and ask if a task on a
   }
   assert.equal((await swarm('volume restore data', answer('y'))).code, 0);
   assert.deepEqual(cluster.records(), ['data on h2 for db; split on h1']);
+});
+
+test("volume backup: waits for a scheduled backup and says so once, but not for a user's", async (t) => {
+  const world = await BackupWorld.withDatabase({ method: 'freeze', schedule: '*/5 * * * *' });
+  const swarm = await commandsFor(t, world);
+  world.nodes.before = (name) => (name === 'backup-store' ? MINUTE : undefined);
+  while (!world.cluster.volume().operation) await world.pass(1000);
+  assert.match((await swarm('volume backup --dry-run data')).out, /^Would back up data/);
+
+  class WorldClock extends HurriedClock {
+    override after(ms: number, fn: () => void) {
+      return super.after(ms, () => void world.pass(ms).then(fn));
+    }
+  }
+  const { code, err } = await swarm('volume backup --detach data', { clock: new WorldClock() });
+  assert.equal(code, 0, err);
+  assert.deepEqual(err.match(/^Waiting.*/gm), [
+    'Waiting: a scheduled backup of the volume data is under way. To stop it, use "swarm volume cancel data"',
+  ]);
+  const { history, operation } = world.cluster.volume();
+  assert.deepEqual([history.at(-1)?.state, operation?.automatic], ['succeeded', false]);
+  assert.match((await swarm('volume backup data')).err, /^Error: a backup of the volume data is under way/m);
 });

@@ -5,6 +5,7 @@ import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
 import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { computeDailyUpload } from '../../../model/volume/uploads.js';
 import { deriveVolumeEntries } from '../../monitoring/timeline/derive/volumes.js';
+import { moveVolume, previewMove } from '../volumes/move-requests.js';
 import { BackupWorld } from './testing/backup-world.js';
 
 const MB = 1e6;
@@ -97,4 +98,18 @@ test('frequent backups: the default keeps those of the last hour, and one for ea
     keeps.push([last, hourly, daily].join());
   }
   assert.deepEqual(keeps, ['12,24,7', '12,24,7', '3,0,7', '3,0,7', '3,0,7']);
+});
+
+test('frequent backups: those that outlast their interval leave a gap for a move, which a preview allows', async () => {
+  const world = await startFrequentBackups();
+  const { options, view, clock } = world.cluster;
+  world.nodes.before = (name) => (name === 'backup-store' ? 6 * MINUTE : undefined);
+  await world.pass(8 * MINUTE);
+  const request = { ref: 'data', node: 'h2', max_pause: 0 };
+  assert.equal(previewMove({ view, now: clock.now() }, request).to_node, 'h2');
+  await assert.rejects(moveVolume(options, request), { code: 'SCHEDULED_BACKUP_RUNNING' });
+  const { id } = world.cluster.volume().operation!;
+  while (world.cluster.volume().operation?.id === id) await world.pass(1000);
+  await world.pass(5000);
+  assert.equal((await moveVolume(options, request)).operation?.kind, 'move');
 });

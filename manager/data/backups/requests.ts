@@ -4,7 +4,7 @@ import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { parseBackupSetRepositoryId } from '../../../model/stack/backup.js';
-import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
+import { ensureVolumeAllows, ensureVolumeWillAllow } from '../../../model/volume/arbiter.js';
 import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
@@ -90,7 +90,7 @@ export class BackupApi {
   previewBackup(ref: string): BackupPreview {
     const { view } = this.#options.store;
     const volume = resolveVolume(view, ref);
-    ensureVolumeAllows(view, volume, 'backup');
+    ensureVolumeWillAllow(view, volume, 'backup');
     return buildBackupPreview(view, planBackup(view, volume).policy.target, [volume]);
   }
 

@@ -60,7 +60,8 @@ export function decideScheduledBackup(
   if (runAt === undefined) return { next: withRunHandled };
   /** The volume's past operations, without those that were part of a backup or restore of its whole stack. */
   const ownHistory = volume.history.filter(({ stack }) => stack === '');
-  const due = Math.min(runAt, computeBackupRetryTime(ownHistory, volume.backup_status, policy, now));
+  const retryAt = computeBackupRetryTime(ownHistory, volume.backup_status, policy, now);
+  const due = Math.max(Math.min(runAt, retryAt), computeGapEnd(volume.history, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   if (!volume.has_data) return runAt <= now ? { next: withRunHandled } : {};
   // The run stays due until the node is back, and the nodes have reported which of them have the volume (`survey`).
@@ -73,6 +74,14 @@ export function decideScheduledBackup(
 }
 
 type BackupAttempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;
+
+/** Returns the time before which no scheduled backup begins, since the last one has only just ended. */
+export function computeGapEnd(history: readonly BackupAttempt[], now: Millis): Millis {
+  const last = history.at(-1);
+  return last?.kind === 'backup' && last.automatic
+    ? computeWaitEnd(parseTime(last.ended_at), limits.backup_gap_ms, now)
+    : now;
+}
 
 /** Returns when to retry the backup of the last scheduled run, or Infinity for never. */
 export function computeBackupRetryTime(

@@ -4,7 +4,7 @@
  * use this file, so that they agree. Pure.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
+import { ensureVolumeWillAllow } from '../../../model/volume/arbiter.js';
 import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -13,9 +13,9 @@ import { explainTakeoverObstacle } from './takeover.js';
 
 export type MoveDecision = { kind: 'switchover'; nodeId: string } | ({ kind: 'copy' } & VolumeMovePlan);
 
-/** An empty `nodeId` means the best node. Throws the errors of `ensureVolumeAllows` and `planMove`. */
+/** An empty `nodeId` means the best node. Throws the errors of `ensureVolumeWillAllow` and `planMove`. */
 export function decideMove(view: StoreView, volume: Volume, nodeId: string): MoveDecision {
-  ensureVolumeAllows(view, volume, 'move');
+  ensureVolumeWillAllow(view, volume, 'move');
   const standbyNodeId = findStandbyNode(view, volume, nodeId);
   return standbyNodeId
     ? { kind: 'switchover', nodeId: standbyNodeId }

@@ -79,3 +79,26 @@ test('a volume is frozen while the writers of a volume with "stop" are stopped, 
   assert.match(await world.backUp(), /^succeeded/);
   assert.deepEqual([writers, world.nodes.good('c/shop_b').at(-1)], [[1], 'later']);
 });
+
+test("scheduled sets that outlast their interval leave a gap for a user's set", async () => {
+  const world = await SetWorld.open(FREQUENT);
+  world.nodes.before = (name) => (name === 'freeze-refresh' ? 6 * MINUTE : undefined);
+  await world.cluster.settle(8 * MINUTE);
+  assert.equal(world.api.previewBackup('shop').volumes.length, 2);
+  await assert.rejects(world.beginBackup(), { code: 'SCHEDULED_BACKUP_RUNNING', message: /swarm stack cancel shop/ });
+  const { id } = world.record().operation!;
+  await world.until(() => world.record().operation?.id !== id);
+  await world.cluster.settle(5000);
+  assert.equal((await world.beginBackup()).operation?.automatic, false);
+});
+
+test('scheduled sets leave the volume of a lost node free for its automatic restore', async () => {
+  const world = await SetWorld.open(FREQUENT);
+  const { cluster } = world;
+  await cluster.settle(7 * MINUTE);
+  await cluster.setDown(cluster.volume('shop_a').node_id);
+  const { history } = cluster.volume('shop_a');
+  await cluster.settle(20 * MINUTE);
+  assert.equal(world.record().history.at(-1)?.state, 'failed');
+  assert.deepEqual([cluster.volume('shop_a').operation, cluster.volume('shop_a').history], [null, history]);
+});

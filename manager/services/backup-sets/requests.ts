@@ -5,7 +5,7 @@ import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
 import { formatRehearsalStackName } from '../../../model/stack/backup.js';
-import { ensureStackAllows } from '../../../model/volume/arbiter.js';
+import { ensureStackAllows, ensureStackWillAllow } from '../../../model/volume/arbiter.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
 import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
@@ -99,7 +99,7 @@ export class BackupSetApi {
   previewBackup(stack: string): BackupPreview {
     const { view } = this.#options.store;
     ensureBackupPossible(view, stack);
-    ensureStackAllows(getStackRecord(view, stack), 'backup');
+    ensureStackWillAllow(getStackRecord(view, stack), 'backup');
     return buildBackupPreview(view, requireStackPolicy(view, stack).target, listBackupSetVolumes(view, stack));
   }
 

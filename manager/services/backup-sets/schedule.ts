@@ -13,6 +13,7 @@ import { getClusterId } from '../../data/backups/repository.js';
 import {
   BLOCKED_POLL_INTERVAL,
   computeBackupRetryTime,
+  computeGapEnd,
   computeNextRunTime,
   computeWaitDuration,
 } from '../../data/backups/schedule.js';
@@ -60,7 +61,8 @@ function decideBackup(
   const runAt = computeNextRunTime(policy.schedule, record.status.last_turn, now);
   const withFiringTimeRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
   if (runAt === undefined) return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
-  const due = Math.min(runAt, computeBackupRetryTime(record.history, record.status, policy, now));
+  const retryAt = computeBackupRetryTime(record.history, record.status, policy, now);
+  const due = Math.max(Math.min(runAt, retryAt), computeGapEnd(record.history, now));
   if (due > now) return { wait: computeWaitDuration(due, now) };
   const input = { id: newId(), kind: 'backup', automatic: true } as const;
   return {
