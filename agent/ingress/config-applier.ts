@@ -117,7 +117,7 @@ export class ProxyConfigApplier {
     await this.#writeFiles(setup, setup, certificates);
     await this.#folder.write([[SETTINGS_FILE, settings.text]]);
     try {
-      await start();
+      await (serving ? this.#folder.restoreSocketsOnFailure(start) : start());
       this.#mayUseUnverifiedCertificates = true;
     } catch (error) {
       if (previousSettings !== undefined) await this.#folder.write([[SETTINGS_FILE, previousSettings]]);

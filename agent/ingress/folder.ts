@@ -6,7 +6,7 @@
  * Nothing is written before the folder is known to be a tmpfs, and files are replaced atomically.
  */
 import { existsSync, statSync } from 'node:fs';
-import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, link, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
 import { systemTmpfs } from '../dependencies/tmpfs.js';
@@ -15,9 +15,16 @@ import {
   FALLBACK_CERTIFICATE,
   formatMasterSocketFile,
   parseMasterSocketFile,
+  getRelaySocketFile,
   getSharedFolder,
+  WAITING_SOCKET,
+  WORKER_SOCKET,
   type MasterSocket,
 } from './paths.js';
+import { SCHEMES } from './setup.js';
+
+/** The sockets on which the newest worker listens. */
+const WORKER_SOCKETS = [WORKER_SOCKET, WAITING_SOCKET, ...SCHEMES.map(getRelaySocketFile)];
 
 export interface MasterSocketFile extends MasterSocket {
   path: string;
@@ -101,6 +108,29 @@ export class ProxyFolder {
   async removeSocket(number: number): Promise<void> {
     for (const isRetired of [false, true])
       await rm(this.getPath(formatMasterSocketFile({ number, isRetired })), { force: true });
+  }
+
+  /**
+   * Runs `start`, and puts the serving worker's sockets back if it throws. HAProxy waits only a second for that worker
+   * to pass its sockets on. Then it replaces their files with its own, and exits since the ports are in use. Held
+   * requests would find no waiting room, and no later container could take the ports over.
+   */
+  async restoreSocketsOnFailure(start: () => Promise<void>): Promise<void> {
+    const sockets = WORKER_SOCKETS.map((file) => this.getPath(file))
+      .filter((path) => existsSync(path))
+      .map((path) => ({ path, saved: `${path}.saved` }));
+    for (const { path, saved } of sockets) {
+      await rm(saved, { force: true }); // left by an agent that was killed
+      await link(path, saved);
+    }
+    try {
+      await start();
+    } catch (error) {
+      for (const { path, saved } of sockets) await rename(saved, path);
+      throw error;
+    } finally {
+      for (const { saved } of sockets) await rm(saved, { force: true });
+    }
   }
 
   async #listFiles(): Promise<string[]> {

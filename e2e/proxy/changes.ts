@@ -151,6 +151,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     assert.match(version, /^\d+\.\d+\.\d+$/);
     const serving = { state: 'serving', version, problem: '', obstacle: null };
     const agent = keeping();
+    let log = '';
     const failures = await visitor.failuresDuring(URL, agent, async () => {
       for (const task of ['a', 'c', 'b'] as const) {
         it.tasks('app', task);
@@ -172,13 +173,31 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
         assert.deepEqual({ ...(await it.state()).status, problem: '' }, { ...serving, image: DEFAULT_PROXY_IMAGE });
       }
       assert.deepEqual(await it.containers(), [first]);
+      // "Failed to get the sockets" and "Paused frontend" show a reload that has closed the ports.
+      log = await it.shell(`docker logs --timestamps ${first} 2>&1 | grep -E 'Reloading|sockets|Paused' | tail -30`);
       it.proxy = { ...it.proxy, image: 'proxy:next' };
       await it.tell();
       await until('the old container is gone', async () => !(await it.containers()).includes(first ?? ''));
     });
     agent.destroy();
-    assert.deepEqual(failures.slice(0, 5), []);
+    assert.equal(failures.length, 0, [...failures.slice(0, 5), log].join('\n'));
     assert.deepEqual((await it.state()).status, { ...serving, image: 'proxy:next' });
+  });
+
+  await t.test('a new image takes over at a later try if the worker was too slow to pass its ports on', async () => {
+    const [first] = await it.containers();
+    const worker = (await it.workers()).at(-1);
+    const hasSecondMaster = '[ $(pgrep -c -u 0 -x haproxy) -gt 1 ]';
+    const pause = `until ${hasSecondMaster}; do :; done; kill -STOP ${worker}; sleep 5; kill -CONT ${worker}`;
+    const agent = keeping();
+    const failures = await visitor.failuresDuring(URL, agent, async () => {
+      it.proxy = { ...it.proxy, image: DEFAULT_PROXY_IMAGE };
+      await Promise.all([it.shell(`${pause} || true`), it.tell()]);
+      t.diagnostic(`after the pause: ${await it.problem()}`);
+      await until('the old container is gone', async () => !(await it.containers()).includes(first ?? ''));
+    });
+    agent.destroy();
+    assert.deepEqual(failures.slice(0, 5), []);
   });
 
   await t.test('a thousand routes are served, and change without a reload', async () => {

@@ -129,13 +129,15 @@ export class Visitor {
     return { echo, close: () => socket.destroy(), closed };
   }
 
-  /** Sends POSTs on new and on kept connections while `work` runs. Returns their failures. */
+  /** Sends POSTs on new and on kept connections while `work` runs. Returns their failures, with the time. */
   async failuresDuring(url: string, agent: Agent, work: () => Promise<void>): Promise<string[]> {
     const failures: string[] = [];
     const over = new AbortController();
     const clients = [{}, {}, { agent }, { agent }].map(async (visit) => {
       while (!over.signal.aborted)
-        await this.seen(url, { ...visit, method: 'POST' }).catch((error: unknown) => failures.push(String(error)));
+        await this.seen(url, { ...visit, method: 'POST' }).catch((error: unknown) =>
+          failures.push(`${new Date().toISOString()} ${String(error)}`),
+        );
     });
     await work().finally(() => over.abort());
     await Promise.all(clients);
