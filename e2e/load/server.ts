@@ -12,6 +12,8 @@ const settings = {
   port: Number(process.env['PORT'] ?? 8080),
   udpPort: Number(process.env['UDP_PORT'] ?? 8081),
   version: process.env['VERSION'] ?? '',
+  /** Milliseconds before it listens. */
+  start: Number(process.env['START_MS'] ?? 0),
   /** Default service time of a request in milliseconds. */
   delay: Number(process.env['DELAY_MS'] ?? 0),
   /**
@@ -61,7 +63,8 @@ function serve(request: IncomingMessage, response: ServerResponse): void {
   });
 }
 
-const http = createServer(serve).listen(settings.port);
+const http = createServer(serve);
+after(settings.start, () => http.listen(settings.port));
 const udp = createSocket('udp6').bind(settings.udpPort); // also for IPv4
 
 udp.on('message', (message, { address, port }) => {

@@ -11,17 +11,24 @@ import { available } from '../available.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 
+/** Longer than Traefik's interval, so that it always polls while a new task does not listen yet. */
+const START_MS = 16_000;
 /** A typical setup from a Docker Swarm: Docker's socket, a port of the host, and requests to the addresses of tasks. */
 const STACK = `
 services:
   traefik:
     image: traefik:v3
-    command: [--providers.swarm.exposedByDefault=false, --entrypoints.http.address=:80]
+    command:
+      - --providers.swarm.exposedByDefault=false
+      - --entrypoints.http.address=:80
+      - --accesslog.filters.statuscodes=500-599
     ports: [{target: 80, published: 80, mode: host}]
     volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']
     deploy: {placement: {constraints: [node.role == manager]}}
   web:
     image: ${PROBE_IMAGE}
+    environment: {START_MS: ${START_MS}}
+    x-ready: {path: /health, port: 8080}
     deploy:
       replicas: 2
       labels:
@@ -54,6 +61,13 @@ test('recipes: Traefik loses no request during an update and scaling, although i
   });
   await load.answers(RATE);
   const counted = await load.stop();
-  assert.equal(counted.failed, 0, describe(counted));
+  assert.equal(counted.failed, 0, `${describe(counted)}\n${await describeTimeline(cluster)}`);
   assert.ok(Object.keys(counted.servers).length > 2, 'old and new tasks have answered');
 });
+
+/** Shows whether Traefik has sent the failed requests to a task before it listened, or after its signal. */
+async function describeTimeline(cluster: Cluster): Promise<string> {
+  const readLog = (service: string) => cluster.swarm('service', 'logs', '--timestamps', '--tail', '10', service);
+  const tasks = cluster.tasks('site_web').map(({ id, networks }) => `${id}: ${networks[0]?.addresses.join()}`);
+  return [...tasks, await readLog('site_web'), await readLog('site_traefik')].join('\n');
+}
