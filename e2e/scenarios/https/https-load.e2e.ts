@@ -5,6 +5,7 @@ import test from 'node:test';
 import { DEFAULT_PROXY_IMAGE } from '../../../model/route/settings.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
+import type { Lab } from '../../lab/lab.js';
 import { until } from '../../lab/run.js';
 import { describe } from '../../load/report.js';
 import { endWell, NODES, SHOP, Site } from '../../routes/site.js';
@@ -13,6 +14,8 @@ import { chapters } from '../chapters.js';
 const REQUESTS = 100_000;
 /** Seconds. It is renewed after half of them. */
 const LIFETIME = 360;
+/** Seconds without swarmd, as on a busy machine. With the default heartbeat, its node would be down after 15. */
+const AWAY = 20;
 const NEXT_IMAGE = `${DEFAULT_PROXY_IMAGE}-next`;
 
 test('https under load: no request fails', async (t) => {
@@ -35,7 +38,9 @@ test('https under load: no request fails', async (t) => {
     chapter(title, async () => {
       await act();
       await Promise.all(loads.map((load) => load.answers(10)));
-      if (loads.some(({ seconds }) => seconds.some(({ failed }) => failed > 0))) await endWell(loads);
+      if (loads.every(({ seconds }) => seconds.every(({ failed }) => failed === 0))) return;
+      for (const host of NODES) t.diagnostic(await describeNode(lab, host));
+      await endWell(loads);
     });
 
   await step('an update', () => update('--env-add', 'VERSION=2'));
@@ -61,9 +66,10 @@ test('https under load: no request fails', async (t) => {
     ),
   );
   await step('kill -9 of swarmd, on a worker and on the manager', async () => {
+    await cluster.waitLongForNodes();
     for (const host of ['h2', 'h1']) {
       await lab.kill(host, 'swarmd');
-      await Promise.all(loads.map((load) => load.answers(5)));
+      await Promise.all(loads.flatMap((load) => [load.answers(5), load.more(AWAY)]));
       await lab.startSwarmd(host);
     }
     await cluster.caughtUp();
@@ -86,6 +92,7 @@ test('https under load: no request fails', async (t) => {
   });
 
   await chapter('when a node dies, the others go on', async () => {
+    await cluster.swarm('update', '--dispatcher-heartbeat', '1s');
     await update('--force');
     assert.ok(cluster.running('shop_web').some(({ node_id }) => node_id === cluster.node('h3').id));
     await lab.powerOff('h3');
@@ -96,3 +103,9 @@ test('https under load: no request fails', async (t) => {
     for (const summary of await endWell(after)) t.diagnostic(describe(summary));
   });
 });
+
+/** Shows whether the node was down, a task stopped without confirmation, or a reload of the proxy closed its ports. */
+async function describeNode(lab: Lab, host: string): Promise<string> {
+  const script = 'docker ps -q --filter name=swarm-proxy | xargs -n 1 docker logs --timestamps --tail 30 2>&1';
+  return `${host}:\n${lab.log(host, 'swarmd')}\n${(await lab.exec(host, ['sh', '-c', script])).stdout}`;
+}
