@@ -295,3 +295,16 @@ test('events: a new source is watched without a pause, and changes in between ar
   await use(second);
   assert.deepEqual([names, first.sinks.size, second.sinks.size], [['a', 'b'], 0, 1]);
 });
+
+test('events: a host without a manager looks for one only twice a minute', async (t) => {
+  const clock = new SimClock();
+  let attempts = 0;
+  const reads = (): ClusterReads => {
+    attempts++;
+    throw swarmError('NOT_A_MANAGER', {});
+  };
+  const feed = new EventFeed({ reads, clock, log: silentLog });
+  t.after(() => feed.close());
+  await clock.advance(59_000);
+  assert.equal(attempts, 2);
+});

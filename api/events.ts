@@ -43,6 +43,8 @@ export const TASK_TYPE = 'task';
  */
 const RECENT_MAX = 256;
 const RETRY_DELAY: Millis = 1_000;
+/** A worker may never get a manager to read from. When it gets one, `restart` ends this delay. */
+const NO_MANAGER_RETRY_DELAY: Millis = 30_000;
 
 export class EventFeed {
   /** Returns the read-only API of the cluster. Throws if this host has no manager to read from. */
@@ -149,12 +151,15 @@ export class EventFeed {
     while (!this.#isClosed) {
       this.#attemptController = new AbortController();
       const { signal } = this.#attemptController;
+      let delay = NO_MANAGER_RETRY_DELAY;
       try {
-        await this.#listen(this.#getClusterReads(), signal);
+        const cluster = this.#getClusterReads();
+        delay = RETRY_DELAY;
+        await this.#listen(cluster, signal);
       } catch (error) {
         this.#log.debug({ reason: getErrorMessage(error) }, 'cannot get events of the cluster now');
       }
-      await Promise.allSettled([sleep(this.#clock, RETRY_DELAY, signal)]);
+      await Promise.allSettled([sleep(this.#clock, delay, signal)]);
     }
   }
 
