@@ -23,13 +23,19 @@ export interface CatchUpOptions<Calls> {
   log: Log;
 }
 
+/**
+ * `complete`: nothing is missing, so no further attempt is due. `current`: the peers have nothing more at present, so
+ * the next attempt has the maximum delay. `incomplete`: the next attempt follows with backoff.
+ */
+export type CatchUpResult = 'complete' | 'current' | 'incomplete';
+
 export interface HistoryFetcher<Calls> {
   /** The name of the history, for the log. */
   history: string;
   /** The initial and maximum delay between two attempts. */
   backoff: { first: Millis; most: Millis };
-  /** Makes one attempt. Returns whether the history is known to be complete. */
-  fetch: (catchUp: HistoryCatchUp<Calls>) => Promise<boolean>;
+  /** Makes one attempt. */
+  fetch: (catchUp: HistoryCatchUp<Calls>) => Promise<CatchUpResult>;
 }
 
 /** Fetches missing data from peers, one attempt at a time, and retries with backoff until the history is complete. */
@@ -65,14 +71,19 @@ export class HistoryCatchUp<Calls> {
 
   /**
    * Runs `work` for all peers at once, so that an unresponsive peer does not delay the others. Failures are only
-   * logged.
+   * logged and counted.
    */
-  async withPeers(work: (peer: Calls, signal: AbortSignal) => Promise<void>): Promise<void> {
+  async withPeers(
+    work: (peer: Calls, signal: AbortSignal) => Promise<void>,
+  ): Promise<{ succeeded: number; failed: number }> {
     const { peers, history, log } = this.#options;
+    const counts = { succeeded: 0, failed: 0 };
     const visit = async (peer: HistoryPeer<Calls>): Promise<void> => {
       try {
         await work(peer, this.#stopping.signal);
+        counts.succeeded++;
       } catch (error) {
+        counts.failed++;
         const message = `cannot exchange ${history} with a peer now`;
         if (error instanceof SwarmError) log.debug({ addr: peer.addr, reason: getErrorMessage(error) }, message);
         else log.error({ addr: peer.addr, err: error }, message);
@@ -81,15 +92,16 @@ export class HistoryCatchUp<Calls> {
       }
     };
     await Promise.all(peers().map(visit));
+    return counts;
   }
 
   async #attempt(): Promise<void> {
-    const { fetch, history, clock, log } = this.#options;
+    const { fetch, history, backoff, clock, log } = this.#options;
     this.#cancelRetry();
     if (this.#stopping.signal.aborted) return;
-    const isComplete = await fetch(this).catch((error: unknown) =>
-      log.error({ err: error }, `cannot complete ${history}`),
-    );
-    if (!isComplete) this.#cancelRetry = clock.after(this.#backoff.next(), () => void this.#attempts.request());
+    const result = await fetch(this).catch((error: unknown) => log.error({ err: error }, `cannot complete ${history}`));
+    if (result === 'complete') return;
+    const delay = result === 'current' ? backoff.most : this.#backoff.next();
+    this.#cancelRetry = clock.after(delay, () => void this.#attempts.request());
   }
 }

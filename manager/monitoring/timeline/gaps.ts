@@ -23,7 +23,6 @@ export interface TimelinePeerCalls {
   fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineSpanEntries | undefined>;
 }
 
-/** The returned `fetch` resolves to whether no gap is left. */
 export function createGapFetcher(
   archive: TimelineArchive,
   getPosition: () => TimelinePosition,
@@ -47,12 +46,12 @@ export function createGapFetcher(
     history: 'the timeline',
     backoff: { first: SECOND, most: 5 * MINUTE },
     async fetch(catchUp) {
-      if ((await listGaps()).length === 0) return true;
+      if ((await listGaps()).length === 0) return 'complete';
       // One peer after the other, so that each gap is fetched once.
       const mutex = new Mutex();
       await catchUp.withPeers((peer, signal) => mutex.run(() => fillFrom(peer, signal)));
       await archive.write();
-      return (await listGaps()).length === 0;
+      return (await listGaps()).length === 0 ? 'complete' : 'incomplete';
     },
   };
 }

@@ -45,11 +45,12 @@ export function createBlockFetcher(archive: UsageArchive): HistoryFetcher<UsageP
     async fetch(catchUp) {
       // Blocks come from one manager after the other, so that each is fetched once.
       const mutex = new Mutex();
-      await catchUp.withPeers(async (peer, signal) => {
+      const { succeeded, failed } = await catchUp.withPeers(async (peer, signal) => {
         const ranges = await peer.listBlocks(signal);
         await mutex.run(() => fetchBlocks(peer, ranges, signal));
       });
-      return false;
+      // Without any peer, this manager may have just joined, and not know the others yet.
+      return succeeded > 0 && failed === 0 ? 'current' : 'incomplete';
     },
   };
 }

@@ -201,6 +201,21 @@ test('usage history: managers fill each other’s gaps, once, whatever a silent 
     });
 });
 
+test('usage history: a manager asks again soon only while another does not answer', async (t) => {
+  const { world } = await setUp(t);
+  const a = world.start('a');
+  const getNextAttempt = async (): Promise<Millis> => {
+    await a.catchUp();
+    return must(world.clock.next(), 'a timer') - world.clock.monotonic();
+  };
+  assert.ok((await getNextAttempt()) < MINUTE, 'it knows no other yet');
+  world.start('b');
+  assert.equal(await getNextAttempt(), 30 * MINUTE);
+  const fail = () => Promise.reject(swarmError('UNREACHABLE', { addr: 'c', detail: 'it is off' }));
+  world.strangers.push({ addr: 'c', addMinute: fail, listBlocks: fail, getBlock: fail, close: () => undefined });
+  assert.ok((await getNextAttempt()) < MINUTE);
+});
+
 test('usage history: it is sealed, and a damaged one is fetched again', async (t) => {
   const { world, record, web } = await setUp(t);
   const [a] = [world.start('a'), world.start('b')];
