@@ -8,10 +8,11 @@
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { alignToTick } from '../../../lib/timer-alignment.js';
-import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
+import { sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
+import { raceWithAbort } from '../../../lib/timeout.js';
 import { getAllMembers } from '../../../raft/membership.js';
 import type { RaftJoinClient } from './join-client.js';
 import type { GroupLeader, GroupMember } from './group.js';
@@ -23,8 +24,12 @@ import type { GroupLeader, GroupMember } from './group.js';
 const LEADERLESS_THRESHOLD: Millis = 2_000;
 const QUERY_BACKOFF = { first: 1_000, most: 10_000 };
 
+interface GroupEvents extends Pick<GroupLeader, 'onMembership'> {
+  onLeader(listener: (leader: string | undefined) => void): Cancel;
+}
+
 interface Options {
-  group: Pick<GroupLeader, 'status' | 'group'>;
+  group: Pick<GroupLeader, 'status' | 'group'> & GroupEvents;
   joinClient: Pick<RaftJoinClient, 'requestJoin'>;
   clock: Clock;
   random: Random;
@@ -45,11 +50,29 @@ export async function waitUntilExpelled(options: Options): Promise<boolean> {
           return true;
         }
         await sleep(clock, backoff.next(), signal);
-      } else backoff.reset();
+      } else {
+        backoff.reset();
+        await waitUntilLeaderlessOrRemoved(options);
+      }
     }
   } catch (error) {
     if (signal.aborted) return false;
     throw error;
+  }
+}
+
+async function waitUntilLeaderlessOrRemoved({ group, signal }: Options): Promise<void> {
+  const cancels: Cancel[] = [];
+  const changed = new Promise<void>((resolve) => {
+    cancels.push(
+      group.onLeader((leader) => leader === undefined && resolve()),
+      group.onMembership(() => isRemovedInLocalLog(group) && resolve()),
+    );
+  });
+  try {
+    await raceWithAbort(changed, signal);
+  } finally {
+    for (const cancel of cancels) cancel();
   }
 }
 
@@ -84,7 +107,7 @@ export async function fetchExpulsionReason({
   joinClient,
   group,
   log,
-}: Pick<Options, 'joinClient' | 'group' | 'log'>): Promise<string | undefined> {
+}: Pick<Options, 'joinClient' | 'log'> & { group: Pick<GroupLeader, 'group'> }): Promise<string | undefined> {
   try {
     const response = await joinClient.requestJoin({ empty: false });
     return response.group === group.group ? undefined : 'the group was rebuilt without it';
