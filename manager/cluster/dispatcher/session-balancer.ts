@@ -50,6 +50,7 @@ export class SessionBalancer {
   planMoves(relays: Iterable<SessionRelay>): SessionMove[] {
     const now = this.#clock.monotonic();
     if (now - this.#lastRoundAt < ROUND_INTERVAL) return [];
+    this.#lastRoundAt = now;
     const stableManagers = [...relays]
       .filter(({ since }) => now - since >= LINK_AGE_MIN)
       .sort((a, b) => a.sessions.size - b.sessions.size);
@@ -64,7 +65,6 @@ export class SessionBalancer {
     const count = Math.min(MOVES_PER_ROUND_MAX, most.sessions.size - mean, mean - fewest.sessions.size);
     const sessions = [...most.sessions].filter(({ nodeId }) => this.#mayMove(nodeId)).slice(0, Math.ceil(count));
     for (const { nodeId } of sessions) this.#movedAt.set(nodeId, now);
-    this.#lastRoundAt = now;
     return sessions.map((session) => ({ session, to }));
   }
 
