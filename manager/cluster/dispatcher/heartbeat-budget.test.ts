@@ -138,3 +138,20 @@ test('heartbeat budget: a hung daemon is given 75 s among 1,000 nodes, and not 1
   const { grace, reconnect, hungDaemon } = computeTimeouts(view, computeHeartbeatPeriod(view), 0);
   assert.deepEqual([grace, reconnect, hungDaemon], [25_000, 39_000, 75_000]);
 });
+
+test('heartbeat budget: only at its own manager does an agent get a long period', async () => {
+  const { join } = await sessionGroup([]);
+  assert.deepEqual([getLastPeriod(await join('m2', 'm2')), getLastPeriod(await join('m3', 'm1'))], [10_000, 1_000]);
+});
+
+test('heartbeat budget: a dead manager is down in the usual time, although its own agent has a long period', async () => {
+  const { agents, faults, join, pass, store } = await sessionGroup([]);
+  const getState = () => store().view.nodes.get('m2')?.status.state;
+  await join('m2', 'm2');
+  agents.clear();
+  await pass(5_000);
+  assert.equal(getState(), 'ready');
+  faults.cut.add('m2');
+  await pass(3_000);
+  assert.equal(getState(), 'down');
+});

@@ -22,7 +22,12 @@ import { DeliveryScheduler } from './delivery-scheduler.js';
 import { listAffectedNodes } from './dependencies.js';
 import type { NetworkDistributor } from './networks/session-networks.js';
 import type { SessionOutbox } from './session.js';
-import { computeConnectTimeout, computeHeartbeatPeriod, computeReconnectWindow } from './timing.js';
+import {
+  computeConnectTimeout,
+  computeHeartbeatPeriod,
+  computeOwnAgentPeriod,
+  computeReconnectWindow,
+} from './timing.js';
 
 /**
  * Messages are sent in rounds over the sessions. The rounds that send network records may slow down by up to this
@@ -42,6 +47,8 @@ const RENEWAL_MS_PER_NODE: Millis = 20;
 const CAPABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface AssignmentFeedOptions {
+  /** This manager's node. */
+  self: { nodeId: string };
   view: StoreView;
   clock: Clock;
   networks: NetworkDistributor;
@@ -174,10 +181,11 @@ export class AssignmentFeed {
 
   #deliver(session: SessionOutbox): void {
     if (session.isClosed) return;
-    const { view, networks, onWelcome } = this.#options;
+    const { self, view, networks, onWelcome } = this.#options;
     if (this.#needWelcome.delete(session)) {
-      onWelcome(session, this.#heartbeatPeriod);
-      session.send(buildWelcomeMessage(session.id, view));
+      const period = session.nodeId === self.nodeId ? computeOwnAgentPeriod(view) : this.#heartbeatPeriod;
+      onWelcome(session, period);
+      session.send(buildWelcomeMessage(session.id, period, view));
     }
     if (this.#needManagerList.delete(session))
       session.send(buildManagerListMessage(session.nodeId, this.#managerAddrs, view));
@@ -232,10 +240,10 @@ function changesLogRules(event: StoreEvent): boolean {
  * Builds the first message of a session. `connect_patience`: how long the agent waits for a connection to one manager.
  * `return_within`: the time over which the agents of a lost manager spread their reconnects.
  */
-const buildWelcomeMessage = (sessionId: string, view: StoreView): ManagerMessageInput => ({
+const buildWelcomeMessage = (sessionId: string, period: Millis, view: StoreView): ManagerMessageInput => ({
   welcome: {
     session_id: sessionId,
-    heartbeat_period: millisToNanos(computeHeartbeatPeriod(view)),
+    heartbeat_period: millisToNanos(period),
     connect_patience: computeConnectTimeout(view),
     return_within: computeReconnectWindow(view),
     ...CAPABILITIES,

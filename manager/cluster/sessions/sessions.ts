@@ -50,6 +50,8 @@ const ON_TIME_HEARTBEAT = managerMessageCodec.encode({ heartbeat: {} });
 const PERIOD_RETENTION: Millis = 120_000;
 
 export interface SessionServerOptions {
+  /** This manager's node. */
+  self: { nodeId: string };
   store: Pick<Store, 'view' | 'watch'>;
   clock: Clock;
   random: Random;

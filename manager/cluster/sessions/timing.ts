@@ -23,6 +23,11 @@ const STEPS_PER_DOUBLING = 4;
  */
 const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
+ * A manager and its own agent hang or die together, which the leader notices by the manager's heartbeats. So those of
+ * the agent only have to reveal a stuck connection within the host.
+ */
+const OWN_AGENT_PERIOD_MIN: Millis = 10_000;
+/**
  * A node that is silent for this many periods (its grace period) gets no new tasks, or is marked down if its host does
  * not answer. Agents send two heartbeats per period, so five are missing by then.
  */
@@ -58,6 +63,10 @@ export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size)
   const minPeriod = computeMinPeriod(view, nodes);
   return minPeriod > PERIOD_DEFAULT ? Math.max(configuredPeriod, minPeriod) : configuredPeriod;
 }
+
+/** Returns the heartbeat period of the agent that runs in the same process as its manager. */
+export const computeOwnAgentPeriod = (view: StoreView): Millis =>
+  Math.max(OWN_AGENT_PERIOD_MIN, computeHeartbeatPeriod(view));
 
 /** Returns the period that the size of the cluster demands. */
 export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
