@@ -10,6 +10,7 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../../lib/assert.js';
 import { SECOND, SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
+import { FREEZE_SIGNALS } from '../../model/volume/calls/freeze.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { ReadyCheck } from '../../proto/types.js';
 import type { NodeCallContext } from '../server/calls.js';
@@ -68,6 +69,18 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
       await once(child.stdout, 'data');
     },
     refresh: (maxFreeze = 60_000) => service.calls['freeze-refresh']({ volume, maxFreeze }, context),
+    /** Changes the volume after its files are copied, and before the thaw. */
+    freezeWithChange: () => {
+      function* receiveSignals(): Generator<string> {
+        yield FREEZE_SIGNALS.freeze;
+        writeFileSync(join(data, 'new'), '');
+        yield FREEZE_SIGNALS.thaw;
+      }
+      const signals = receiveSignals();
+      const upload = { iterator: () => ({ next: () => Promise.resolve(signals.next()) }) };
+      const barrier = { ...context, upload, download: () => Promise.resolve() } as unknown as NodeCallContext;
+      return service.calls['freeze-copy']({ volumes: [volume], maxFreeze: 60_000, coordinated: true }, barrier);
+    },
     /** Returns the content of the frozen copy. */
     freeze: async (): Promise<string> => {
       const request = { volumes: [volume], maxFreeze: 60_000, coordinated: false };
@@ -105,5 +118,17 @@ test(
     const { refresh } = setUp(t, makeReadyCheck({ command: ['true'], timeout: 500e6, retries: 2 }));
     await assert.rejects(refresh(3_000), /the container db: a freeze of 3s could take it out of service/);
     await refresh(2_999);
+  },
+);
+
+test(
+  'freeze: a change during the freeze is blamed on a container that has just started, if any',
+  { skip },
+  async (t) => {
+    const { data, writer, freezeWithChange } = setUp(t);
+    await assert.rejects(freezeWithChange(), /a process that was not frozen has changed/);
+    rmSync(join(data, 'new'));
+    writer.missedListings = 1;
+    await assert.rejects(freezeWithChange(), /db has started during the freeze/);
   },
 );

@@ -74,7 +74,12 @@ export function freezeCopies(
     for (const updater of round.updaters) if (updater.copy.record.size === 0) await runLivePasses(round, updater);
     await barrier.awaitAllReady();
     const ids = round.writers.map(({ id }) => id);
-    const { result, pause } = await deps.containerMutex.run(ids, () => runFrozenPasses(round, barrier));
+    const freezing = deps.containerMutex.run(ids, () => runFrozenPasses(round, barrier));
+    const { result, pause } = await freezing.catch(async (error: unknown) => {
+      // A new container explains a changed file, and the user need not look for another writer.
+      if (hasCode(error, 'FREEZE_DISTURBED')) await checkSameWriters(round);
+      throw error;
+    });
     await checkSameWriters(round);
     for (const { updater, pass } of result) {
       await updater.checkCopy(pass, { isLive: true, signal });
