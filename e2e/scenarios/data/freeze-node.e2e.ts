@@ -138,6 +138,17 @@ test('the method freeze on a node', async (t) => {
     await assertCopyEquals('shared');
   });
 
+  await chapter('a task that mounts one file of the volume, as on an engine without subpaths, is frozen', async () => {
+    await runIn('single', 'touch /v/log');
+    const link = `${VOLUMES}/single/link`;
+    await node.shell(`ln ${VOLUMES}/single/_data/log ${link}`);
+    const mounts = ['--name', 'single', '--volume', 'single:/v:ro', '--volume', `${link}:/log`];
+    await node.runTask(...mounts, TOOLS_IMAGE, 'sh', '-c', 'while :; do echo >>/log; usleep 1000; done');
+    await refresh('single');
+    assert.ok((await freeze('single')).pause > 0);
+    await node.docker('rm', '--force', 'single');
+  });
+
   await chapter('a folder that keeps turning into a link leads nowhere', async () => {
     const outside = '/var/lib/outside';
     await node.shell(`mkdir ${outside}; for n in $(seq 200); do echo outside >${outside}/$n; done`);
