@@ -1,13 +1,13 @@
 import type { Clock } from '../../lib/clock.js';
 import type { KeyedMutex } from '../../lib/keyed-mutex.js';
 import type { Random } from '../../lib/random.js';
-import type { TaskRuntime } from '../backups/deps.js';
+import type { ReadyCheck } from '../../proto/types.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
 import type { PrivateCopy } from './private-copy.js';
 
 export interface FreezeServiceOptions {
   volumeGuard: VolumeGuard;
-  findReadyCheck: TaskRuntime['findReadyCheck'];
+  findReadyCheck: (containerId: string) => ReadyCheck | undefined;
   clock: Clock;
   random: Random;
 }
