@@ -34,15 +34,15 @@ export class JobRunTracker {
   }
 
   /** Derives the runs from the stored tasks. Called at the start, and after a raft snapshot has replaced the store. */
-  rebuild(viewAndTime: StoreMoment): void {
-    const { view } = viewAndTime;
+  rebuild(moment: StoreMoment): void {
+    const { view } = moment;
     for (const id of this.#jobs.keys()) if (!view.services.get(id)) this.#jobs.delete(id);
     for (const job of [...view.services.values()].filter(isJobService)) {
       const runs = groupBy([...view.tasks.byService(job.id)], (task) => task.job_iteration?.index ?? 0);
       for (const [iteration, tasks] of [...runs].sort(([a], [b]) => a - b)) {
         const run =
           iteration === getCurrentIteration(job)
-            ? findFinishedCurrentRun(viewAndTime, job)
+            ? findFinishedCurrentRun(moment, job)
             : findSuccessfulRun(view, job, tasks);
         if (run) this.#record(job, run);
       }
@@ -50,7 +50,7 @@ export class JobRunTracker {
   }
 
   /** Returns an outcome, for the metrics to count, for each job run that has ended with this commit to the store. */
-  handleCommit({ events }: Commit, viewAndTime: StoreMoment): CountedOutcome[] {
+  handleCommit({ events }: Commit, moment: StoreMoment): CountedOutcome[] {
     const changedJobIds = new Set<string>();
     for (const { kind, action, object } of events) {
       if (kind === 'service' && action === 'remove') this.#jobs.delete(object.id);
@@ -63,8 +63,8 @@ export class JobRunTracker {
         changedJobIds.add(object.service_id);
     }
     return [...changedJobIds].flatMap((jobId): CountedOutcome[] => {
-      const job = viewAndTime.view.services.get(jobId);
-      const run = job && findFinishedCurrentRun(viewAndTime, job);
+      const job = moment.view.services.get(jobId);
+      const run = job && findFinishedCurrentRun(moment, job);
       if (!run || !this.#record(job, run)) return [];
       return [{ topic: 'run', subject: jobId, outcome: run.outcome, took: run.endedAt - run.startedAt }];
     });

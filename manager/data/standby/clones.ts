@@ -68,11 +68,11 @@ export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now 
  * volume is interrupted (preempted), and `generation`, which counts the replacements of the data, rises. The clones are
  * kept as diverged ("split") copies, since they may have the only copy of confirmed commits.
  */
-export const withDivergence = (volume: Volume, viewAndTime: StoreMoment): Volume =>
+export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
   withNextGeneration(
-    withPreemption(viewAndTime, volume, 'replacement of the data'),
+    withPreemption(moment, volume, 'replacement of the data'),
     markSplit('lost'),
-    formatRfc3339(viewAndTime.now),
+    formatRfc3339(moment.now),
   );
 
 /** Returns a former standby whose volume can be deleted now. */

@@ -47,8 +47,8 @@ export async function moveVolume(
     result = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(result, nodeId)) return force ? listOperationVolumes(view, result).map(buildForcedMove) : [];
-    const viewAndTime = { view, now: clock.now() };
-    const decision = decideRequestedMove(viewAndTime, result, nodeId);
+    const moment = { view, now: clock.now() };
+    const decision = decideRequestedMove(moment, result, nodeId);
     if (decision.kind === 'switchover') {
       const input = {
         id: generateId(random),
@@ -56,7 +56,7 @@ export async function moveVolume(
         promotion: 'switchover',
         node_id: decision.nodeId,
       } as const;
-      result = withOperation(viewAndTime, result, 'move', input);
+      result = withOperation(moment, result, 'move', input);
       return [buildVolumeUpdate(result)];
     }
     const { volumes, nodeId: node_id } = decision;
@@ -68,7 +68,7 @@ export async function moveVolume(
       ...(force && { ignores_quorum: true }),
       volumes: volumes.map(({ id }) => id),
     };
-    const volumesWithMove = volumes.map((volume) => withOperation(viewAndTime, volume, 'move', input));
+    const volumesWithMove = volumes.map((volume) => withOperation(moment, volume, 'move', input));
     result = volumesWithMove[0] ?? result;
     return volumesWithMove.map(buildVolumeUpdate);
   });
@@ -79,14 +79,14 @@ export async function moveVolume(
  * Returns what `moveVolume` would move, to where, and what would stay behind. In the result, `obstacle` is why the move
  * would wait until a user acts, or "".
  */
-export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
-  const { view } = viewAndTime;
+export function previewMove(moment: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
+  const { view } = moment;
   const volume = resolveVolume(view, ref);
   const requestedNodeId = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, requestedNodeId);
   const decision = isUnderWay
     ? describeRunningMove(view, volume, requestedNodeId)
-    : decideRequestedMove(viewAndTime, volume, requestedNodeId);
+    : decideRequestedMove(moment, volume, requestedNodeId);
   if (decision.kind === 'switchover')
     return {
       to_node: formatNodeName(view, decision.nodeId),
@@ -110,7 +110,7 @@ export function previewMove(viewAndTime: StoreMoment, { ref, node, force }: Move
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => formatTaskName(task)),
     warnings: from ? listMoveWarnings({ ...move, from }) : [],
     downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, { isForced: force }),
-    obstacle: findMoveObstacle(viewAndTime, volumes) ?? '',
+    obstacle: findMoveObstacle(moment, volumes) ?? '',
   };
 }
 

@@ -36,6 +36,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
+import type { StoreMoment } from '../tasks/plan.js';
 import { findConvertedOriginals } from './conversions.js';
 import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
 import {
@@ -45,11 +46,6 @@ import {
   listOwnWrites,
   listWritesOfUsers,
 } from './node-writes.js';
-
-export interface ViewAtTime {
-  view: StoreView;
-  now: Millis;
-}
 
 /** One service of a change. */
 export interface ServiceChange {
@@ -211,7 +207,7 @@ export function resolveChanges(
 
 /** Says which of the specifications need a user's consent, and why. Returns "" if none does. */
 export function explainRefusals(
-  { view: before, now }: ViewAtTime,
+  { view: before, now }: StoreMoment,
   proposed: ProposedServices,
   actor: SwitchActor,
 ): string {
@@ -240,23 +236,23 @@ export interface SwitchOrigin {
 
 /** Returns `next` with a new data epoch and switch, if its directories change or it gets consent. Throws OLDER_DATA. */
 export function withDataSwitch(
-  viewAtTime: ViewAtTime,
+  moment: StoreMoment,
   stored: Service | undefined,
   next: Service,
   origin: SwitchOrigin,
 ): Service {
   const { acceptsOlderData = false, isAutomatic = false, former } = origin;
   // A deploy may create a service before it has removed the former one.
-  const view = withoutServices(viewAtTime.view, former ? [former.name] : []);
+  const view = withoutServices(moment.view, former ? [former.name] : []);
   const change = { stored, spec: next.spec, former };
   if (!acceptsOlderData)
-    checkNoRefusals(formatRefusals(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), viewAtTime.now));
+    checkNoRefusals(formatRefusals(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), moment.now));
   const isChanged = stored
     ? !hasSameDirectories(stored.spec, next.spec) || resumesSwitch(view, stored, next.spec)
     : listSpecMounts(next.spec).length > 0;
   if (!isChanged && !(acceptsOlderData && hasDataToAccept(view, next))) return next;
 
-  const data_epoch = computeNextEpoch(viewAtTime, stored, acceptsOlderData);
+  const data_epoch = computeNextEpoch(moment, stored, acceptsOlderData);
   if (getClusterLevel(view) < WRITE_EVIDENCE_LEVEL) return { ...next, data_epoch };
   const data_switch = { former_name: getFormerName(change), given_up: listGivenUp(view, change, origin) };
   return { ...next, data_epoch, data_switch };
@@ -323,7 +319,7 @@ const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>
  * managers, nodes that have not been asked yet may still report later records. A jump to the current time would
  * override those, so it then needs consent.
  */
-function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
+function computeNextEpoch({ view, now }: StoreMoment, stored: Service | undefined, hasConsent: boolean): number {
   if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
   const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
   const next = Math.max(

@@ -35,8 +35,8 @@ import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Cluster, Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import type { StoreMoment } from '../tasks/plan.js';
 import type { ProposedServices } from './former-name.js';
-import type { ViewAtTime } from './older-data.js';
 import { findSwitchProblems } from './switch-problems.js';
 
 /** A service as it would be after the change. */
@@ -63,9 +63,9 @@ interface OverlapFinding {
  * Returns all problems of the change. It is a generator so that the caller can pause the long computation between
  * steps.
  */
-export function* findDataProblems(viewAndTime: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
-  const sharingProblems = yield* findSharingProblems(viewAndTime.view, change);
-  return [...sharingProblems, ...(yield* findSwitchProblems(viewAndTime, change))];
+export function* findDataProblems(moment: StoreMoment, change: ProposedServices): PausableWork<DataProblem[]> {
+  const sharingProblems = yield* findSharingProblems(moment.view, change);
+  return [...sharingProblems, ...(yield* findSwitchProblems(moment, change))];
 }
 
 /**

@@ -25,6 +25,7 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import type { StoreMoment } from '../tasks/plan.js';
 import type { ProposedServices } from './former-name.js';
 import {
   describeUnacceptedData,
@@ -36,11 +37,10 @@ import {
   needsConsent,
   resolveChanges,
   type ServiceChange,
-  type ViewAtTime,
 } from './older-data.js';
 
 export function* findSwitchProblems(
-  { view: before, now }: ViewAtTime,
+  { view: before, now }: StoreMoment,
   proposed: ProposedServices,
 ): PausableWork<DataProblem[]> {
   const { view, changes } = resolveChanges(before, proposed);
@@ -49,7 +49,7 @@ export function* findSwitchProblems(
 
 const toWarning = (text: string): DataProblem => ({ kind: 'warning', text });
 
-function findServiceProblems({ view, now }: ViewAtTime, change: ServiceChange): DataProblem[] {
+function findServiceProblems({ view, now }: StoreMoment, change: ServiceChange): DataProblem[] {
   const { stored, spec } = change;
   if (stored && !isSwitch(change))
     return findUnacceptedData(view, stored).map((olderData) => toWarning(describeUnacceptedData(olderData, spec)));

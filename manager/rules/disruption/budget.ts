@@ -27,23 +27,17 @@ export interface StopDecision {
 }
 
 /**
- * Decides whether the tasks may stop together. `clusterState` is a view of the cluster store, with the current time.
+ * Decides whether the tasks may stop together. `moment` is a view of the cluster store, with the current time.
  * `stopping` holds the ids of tasks that the same transaction stops.
  */
-export function decideStop(
-  clusterState: StoreMoment,
-  tasks: readonly Task[],
-  stopping?: ReadonlySet<string>,
-): StopDecision {
-  const { view, now } = clusterState;
+export function decideStop(moment: StoreMoment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
+  const { view, now } = moment;
   /**
    * If a task owns a network namespace (it has no `owner_task`), the tasks that share the namespace, its "pod", stop
    * with it.
    */
   const withPodPeers = (task: Task): Task[] => [task, ...(task.owner_task ? [] : listPodPeerTasks(task, view))];
-  const serving = tasks
-    .flatMap(withPodPeers)
-    .filter((task) => servesAsMember(task, view) && !isForced(clusterState, task));
+  const serving = tasks.flatMap(withPodPeers).filter((task) => servesAsMember(task, view) && !isForced(moment, task));
   const awaited = findUnavailableMember(view, serving, now, stopping);
   if (awaited) return { awaited, locks: [] };
   const services = new Set(serving.flatMap(({ service_id }) => view.services.get(service_id) ?? []));

@@ -13,20 +13,20 @@ import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.
 
 /**
  * Returns a member of the tasks' quorum that is unavailable and will not recover by itself, if stopping the volumes'
- * tasks would have to wait for it (`awaited`). Only tasks on the true copy of a volume count. `clusterState` is the
+ * tasks would have to wait for it (`awaited`). Only tasks on the true copy of a volume count. `moment` is the
  * cluster store's content with the current time.
  */
-function findBrokenPeer(clusterState: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
+function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
-    clusterState,
-    volumes.flatMap((volume) => listTasksOnTrueCopy(clusterState.view, volume)),
+    moment,
+    volumes.flatMap((volume) => listTasksOnTrueCopy(moment.view, volume)),
   );
   return awaited && isMemberBroken(awaited) ? awaited : undefined;
 }
 
 /** Returns why a move of these volumes would wait until a user acts: a peer in their quorum group is broken. */
-export function findMoveObstacle(clusterState: StoreMoment, volumes: readonly Volume[]): string | undefined {
-  const peer = findBrokenPeer(clusterState, volumes);
+export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]): string | undefined {
+  const peer = findBrokenPeer(moment, volumes);
   return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;
 }
 
@@ -35,11 +35,11 @@ export function findMoveObstacle(clusterState: StoreMoment, volumes: readonly Vo
  * the move is refused while a quorum member is broken, a warning is added to the error. A drain shows this error and
  * then suggests setting a deadline, but a deadline would stop the task without waiting, and risk the quorum.
  */
-export function decideRequestedMove(clusterState: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
+export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {
-    return decideMove(clusterState.view, volume, nodeId);
+    return decideMove(moment.view, volume, nodeId);
   } catch (error) {
-    const peer = nodeId === '' ? findBrokenPeer(clusterState, [volume]) : undefined;
+    const peer = nodeId === '' ? findBrokenPeer(moment, [volume]) : undefined;
     if (!peer || !(error instanceof SwarmError)) throw error;
     const caution = `Stopping its task with a drain deadline risks the quorum: a deadline does not wait for ${describeMemberWait(peer)}`;
     throw new SwarmError(error.code, `${error.message}. ${caution}`, { cause: error });
@@ -47,5 +47,5 @@ export function decideRequestedMove(clusterState: StoreMoment, volume: Volume, n
 }
 
 /** Returns why `swarm volume move` cannot succeed now. */
-export const explainUnmovable = (clusterState: StoreMoment, volume: Volume): string | undefined =>
-  findMoveRefusal(clusterState.view, volume) ?? findMoveObstacle(clusterState, [volume]);
+export const explainUnmovable = (moment: StoreMoment, volume: Volume): string | undefined =>
+  findMoveRefusal(moment.view, volume) ?? findMoveObstacle(moment, [volume]);

@@ -63,11 +63,11 @@ export function explainTakeoverObstacle(view: StoreView, volume: Volume, nodeId:
  * `survey`). Throws STANDBY_FAILED, and the errors of `ensureVolumeAllows`.
  */
 export function withForcedFailover(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   volume: Volume,
   input: { id: string; automatic: boolean },
 ): Volume {
-  const { view } = viewAndTime;
+  const { view } = moment;
   const createError = (why: string): Error =>
     swarmError('STANDBY_FAILED', { why: `cannot promote the standby of ${volume.name}: ${why}` });
   ensureVolumeAllows(view, volume, 'forced failover');
@@ -86,7 +86,7 @@ export function withForcedFailover(
   const why = explainTakeoverObstacle(view, volume, node.id);
   if (why !== undefined) throw createError(why);
   if (standby.asOf === Infinity) throw createError('it is in sync, so the managers promote it as soon as it runs');
-  return withOperation(viewAndTime, volume, 'forced failover', {
+  return withOperation(moment, volume, 'forced failover', {
     ...input,
     kind: 'move',
     promotion: 'failover',

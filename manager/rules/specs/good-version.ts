@@ -21,39 +21,36 @@ import { checkAgainstStored } from '../validate/against-stored.js';
 import { computeFinalOutcome } from './outcome.js';
 
 /** Returns the outcome of the current version so far. */
-export function getVersionOutcome(viewAndTime: StoreMoment, service: Service): TrackRecord {
-  const history = viewAndTime.view.serviceRevisions.byService(service.id);
+export function getVersionOutcome(moment: StoreMoment, service: Service): TrackRecord {
+  const history = moment.view.serviceRevisions.byService(service.id);
   if (history.at(-1)?.outcome === 'well' && !isUpdatePaused(service)) return 'well';
-  const outcome = computeFinalOutcome(viewAndTime, service);
+  const outcome = computeFinalOutcome(moment, service);
   return outcome === 'untried' ? getTaskSpecOutcome(history, service.spec.task_template) : outcome;
 }
 
 /** Returns the outcome of the version in `previous_spec`. */
-export function getPreviousVersionOutcome(viewAndTime: StoreMoment, service: Service): TrackRecord {
+export function getPreviousVersionOutcome(moment: StoreMoment, service: Service): TrackRecord {
   const { id, previous_spec: previous } = service;
   if (!previous) return 'untried';
-  const outcome = getTaskSpecOutcome(
-    viewAndTime.view.serviceRevisions.byService(id).slice(0, -1),
-    previous.task_template,
-  );
-  return outcome === 'untried' ? judgePreviousVersion(viewAndTime, service) : outcome;
+  const outcome = getTaskSpecOutcome(moment.view.serviceRevisions.byService(id).slice(0, -1), previous.task_template);
+  return outcome === 'untried' ? judgePreviousVersion(moment, service) : outcome;
 }
 
 /**
  * For an update to the specification `next`, returns the specification that a rollback would restore. This is the
  * current one, unless it has not run stably and an earlier one has.
  */
-export function chooseRollbackTarget(viewAndTime: StoreMoment, stored: Service, next: ServiceSpec): ServiceSpec {
+export function chooseRollbackTarget(moment: StoreMoment, stored: Service, next: ServiceSpec): ServiceSpec {
   const { id, spec, update_status: status } = stored;
   if (status?.state === 'rollback_started') return spec;
-  const outcome = getVersionOutcome(viewAndTime, stored);
+  const outcome = getVersionOutcome(moment, stored);
   if (outcome === 'well') return spec;
-  const earlier = findGoodSpecInHistory(viewAndTime, stored) ?? findGoodSpecByTasks(viewAndTime, stored, outcome);
+  const earlier = findGoodSpecInHistory(moment, stored) ?? findGoodSpecByTasks(moment, stored, outcome);
   if (!earlier) return spec;
   // Keeps the current number of replicas, since the earlier version may have been scaled to 0.
   const target = spec.mode.replicated ? { ...earlier, mode: spec.mode } : earlier;
   const rollsBackAutomatically = next.update_config?.failure_action === 'rollback';
-  return rollsBackAutomatically && !canRollBackTo(viewAndTime, { id, spec: target }) ? spec : target;
+  return rollsBackAutomatically && !canRollBackTo(moment, { id, spec: target }) ? spec : target;
 }
 
 function findGoodSpecInHistory(
@@ -69,14 +66,14 @@ function findGoodSpecInHistory(
     : buildRollbackSpec(good, spec);
 }
 
-function findGoodSpecByTasks(viewAndTime: StoreMoment, stored: Service, outcome: TrackRecord): ServiceSpec | undefined {
+function findGoodSpecByTasks(moment: StoreMoment, stored: Service, outcome: TrackRecord): ServiceSpec | undefined {
   const { spec, previous_spec: previous } = stored;
   if (!previous) return undefined;
   if (outcome === 'failed') return previous;
   if (isSameMessage(spec.task_template, previous.task_template)) return undefined;
   // After a service was scaled to 0, neither version may have any tasks left.
   const isIdle = spec.mode.replicated?.replicas === 0;
-  return isIdle || getPreviousVersionOutcome(viewAndTime, stored) === 'well' ? previous : undefined;
+  return isIdle || getPreviousVersionOutcome(moment, stored) === 'well' ? previous : undefined;
 }
 
 /**
@@ -84,16 +81,16 @@ function findGoodSpecByTasks(viewAndTime: StoreMoment, stored: Service, outcome:
  * brings back an earlier version, which may not understand newer data. So the tasks are monitored only if a user has
  * configured rollbacks, or an automatic update introduced the version.
  */
-export function needsFirstRunMonitoring(viewAndTime: StoreMoment, service: Service): boolean {
+export function needsFirstRunMonitoring(moment: StoreMoment, service: Service): boolean {
   const { id, spec, previous_spec: previous, update_status: status } = service;
-  const history = viewAndTime.view.serviceRevisions.byService(id);
+  const history = moment.view.serviceRevisions.byService(id);
   // After an update, only the history can tell a version that never ran from one whose tasks were deleted.
   const mayBeUntried = status ? status.state === 'completed' && history.length > 0 : true;
   if (!previous || !mayBeUntried || history.at(-1)?.outcome === 'well') return false;
   const isRollbackAllowed =
     spec.update_config?.failure_action === 'rollback' || findLastTaskChange(history)?.cause === 'auto_updated';
   if (!isRollbackAllowed || isSameTaskTemplate(previous.task_template, spec.task_template)) return false;
-  return getVersionOutcome(viewAndTime, service) === 'untried' && canRollBackTo(viewAndTime, { id, spec: previous });
+  return getVersionOutcome(moment, service) === 'untried' && canRollBackTo(moment, { id, spec: previous });
 }
 
 /**

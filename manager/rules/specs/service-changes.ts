@@ -1,6 +1,6 @@
 /**
  * Pure functions that compute how an update or a rollback changes a service: its specification, its rollback target
- * (`previous_spec`) and its update status. `viewAndTime` is the cluster store's state together with the current time.
+ * (`previous_spec`) and its update status. `moment` is the cluster store's state together with the current time.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -28,14 +28,14 @@ type SpecChange = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
  * `force_update`, since that field counts the job's runs.
  */
 export function computeRollback(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
 ): SpecChange & Pick<Service, 'auto_update_status'> {
   const { previous_spec: previous } = stored;
   if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
   const spec =
     previous.schedule === '' ? previous : { ...previous, task_template: withCurrentForceUpdate(previous, stored.spec) };
-  return computeRollbackTo(viewAndTime, stored, spec);
+  return computeRollbackTo(moment, stored, spec);
 }
 
 /**
@@ -43,19 +43,19 @@ export function computeRollback(
  * user requested the rollback.
  */
 export function computeRollbackTo(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
   earlier: ServiceSpec,
   isAutomatic = false,
 ): SpecChange & Pick<Service, 'auto_update_status'> {
-  const spec = withLatestCredentials(viewAndTime.view, stored, earlier);
+  const spec = withLatestCredentials(moment.view, stored, earlier);
   // The current specification is dropped if it has failed, or if only its canaries have run it. Otherwise a second
   // rollback would put that version into all slots.
   const previous_spec =
-    getVersionOutcome(viewAndTime, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
+    getVersionOutcome(moment, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
   const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
-  const update_status = isJob(spec) ? null : createUpdateStatus(viewAndTime, 'rollback_started', message);
+  const update_status = isJob(spec) ? null : createUpdateStatus(moment, 'rollback_started', message);
   return { spec, previous_spec, update_status, auto_update_status: buildStatusAfterRollback(stored, spec) };
 }
 
@@ -73,11 +73,7 @@ const withCurrentForceUpdate = (
  * service"). A paused update is always resumed, so that its result is evaluated again and not lost. In the other cases,
  * clearing the status makes the orchestrator begin a new update.
  */
-export function computeUpdate(
-  viewAndTime: StoreMoment,
-  stored: Service,
-  requested: ServiceSpec,
-): SpecChange | undefined {
+export function computeUpdate(moment: StoreMoment, stored: Service, requested: ServiceSpec): SpecChange | undefined {
   if (requested.name !== stored.spec.name) {
     const expected = `"${stored.spec.name}": renaming services is not supported`;
     throw swarmError('INVALID_FIELD', { field: 'name', value: requested.name, expected });
@@ -87,7 +83,7 @@ export function computeUpdate(
     throw swarmError('MODE_CHANGE', { name: requested.name, mode: mode.replace('_', '-') });
   const spec = clampReplicas(stored.spec, requested);
   const isPaused = isUpdatePaused(stored);
-  const update_status = isPaused ? createUpdateStatus(viewAndTime, 'updating', 'update in progress') : null;
+  const update_status = isPaused ? createUpdateStatus(moment, 'updating', 'update in progress') : null;
   if (differsOnlyInPolicies(stored.spec, spec)) {
     // A change of volume policies (such as backup settings) is not a new version: a rollback keeps its target, and does
     // not turn off the backups.
@@ -117,7 +113,7 @@ export function computeUpdate(
     return { spec, previous_spec, update_status: stored.update_status };
   }
   if (!isSameMessage(spec, stored.spec))
-    return { spec, previous_spec: chooseRollbackTarget(viewAndTime, stored, spec), update_status };
+    return { spec, previous_spec: chooseRollbackTarget(moment, stored, spec), update_status };
   if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
 }

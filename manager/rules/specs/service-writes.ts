@@ -51,13 +51,13 @@ export function toValidatedSpec(input: ServiceSpecInput | null | undefined): Ser
 }
 
 export function buildServiceCreation(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   id: string,
   spec: ServiceSpec,
   options: RestoreOptions &
     Pick<ChangeOrigin, 'former'> & { isStopped?: boolean; restoredHostnames?: Service['restored_hostnames'] },
 ): StoreChange[] {
-  const { view } = storeAtTime;
+  const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
   const stopped =
     options.isStopped === true || joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
@@ -73,7 +73,7 @@ export function buildServiceCreation(
   // show the reason of this second error.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
   checkNameFree('service', view.services.byCaselessName(spec.name), spec.name);
-  return buildRevisionedWrites(storeAtTime, undefined, service, { ...options, cause: 'created' });
+  return buildRevisionedWrites(moment, undefined, service, { ...options, cause: 'created' });
 }
 
 /**
@@ -81,22 +81,22 @@ export function buildServiceCreation(
  * accept.
  */
 export function buildServiceUpdate(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
   spec: ServiceSpec,
   options: WriteOptions & Pick<RestoreOptions, 'skipsRun'>,
 ): StoreChange[] {
   checkCapabilityNames(spec.task_template.container_spec, stored.spec.task_template.container_spec);
-  const change = computeUpdate(storeAtTime, stored, withStoredIds(storeAtTime.view, spec));
+  const change = computeUpdate(moment, stored, withStoredIds(moment.view, spec));
   const origin = { ...options, cause: 'updated' } as const;
-  if (change) return buildWrites(storeAtTime, stored, { ...change, ...(options.skipsRun && SKIPPED_RUN) }, origin);
-  const acceptsPendingData = options.acceptsOlderData && hasDataToAccept(storeAtTime.view, stored);
-  return acceptsPendingData ? buildRevisionedWrites(storeAtTime, stored, stored, origin) : [];
+  if (change) return buildWrites(moment, stored, { ...change, ...(options.skipsRun && SKIPPED_RUN) }, origin);
+  const acceptsPendingData = options.acceptsOlderData && hasDataToAccept(moment.view, stored);
+  return acceptsPendingData ? buildRevisionedWrites(moment, stored, stored, origin) : [];
 }
 
 /** Undoes the last change, as `docker service rollback` does. */
-export function buildServiceRollback(storeAtTime: StoreMoment, stored: Service, options: WriteOptions): StoreChange[] {
-  return buildWrites(storeAtTime, stored, computeRollback(storeAtTime, stored), { ...options, cause: 'rolled_back' });
+export function buildServiceRollback(moment: StoreMoment, stored: Service, options: WriteOptions): StoreChange[] {
+  return buildWrites(moment, stored, computeRollback(moment, stored), { ...options, cause: 'rolled_back' });
 }
 
 /**
@@ -104,7 +104,7 @@ export function buildServiceRollback(storeAtTime: StoreMoment, stored: Service, 
  * version.
  */
 export function buildServiceRestoration(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
   earlier: ServiceSpec,
   options: RestoreOptions,
@@ -112,26 +112,26 @@ export function buildServiceRestoration(
   const spec = buildRollbackSpec(earlier, stored.spec);
   if (isSameVersion(spec, stored.spec)) return [];
   const change = {
-    ...computeRollbackTo(storeAtTime, stored, spec, options.isAutomatic),
+    ...computeRollbackTo(moment, stored, spec, options.isAutomatic),
     run_skipped: false,
     ...(options.skipsRun && SKIPPED_RUN),
   };
-  return buildWrites(storeAtTime, stored, change, { ...options, cause: 'rolled_back' });
+  return buildWrites(moment, stored, change, { ...options, cause: 'rolled_back' });
 }
 
 /** Returns the service to a stored revision. A job without a schedule runs again, as after any other change. */
 export function buildRevisionRollback(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
   number: number,
   options: WriteOptions,
 ): StoreChange[] {
-  const history = storeAtTime.view.serviceRevisions.byService(stored.id);
+  const history = moment.view.serviceRevisions.byService(stored.id);
   const { name } = stored.spec;
   const revision = history.find((each) => each.number === number);
   if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name, number });
   try {
-    return buildServiceRestoration(storeAtTime, stored, revision.spec, { ...options, restores: number });
+    return buildServiceRestoration(moment, stored, revision.spec, { ...options, restores: number });
   } catch (error) {
     if (!(error instanceof SwarmError) || error.code === 'OLDER_DATA') throw error;
     throw swarmError('SERVICE_REVISION_UNUSABLE', { name, number, why: error.message }, { cause: error });
@@ -157,7 +157,7 @@ function withForcedRerun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
 }
 
 function buildWrites(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   stored: Service,
   change: Pick<Service, 'spec'> & Partial<Service>,
   origin: ChangeOrigin,
@@ -179,6 +179,6 @@ function buildWrites(
     ...CLEARED_VERSION_HISTORY,
     reapplied: false, // only an update that changes nothing sets it
   });
-  checkAgainstStored(storeAtTime.view, next);
-  return buildRevisionedWrites(storeAtTime, stored, next, origin);
+  checkAgainstStored(moment.view, next);
+  return buildRevisionedWrites(moment, stored, next, origin);
 }

@@ -89,12 +89,12 @@ function isRunComplete(job: Service, run: readonly Task[]): boolean {
 const hasFailed = (task: Task): boolean => (exitedOnItsOwn(task) && !isFinished(task)) || task.crashes > 0;
 
 /** Returns the track record of the service's previous version. */
-export function judgePreviousVersion(clusterState: StoreMoment, service: Service): TrackRecord {
+export function judgePreviousVersion(moment: StoreMoment, service: Service): TrackRecord {
   const previous = toPreviousVersion(service);
   if (!previous) return 'untried';
   return isJobService(previous)
-    ? judgeJobRuns(previous, [...clusterState.view.tasks.byService(service.id)])
-    : judgeCurrentVersion(clusterState, previous);
+    ? judgeJobRuns(previous, [...moment.view.tasks.byService(service.id)])
+    : judgeCurrentVersion(moment, previous);
 }
 
 /** Returns the service with its previous specification in place of the current one. */

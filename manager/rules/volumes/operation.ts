@@ -51,19 +51,19 @@ export function withPreemption({ view, now }: StoreMoment, volume: Volume, reque
  * `checkLoneRestore`.
  */
 export function withOperation(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   volume: Volume,
   request: DataRequest,
   { alone = false, ...input }: VolumeOperationInput & { id: string; alone?: boolean },
 ): Volume {
   if (input.kind === 'restore' && !input.stack && !alone)
-    checkLoneRestore(viewAndTime.view, volume, { isAutomatic: input.automatic ?? false });
-  const idleVolume = withPreemption(viewAndTime, volume, request);
+    checkLoneRestore(moment.view, volume, { isAutomatic: input.automatic ?? false });
+  const idleVolume = withPreemption(moment, volume, request);
   assert(!idleVolume.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
   return {
     ...idleVolume,
-    operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(viewAndTime.now), progress }),
+    operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(moment.now), progress }),
   };
 }
 

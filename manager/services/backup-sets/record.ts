@@ -47,16 +47,16 @@ export const withBackupStatus = (record: StackBackup, status: Partial<BackupStat
  * may not preempt the running operation.
  */
 export function beginStackOperation(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   record: StackBackup,
   request: DataRequest,
   input: StackOperationInput,
 ): StoreChange[] {
   ensureStackAllows(record, request);
-  const operation = makeStackOperation({ ...input, requested_at: formatRfc3339(viewAndTime.now) });
+  const operation = makeStackOperation({ ...input, requested_at: formatRfc3339(moment.now) });
   return record.operation
-    ? endStackOperation(viewAndTime, record, buildPreemptedResult(request), operation)
-    : [writeStackRecord(viewAndTime.view, { ...record, operation })];
+    ? endStackOperation(moment, record, buildPreemptedResult(request), operation)
+    : [writeStackRecord(moment.view, { ...record, operation })];
 }
 
 /** Returns the volumes whose part of the stack's operation has not ended yet. */
@@ -84,12 +84,12 @@ export const withoutWorkingData = (operation: StackOperation): StackOperation =>
 
 /** Ends the record's operation, and cancels the operations of its volumes. */
 export function endStackOperation(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   record: StackBackup,
   result: StackOperationResult,
   next: StackOperation | null = null,
 ): StoreChange[] {
-  const { view, now } = viewAndTime;
+  const { view, now } = moment;
   if (!record.operation) return [];
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
   const results = listVolumeBackupResults(view, record.operation);
@@ -109,7 +109,7 @@ export function endStackOperation(
     : record.status;
   return [
     writeStackRecord(view, { ...record, operation: next, history, status }),
-    ...cancelVolumeOperations(viewAndTime, record.operation, message),
+    ...cancelVolumeOperations(moment, record.operation, message),
     ...recordTestResult(view, endedOperation),
   ];
 }

@@ -239,7 +239,7 @@ export async function stopStackServices(run: StackOperationRun): Promise<void> {
  * rollback would run the replaced version on the restored data.
  */
 function createRestoreDeploy(
-  storeAndTime: StoreMoment,
+  moment: StoreMoment,
   stack: string,
   { id, set, services, author }: StackOperation,
 ): StoreChange[] {
@@ -257,10 +257,10 @@ function createRestoreDeploy(
       set_variables: [],
       // Allow data that is older than what the services last used: the user has agreed to that by requesting the
       // restore, and the data is already replaced.
-      accept_older_data: getClusterLevel(storeAndTime.view) >= WRITE_RECORDS_LEVEL,
+      accept_older_data: getClusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },
-    follows: findLastRequestedRevision(storeAndTime.view.stackRevisions.byStack(stack))?.request_id ?? '',
-    remove_services: listStackServices(storeAndTime.view, stack).map(({ spec }) => spec.name),
+    follows: findLastRequestedRevision(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
+    remove_services: listStackServices(moment.view, stack).map(({ spec }) => spec.name),
     services: services.map(({ spec }) => ({
       spec,
       version: 0,
@@ -271,7 +271,7 @@ function createRestoreDeploy(
     timeout: millisToNanos(limits.set_start_ms),
     name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
   };
-  const { changes, requested } = acceptDeploy(storeAndTime, request, { author });
+  const { changes, requested } = acceptDeploy(moment, request, { author });
   const steps = requested.steps.map((step) => {
     const { run_skipped, stopped, restored_hostnames } =
       services.find(({ spec }) => spec.name === step.service) ?? makeService({});
@@ -280,7 +280,7 @@ function createRestoreDeploy(
   // Removals come first and stopped services last, since a new service is created stopped if all other services in its
   // stack are stopped.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
-  const sources = findRestoredSources(storeAndTime.view, stack, set);
+  const sources = findRestoredSources(moment.view, stack, set);
   const revision = { ...requested, steps, sources, confinements: collectConfinements(services) };
   return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));
 }

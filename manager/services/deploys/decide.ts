@@ -154,12 +154,12 @@ function withDeadline({ now }: StoreMoment, revision: StackRevision, awaitsPromo
 }
 
 /** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
-function endDeploy(viewAndTime: StoreMoment, stored: StackRevision, result: DeployEnd): StoreChange[] {
-  const shouldRollBack = result.state === 'failed' && shouldRollBackOnFailure(viewAndTime.view, stored);
+function endDeploy(moment: StoreMoment, stored: StackRevision, result: DeployEnd): StoreChange[] {
+  const shouldRollBack = result.state === 'failed' && shouldRollBackOnFailure(moment.view, stored);
   // The flag tells commands and the history that the next revision is this one's rollback.
   const revision = shouldRollBack ? { ...stored, rollback_on_failure: true } : stored;
   const message = truncateToBytes(result.message, limits.status_text_bytes_max);
-  const endedRevision = endRevision(viewAndTime, revision, { ...result, message });
-  const change = writeRevision('update', withRevertedFolders(viewAndTime, endedRevision) ?? endedRevision);
-  return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(viewAndTime, revision))] : [change];
+  const endedRevision = endRevision(moment, revision, { ...result, message });
+  const change = writeRevision('update', withRevertedFolders(moment, endedRevision) ?? endedRevision);
+  return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(moment, revision))] : [change];
 }

@@ -124,14 +124,14 @@ export function judgeFirstResponses(evidence: ReleaseEvidence, revision: StackRe
  * Returns the ids of the services with routes, or undefined if a task has not run for long enough to show in the
  * counts.
  */
-export function listServicesToQuery(storeAndTime: StoreMoment, revision: StackRevision): string[] | undefined {
-  const { view, now } = storeAndTime;
+export function listServicesToQuery(moment: StoreMoment, revision: StackRevision): string[] | undefined {
+  const { view, now } = moment;
   const isYoung = ({ status, running_since: since }: Task): boolean =>
     status.state === 'running' && since !== '' && now < parseTime(since) + TRIAL_PERIOD_MS;
   const tasks = listStackServices(view, revision.stack).flatMap((service) =>
     isJob(service.spec) ? [] : [...view.tasks.byService(service.id)],
   );
-  return tasks.some(isYoung) ? undefined : listRoutedServices(storeAndTime, revision).map(({ id }) => id);
+  return tasks.some(isYoung) ? undefined : listRoutedServices(moment, revision).map(({ id }) => id);
 }
 
 /**

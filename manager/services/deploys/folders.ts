@@ -102,10 +102,10 @@ function withForcedRestarts(view: StoreView, revision: StackRevision): StackRevi
  * of other services keep the new files, since their migrations have run. A reverted folder gets the new files again if
  * a retry of its migration succeeds. Returns undefined if no folder changes.
  */
-export function withRevertedFolders(viewAtTime: StoreMoment, revision: StackRevision): StackRevision | undefined {
+export function withRevertedFolders(moment: StoreMoment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
   const foldersToResume = revision.folders.filter(
-    (folder) => folder.is_reverted && hasResumed(viewAtTime.view, revision, folder),
+    (folder) => folder.is_reverted && hasResumed(moment.view, revision, folder),
   );
   if (foldersToResume.length > 0)
     return {
@@ -115,8 +115,7 @@ export function withRevertedFolders(viewAtTime: StoreMoment, revision: StackRevi
       ),
     };
   const failed = revision.folders.filter(
-    (folder) =>
-      folder.former_digest !== '' && !folder.is_reverted && hasFolderDeployFailed(viewAtTime, revision, folder),
+    (folder) => folder.former_digest !== '' && !folder.is_reverted && hasFolderDeployFailed(moment, revision, folder),
   );
   if (failed.length === 0) return undefined;
   const volumes = formatShortList(failed.map(({ volume }) => volume));
@@ -124,11 +123,11 @@ export function withRevertedFolders(viewAtTime: StoreMoment, revision: StackRevi
   // A migration that completes after `since` counts as a retry. A node's clock may be ahead, so `since` is set no
   // earlier than the end of any migration that has already ended.
   const endTimes = failed
-    .flatMap((folder) => listFolderMigrations(viewAtTime.view, revision, folder))
+    .flatMap((folder) => listFolderMigrations(moment.view, revision, folder))
     .map(({ status }) => status.timestamp);
   const reverted = {
     is_reverted: true,
-    since: endTimes.reduce((last, end) => (end > last ? end : last), formatRfc3339(viewAtTime.now)),
+    since: endTimes.reduce((last, end) => (end > last ? end : last), formatRfc3339(moment.now)),
   };
   return {
     ...revision,
@@ -146,8 +145,8 @@ const hasResumed = (view: StoreView, revision: StackRevision, folder: FolderVers
     ({ status }) => status.state === 'complete' && status.timestamp > folder.since,
   ) && !listFolderServices(view, revision, folder).some(isAwaitingDependencies);
 
-function hasFolderDeployFailed(viewAtTime: StoreMoment, revision: StackRevision, folder: FolderVersion): boolean {
-  const { view } = viewAtTime;
+function hasFolderDeployFailed(moment: StoreMoment, revision: StackRevision, folder: FolderVersion): boolean {
+  const { view } = moment;
   // A migration may run past the timeout of its deploy, and still succeed.
   const isMigrating = listFolderMigrations(view, revision, folder).some(({ status }) => status.state !== 'complete');
   return listFolderServices(view, revision, folder).some((service) => {
@@ -155,6 +154,6 @@ function hasFolderDeployFailed(viewAtTime: StoreMoment, revision: StackRevision,
     if (hasRunStablyWithFolder(view, service, folder)) return false;
     return isAwaitingDependencies(service)
       ? !isMigrating
-      : isUpdatePaused(service) || getVersionOutcome(viewAtTime, service) === 'failed';
+      : isUpdatePaused(service) || getVersionOutcome(moment, service) === 'failed';
   });
 }

@@ -30,10 +30,10 @@ export const FAILURE_FREE_MS = 300_000;
  * users with a limited role have deployed.
  */
 export function captureFoundState(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   history: readonly StackRevision[],
   liveServices: readonly Service[],
-  isStable = (service: Service): boolean => isServiceStable(viewAndTime, service),
+  isStable = (service: Service): boolean => isServiceStable(moment, service),
 ): Partial<StackRevision> | undefined {
   const services = liveServices.map(({ spec }) => withLogin(spec, ''));
   const [last, lastGood] = [history.at(-1), findLastGoodStackRevision(history)];
@@ -59,7 +59,7 @@ export function captureFoundState(
     state: firstUnproven ? 'failed' : 'succeeded',
     message: firstUnproven ? `service ${firstUnproven} did not run well` : '',
     unproven,
-    ended_at: formatRfc3339(viewAndTime.now),
+    ended_at: formatRfc3339(moment.now),
   };
 }
 

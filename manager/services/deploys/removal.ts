@@ -5,7 +5,7 @@
  * revision.
  *
  * A revision with the cause `found` records a state that no deploy has made, such as after manual changes.
- * `viewAndTime` is the cluster store's state together with the current time. Pure.
+ * `moment` is the cluster store's state together with the current time. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
@@ -32,8 +32,8 @@ import { listStackServices, withLogin } from './stack.js';
  * Returns the transaction that removes a service for a user. For the last service of a stack, it also records the
  * stack's removal. Nothing is recorded until all managers support that (REMOVALS_LEVEL).
  */
-export function planServiceRemoval(viewAndTime: StoreMoment, object: Service, author: string): StoreChange[] {
-  const { view } = viewAndTime;
+export function planServiceRemoval(moment: StoreMoment, object: Service, author: string): StoreChange[] {
+  const { view } = moment;
   const { id, spec, stopped, confinement } = object;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
@@ -48,14 +48,14 @@ export function planServiceRemoval(viewAndTime: StoreMoment, object: Service, au
    */
   const content = {
     service: makeService({ id, spec, spec_version, stopped, confinement }),
-    ran_well: isServiceStable(viewAndTime, object),
+    ran_well: isServiceStable(moment, object),
   };
   /**
    * Includes this service. Its removal is not stored yet, and is newer than all others, hence the store index Infinity.
    */
   const allRemoved = [...listUnrecordedRemovals(view, stack), { ...content, version: { index: Infinity } }];
   const stackRemovalWrites =
-    listStackServices(view, stack).length === 1 ? recordStackRemoval(viewAndTime, stack, allRemoved, author) : [];
+    listStackServices(view, stack).length === 1 ? recordStackRemoval(moment, stack, allRemoved, author) : [];
   return [removal, ...(stackRemovalWrites.length > 0 ? stackRemovalWrites : buildTombstoneWrites(view, content))];
 }
 
@@ -63,22 +63,20 @@ export function planServiceRemoval(viewAndTime: StoreMoment, object: Service, au
  * Records a stack's removal that no request has recorded, because its last services were removed concurrently or a
  * deploy was in progress.
  */
-export function recordMissedRemoval(viewAndTime: StoreMoment, stack: string): StoreChange[] {
-  const removed = listUnrecordedRemovals(viewAndTime.view, stack);
-  return removed.length === 0 || hasStack(viewAndTime.view, stack)
-    ? []
-    : recordStackRemoval(viewAndTime, stack, removed, '');
+export function recordMissedRemoval(moment: StoreMoment, stack: string): StoreChange[] {
+  const removed = listUnrecordedRemovals(moment.view, stack);
+  return removed.length === 0 || hasStack(moment.view, stack) ? [] : recordStackRemoval(moment, stack, removed, '');
 }
 
 type RemovedService = Pick<RemovedObject, 'version' | 'ran_well'> & { service: Service };
 
 function recordStackRemoval(
-  viewAndTime: StoreMoment,
+  moment: StoreMoment,
   stack: string,
   removed: readonly RemovedService[],
   author: string,
 ): StoreChange[] {
-  const { view, now } = viewAndTime;
+  const { view, now } = moment;
   const stored = view.stackRevisions.byStack(stack);
   const last = stored.at(-1);
   if (last?.state === 'applying') return [];
@@ -87,7 +85,7 @@ function recordStackRemoval(
   const services = removed.filter(({ version }) => version.index > lastChangeIndex).map(({ service }) => service);
   const history = listRevisionsSinceRemoval(stored);
   const nextNumber = (last?.number ?? 0) + 1;
-  const foundState = captureFoundState(viewAndTime, history, services, (candidate) =>
+  const foundState = captureFoundState(moment, history, services, (candidate) =>
     removed.some(({ service, ran_well }) => service === candidate && ran_well),
   );
   const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, foundState)] : [];
@@ -125,7 +123,7 @@ function recordStackRemoval(
   });
   const result = { state: 'superseded', message: 'the stack was removed' } as const;
   const supersession =
-    last && isRevisionInProgress(last) ? [writeRevision('update', endRevision(viewAndTime, last, result))] : [];
+    last && isRevisionInProgress(last) ? [writeRevision('update', endRevision(moment, last, result))] : [];
   return [
     ...supersession,
     ...[...foundStateRevisions, removalRevision].map((candidate) => writeRevision('create', candidate)),

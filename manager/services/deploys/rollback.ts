@@ -67,16 +67,16 @@ export function shouldRollBackOnFailure(view: StoreView, revision: StackRevision
  * stack's variables that deploys have set. `withFolders` records which version of its files each folder gets that
  * deploys upload into a volume.
  */
-export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRevision): StackRevision {
+export function createRollbackRevision(moment: StoreMoment, failed: StackRevision): StackRevision {
   const { stack } = failed;
-  const history = viewAndTime.view.stackRevisions.byStack(stack);
+  const history = moment.view.stackRevisions.byStack(stack);
   const target = findRollbackTarget(history);
   const targetSpecs = target?.services ?? [];
-  const liveServices = listStackServices(viewAndTime.view, stack);
+  const liveServices = listStackServices(moment.view, stack);
   // An update cannot change the mode, so a service with another mode is removed and created again.
   const hasSameNameAndMode = (a: ServiceSpec, b: ServiceSpec): boolean =>
     a.name === b.name && getServiceMode(a) === getServiceMode(b);
-  const kept = listKeptDependencies(viewAndTime.view, failed, targetSpecs);
+  const kept = listKeptDependencies(moment.view, failed, targetSpecs);
   const removed = sortDependentsFirst(
     liveServices.filter(
       (service) => !kept.includes(service) && !targetSpecs.some((spec) => hasSameNameAndMode(spec, service.spec)),
@@ -102,7 +102,7 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
   });
   try {
     const changes = explainRefusals(
-      viewAndTime,
+      moment,
       { specs: targetSpecs, remove_services: removed.map(({ spec }) => spec.name) },
       'rollback',
     );
@@ -112,11 +112,11 @@ export function createRollbackRevision(viewAndTime: StoreMoment, failed: StackRe
     // restrict what that user's services may do.
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...baseRevision, ...content, confinements, logins: failed.former_logins };
-    checkObjectsExist(viewAndTime, revision);
-    return withFolders(viewAndTime, revision, { target });
+    checkObjectsExist(moment, revision);
+    return withFolders(moment, revision, { target });
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return endRevision(viewAndTime, withFolders(viewAndTime, { ...baseRevision, services: targetSpecs }), {
+    return endRevision(moment, withFolders(moment, { ...baseRevision, services: targetSpecs }), {
       state: 'failed',
       message: error.message,
     });
@@ -135,11 +135,11 @@ function listKeptDependencies(view: StoreView, failed: StackRevision, targetSpec
 }
 
 /** Throws if a service that the revision changes needs a secret, config or network that no longer exists. */
-export function checkObjectsExist(viewAndTime: StoreMoment, revision: StackRevision): void {
-  const { view } = viewAndTime;
+export function checkObjectsExist(moment: StoreMoment, revision: StackRevision): void {
+  const { view } = moment;
   for (const step of revision.steps) {
     const isNew = step.service_id === '';
-    if (step.removes || !(isNew || isChangingStep(viewAndTime, revision, step))) continue;
+    if (step.removes || !(isNew || isChangingStep(moment, revision, step))) continue;
     const spec = getStepSpec(revision, step);
     withServiceContext(spec.name, () => {
       checkReferencesExist(view, { id: findStackService(view, revision.stack, spec.name)?.id ?? '', spec });

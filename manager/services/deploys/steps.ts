@@ -184,12 +184,12 @@ function planServiceWrites(
 }
 
 /** Whether the step does more than store a registry login or a confinement. Throws MODE_CHANGE. */
-export function isChangingStep(viewAndTime: StoreMoment, revision: StackRevision, step: RevisionStep): boolean {
-  const live = findStackService(viewAndTime.view, revision.stack, step.service);
+export function isChangingStep(moment: StoreMoment, revision: StackRevision, step: RevisionStep): boolean {
+  const live = findStackService(moment.view, revision.stack, step.service);
   if (step.removes || !live) return true;
   const spec = getStepSpec(revision, step);
   if (revision.cause === 'rolled_back') return needsRestoring(live, spec);
-  return computeUpdate(viewAndTime, live, computeDesiredSpec(live, spec, step)) !== undefined;
+  return computeUpdate(moment, live, computeDesiredSpec(live, spec, step)) !== undefined;
 }
 
 export const getStepSpec = ({ services }: StackRevision, { service }: RevisionStep): ServiceSpec =>

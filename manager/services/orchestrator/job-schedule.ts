@@ -57,12 +57,12 @@ export function applySchedule(plan: ReconcilePlan, job: Service): boolean {
  * Returns whether a due run starts, and why it is skipped, entirely or on some nodes. In a global job, each node is
  * considered separately. A node that waits to retry a failed task counts as free: the new run replaces that attempt.
  */
-function decideOverlap(viewAndTime: StoreMoment, job: Service): { starts: boolean; skipped: string } {
-  if (!isBusy(viewAndTime, job)) return { starts: true, skipped: '' };
+function decideOverlap(moment: StoreMoment, job: Service): { starts: boolean; skipped: string } {
+  if (!isBusy(moment, job)) return { starts: true, skipped: '' };
   if (!isGlobal(job)) return { starts: false, skipped: OVERLAP_MESSAGE };
-  const { tasks, nodes } = viewAndTime.view;
+  const { tasks, nodes } = moment.view;
   const activeTasks = [...tasks.byService(job.id)].filter(
-    (task) => isInCurrentRun(task, job) && isActive(task, viewAndTime),
+    (task) => isInCurrentRun(task, job) && isActive(task, moment),
   );
   const busyNodeIds = new Set(activeTasks.map(({ node_id }) => node_id));
   if (busyNodeIds.size === 0) return { starts: true, skipped: '' };
@@ -74,8 +74,7 @@ function decideOverlap(viewAndTime: StoreMoment, job: Service): { starts: boolea
   return { starts: true, skipped: `${OVERLAP_MESSAGE} on ${names.sort().slice(0, NAMED_NODES_MAX).join(', ')}${more}` };
 }
 
-const isBusy = (viewAndTime: StoreMoment, job: Service): boolean =>
-  !isBetweenRuns(job) && isRunInProgress(viewAndTime, job);
+const isBusy = (moment: StoreMoment, job: Service): boolean => !isBetweenRuns(job) && isRunInProgress(moment, job);
 const isActive = (task: Task, { view }: StoreMoment): boolean =>
   task.desired_state === 'running' && mayHaveContainer(task, view);
 

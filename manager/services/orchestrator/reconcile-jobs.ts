@@ -84,15 +84,15 @@ function limitActiveSlots(plan: ReconcilePlan, active: readonly NumberedSlot[], 
 /**
  * Whether the current run is still in progress. With `withLost`, a global job's tasks on nodes that are down count too.
  */
-export function isRunInProgress(viewAtTime: StoreMoment, job: Service, { withLost = false } = {}): boolean {
-  const { view, now } = viewAtTime;
+export function isRunInProgress(moment: StoreMoment, job: Service, { withLost = false } = {}): boolean {
+  const { view, now } = moment;
   if (!job.job_status) return false;
   if (isGlobal(job)) {
     const tasks = [...view.tasks.byService(job.id)].filter((task) => isInCurrentRun(task, job) && isDesiredToRun(task));
     return tasks.some((task) => !hasTerminated(task) && (withLost || !isOnLostNode(task, view)));
   }
   const { completions } = getJobSize(job.spec);
-  const requiredSlots = listNumberedSlots(viewAtTime, job).filter((slot) => slot.place.slot <= completions);
+  const requiredSlots = listNumberedSlots(moment, job).filter((slot) => slot.place.slot <= completions);
   return requiredSlots.filter((slot) => getSlotState(slot.tasks, job, now) === 'finished').length < completions;
 }
 

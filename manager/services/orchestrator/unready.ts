@@ -27,11 +27,11 @@ export function isAwaitingReadiness(plan: ReconcilePlan, slot: TaskSlot): boolea
  * Returns the slot's newest task if it has been unready for too long, or if the port for its HTTP routes has not opened
  * in time.
  */
-export function findOverdueTask(viewAndTime: StoreMoment, slot: TaskSlot): Task | undefined {
+export function findOverdueTask(moment: StoreMoment, slot: TaskSlot): Task | undefined {
   const newest = slot.tasks.findLast(isDesiredToRun);
   if (newest && isPortOverdue(newest)) return newest;
-  const task = findUnreadyTask(viewAndTime, slot);
-  return task && computeReadinessDeadline(task, viewAndTime.now) <= viewAndTime.now ? task : undefined;
+  const task = findUnreadyTask(moment, slot);
+  return task && computeReadinessDeadline(task, moment.now) <= moment.now ? task : undefined;
 }
 
 function findUnreadyTask({ view }: StoreMoment, { tasks }: TaskSlot): Task | undefined {

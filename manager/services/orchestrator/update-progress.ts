@@ -76,12 +76,8 @@ export function findOutdatedTask({ tasks }: TaskSlot, service: Service, view: St
   return candidates.findLast((task) => isTaskOutdated(task, service, view));
 }
 
-export function computeSlotProgress(
-  clusterState: StoreMoment,
-  update: RollingUpdate,
-  slot: TaskSlot,
-): SlotUpdateProgress {
-  const { view } = clusterState;
+export function computeSlotProgress(moment: StoreMoment, update: RollingUpdate, slot: TaskSlot): SlotUpdateProgress {
+  const { view } = moment;
   const { service, rules, since } = update;
   const { tasks } = slot;
   const outdated = findOutdatedTask(slot, service, view);
@@ -92,7 +88,7 @@ export function computeSlotProgress(
   const first = updateTasks.find((task) => findSettleTime(task) !== undefined) ?? updateTasks.find(isDesiredToRun);
   const settledAt = first && findSettleTime(first);
   const upToDate = tasks.filter((task) => isDesiredToRun(task) && !isTaskOutdated(task, service, view));
-  const isDue = (outdated !== undefined && upToDate.length === 0) || isFailing(clusterState, update, slot);
+  const isDue = (outdated !== undefined && upToDate.length === 0) || isFailing(moment, update, slot);
   // A task that was evicted before it ran does not count as an attempt.
   const isTried = updateTasks.some((task) => isDesiredToRun(task) || exitedOnItsOwn(task));
   const pending = isDue && !isTried;
@@ -109,7 +105,7 @@ export function computeSlotProgress(
     (task) => findSettleTime(task) === undefined && task.start_after === '' && !isUnschedulable(task),
   );
   const underWay = !pending && (isMoving(slot) || (first ? settledAt === undefined : hasStartingTask));
-  const failed = first && (hasFailedEarly(first, rules) ? first : findOverdueTask(clusterState, slot));
+  const failed = first && (hasFailedEarly(first, rules) ? first : findOverdueTask(moment, slot));
   return { slot, pending, touched, isNew, first, settledAt, underWay, failed };
 }
 
@@ -117,12 +113,12 @@ export function computeSlotProgress(
  * Whether tasks of the current spec have failed in the slot, and none has done better since. An update that resumes
  * after a pause begins with these slots, and stops no other task until they run.
  */
-function isFailing(clusterState: StoreMoment, { service, rules }: RollingUpdate, slot: TaskSlot): boolean {
-  const { view, now } = clusterState;
+function isFailing(moment: StoreMoment, { service, rules }: RollingUpdate, slot: TaskSlot): boolean {
+  const { view, now } = moment;
   const { tasks } = slot;
   const state = service.update_status?.state ?? 'none';
   if (state !== 'none' && state !== 'updating') return false;
-  if (findOverdueTask(clusterState, slot)) return true;
+  if (findOverdueTask(moment, slot)) return true;
   const lastExitIndex = tasks.findLastIndex((task) => exitedOnItsOwn(task) && !isTaskOutdated(task, service, view));
   const last = tasks[lastExitIndex];
   if (!last || !hasFailedEarly(last, rules)) return false;

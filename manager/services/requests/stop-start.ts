@@ -41,12 +41,12 @@ export async function setStopped(
  * update could pause after a failure, and the remaining tasks would then start in the old version, perhaps on data that
  * the new version has already upgraded.
  */
-function toStarted(storeAtTime: StoreMoment, stored: Service): Service {
+function toStarted(moment: StoreMoment, stored: Service): Service {
   const service = { ...stored, stopped: false };
-  if (!hasMissedCanaries(service, storeAtTime.view)) return service;
+  if (!hasMissedCanaries(service, moment.view)) return service;
   return withCanaryPhase(
-    { ...service, update_status: createUpdateStatus(storeAtTime, 'updating', '') },
+    { ...service, update_status: createUpdateStatus(moment, 'updating', '') },
     'starting',
-    storeAtTime.now,
+    moment.now,
   );
 }

@@ -63,11 +63,11 @@ export class RevisionRecorder extends KeyedLoop {
 
 /** Returns the changes to the service's revisions, and in `recheckAt` the time of the next check, if one is needed. */
 function decideHistoryChanges(
-  storeAtTime: StoreMoment,
+  moment: StoreMoment,
   serviceId: string,
 ): { changes: StoreChange[]; recheckAt?: Millis | undefined } {
-  const history = storeAtTime.view.serviceRevisions.byService(serviceId);
-  const service = storeAtTime.view.services.get(serviceId);
+  const history = moment.view.serviceRevisions.byService(serviceId);
+  const service = moment.view.services.get(serviceId);
   if (!service) return { changes: history.map(toRemoval) };
   const changes = listSurplusRevisions(history).map(toRemoval);
   const current = history.at(-1);
@@ -75,10 +75,10 @@ function decideHistoryChanges(
   if (refreshed)
     return {
       changes: [...changes, { action: 'update', kind: 'service_revision', object: refreshed }],
-      recheckAt: storeAtTime.now,
+      recheckAt: moment.now,
     };
   if (current?.outcome === 'well') return { changes };
-  const { outcome, recheckAt } = computeCurrentOutcome(storeAtTime, service);
+  const { outcome, recheckAt } = computeCurrentOutcome(moment, service);
   const outcomeWrite = buildOutcomeWrite(service, history, outcome);
   return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, recheckAt };
 }
