@@ -141,7 +141,7 @@ async function checkSameWriters({ deps, names, writers }: Round): Promise<void> 
   if (added)
     throw swarmError('FREEZE_DISTURBED', {
       name: names.join(', '),
-      why: `${added.name} has started during the freeze`,
+      why: `${added.name} has started during the freeze. Try again`,
     });
 }
 
@@ -191,7 +191,7 @@ const COPY_ENDING_CODES = ['FREEZE_NO_SPACE', 'FREEZE_TOO_LARGE', 'FREEZE_UNSUPP
 function toRoundError(cause: unknown, name: string): unknown {
   if (!(cause instanceof Error && 'syscall' in cause)) return cause;
   return isGone(cause)
-    ? swarmError('FREEZE_DISTURBED', { name, why: 'a container has exited during the round' }, { cause })
+    ? swarmError('FREEZE_DISTURBED', { name, why: 'a container has exited during the round. Try again' }, { cause })
     : swarmError('FREEZE_COPY_FAILED', { detail: getErrorMessage(cause) }, { cause });
 }
 

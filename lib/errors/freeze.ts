@@ -2,17 +2,20 @@ import { defineError } from './row.js';
 
 /** Refusals and void rounds of the backup method `freeze`. */
 export const freezeErrors = {
-  FREEZE_UNSUPPORTED: defineError('cannot freeze {name}: {why}. Use the method "stop"', 'FAILED_PRECONDITION'),
+  FREEZE_UNSUPPORTED: defineError(
+    'cannot freeze {name}: {why}. Give the volume the method "stop"',
+    'FAILED_PRECONDITION',
+  ),
   FREEZE_TOO_LARGE: defineError(
-    '{name} has {found}, too much to copy within {limit}. Raise max_freeze, or use the method "stop"',
+    '{name} has {found}, too much to copy within {limit}. Raise max_freeze, or give the volume the method "stop"',
     'FAILED_PRECONDITION',
   ),
   FREEZE_NO_SPACE: defineError(
-    'the private copy of {name} needs {needed}, but the disk can spare only {spare}. Make room, or use the method "stop"',
+    'the private copy of {name} needs {needed}, but the disk can spare only {spare}. Make room, or give the volume the method "stop"',
     'RESOURCE_EXHAUSTED',
   ),
   FREEZE_OVERTIME: defineError(
-    'the freeze ended after {limit}, before the files were copied. Raise max_freeze, or use the method "stop"',
+    'the freeze ended after {limit}, before the files were copied. Raise max_freeze, or give the volume the method "stop"',
     'DEADLINE_EXCEEDED',
   ),
   FREEZE_MEMBER_OVERTIME: defineError(

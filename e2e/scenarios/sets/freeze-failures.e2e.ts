@@ -62,7 +62,7 @@ test('freeze: after a failure, the app goes on, and the last good backup restore
     const fill = 'fallocate -l $(($(df -m --output=avail /var/lib | tail -n 1) - 200))M /var/lib/filler';
     await lab.must('h1', ['sh', '-c', fill]);
     const { stderr } = await cluster.trySwarm('volume', 'backup', ALBUM_VOLUME);
-    assert.match(stderr, /the private copy of \S+ needs .* Make room, or use the method "stop"/);
+    assert.match(stderr, /the private copy of \S+ needs .* Make room, or give the volume the method "stop"/);
     assert.equal(await listCopies(), '');
     await album.uploader.assertGoesOn();
     await lab.must('h1', ['rm', '/var/lib/filler']);

@@ -103,7 +103,7 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 function checkFreezable(view: StoreView, volume: Volume): void {
   const node = view.nodes.get(volume.node_id);
   if (!node || getNodeLevel(node) >= FREEZE_LEVEL) return;
-  const reason = `${formatNodeName(view, node.id)} runs an older version of swarm-ts. Upgrade it, or use the method "stop"`;
+  const reason = `${formatNodeName(view, node.id)} runs an older version of swarm-ts. Upgrade it, or give the volume the method "stop"`;
   throw createImpossibleError(volume, reason);
 }
 

@@ -87,7 +87,7 @@ test('freeze: a round that is given up is retried, and raises an alert only when
   await world.pass(HOUR);
   const [problem] = listProblems(world);
   assert.equal(problem?.kind, 'overdue');
-  assert.match(problem.text, /has not been made: the freeze ended after 2s.* use the method "stop"$/);
+  assert.match(problem.text, /has not been made: the freeze ended after 2s.* give the volume the method "stop"$/);
 });
 
 test('freeze: the alert of frequent rounds that are all given up lasts through the next attempts', async () => {
@@ -113,7 +113,7 @@ test('freeze: a refusal is a failure, and so is a round that is given up before 
   await world.pass(5 * MINUTE);
   assert.match(
     listProblems(world)[0]?.text ?? '',
-    /^the last backup has failed: .*Make room, or use the method "stop"$/,
+    /^the last backup has failed: .*Make room, or give the volume the method "stop"$/,
   );
 });
 
@@ -129,7 +129,7 @@ test('freeze: a node of an older version makes no backup, but can restore one', 
   const world = await open();
   await world.backUp();
   await updateNode(world, { description: { ...world.cluster.view.nodes.get('h1')!.description, feature_level: 21 } });
-  await assert.rejects(world.backUp(), /h1 runs an older version .* Upgrade it, or use the method "stop"/);
+  await assert.rejects(world.backUp(), /h1 runs an older version .* Upgrade it, or give the volume the method "stop"/);
   assert.match(await world.restore({ replace: true }), /^succeeded/);
 });
 

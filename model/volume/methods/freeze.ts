@@ -25,7 +25,7 @@ export function findFreezeProblem({ method, max_freeze, before, after }: BackupP
   const { freeze_min_ms: min, freeze_max_ms: max } = limits;
   const duration = nanosToMillis(max_freeze);
   if (max_freeze === 0 || (duration >= min && duration <= max)) return undefined;
-  return `"max_freeze" must be between ${formatMillis(min)} and ${formatMillis(max)}. For a longer pause, use the method "stop"`;
+  return `"max_freeze" must be between ${formatMillis(min)} and ${formatMillis(max)}. For a longer pause, give the volume the method "stop"`;
 }
 
 /** Returns 0 if none has been measured, or the volume has another method by now. */
