@@ -9,10 +9,9 @@ import { getCurrentIteration, isGlobal, isJobService, isInCurrentRun } from '../
 import { getJobSize } from '../../model/service/mode.js';
 import { isDesiredToRun } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
-import type { StoreMoment } from '../rules/tasks/plan.js';
 import { exitedOnItsOwn, hasTerminated, isOnLostNode } from '../rules/tasks/task.js';
 import { getSlotState } from '../services/orchestrator/slot.js';
-import type { Commit, StoreView } from '../store/types.js';
+import type { Commit, StoreMoment, StoreView } from '../store/types.js';
 import type { CountedOutcome } from './outcomes.js';
 
 export interface FinishedJobRun {

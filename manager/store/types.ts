@@ -2,13 +2,19 @@
  * The interface of the cluster store: the raft-replicated database of nodes, services, tasks and all other objects,
  * which each manager holds in memory.
  */
-import type { Cancel } from '../../lib/clock.js';
+import type { Cancel, Millis } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type { TimelineNote, TimelineEntry } from '../../model/timeline/types.js';
 import type { Origin } from '../../proto/gen/swarm/v1/Origin.js';
 import type { StoreKind, ObjectOf, StoreView } from './kinds.js';
 
 export type { ObjectOf, StoreView };
+
+/** A view of the cluster store together with the current time: the input of every decision. */
+export interface StoreMoment {
+  view: StoreView;
+  now: Millis;
+}
 
 /**
  * One requested write. For `update` and `remove`, `object.version` is the version from which the change was decided. If

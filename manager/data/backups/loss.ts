@@ -22,11 +22,11 @@ import { listFallbacks } from '../../../model/volume/fallbacks.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
-import type { ReconcileContext, StoreMoment } from '../../rules/tasks/plan.js';
+import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { listTasksNeedingVolume, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
 import { withBackupStatus } from './repository.js';
 

@@ -18,11 +18,11 @@ import {
 } from '../../../model/volume/copies.js';
 import { listClonesWithData, formatStandbyName, shouldHaveStandby } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { hasTerminated } from '../../rules/tasks/task.js';
 import { withPreemption } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isNodeUp } from '../backups/nodes.js';
+import type { StoreMoment } from '../../store/types.js';
 import { findPrimaryTask } from './placement.js';
 import { getStandbyStatus, withStandby } from './record.js';
 import { listStandbyTasks } from './service.js';

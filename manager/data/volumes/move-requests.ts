@@ -19,7 +19,6 @@ import { decideRequestedMove, findMoveObstacle } from '../../rules/placement/mov
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
 import { planMove } from '../../rules/placement/move-plan.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { resolveVolume, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import {
   buildForcedMove,
@@ -27,7 +26,7 @@ import {
   buildVolumeUpdate,
   withOperation,
 } from '../../rules/volumes/operation.js';
-import type { Store, StoreView } from '../../store/types.js';
+import type { Store, StoreMoment, StoreView } from '../../store/types.js';
 
 /**
  * Stores the request to move a volume, which the leader then carries out. An empty `node` lets the managers choose the

@@ -4,7 +4,8 @@ import { formatRfc3339 } from '../../../lib/clock.js';
 import { hasAddresses, isInMesh, isNetworkUsable, listClusterNetworks } from '../../../model/network/needs.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import type { NetworkAttachmentConfig, Service, Task } from '../../../proto/types.js';
-import { buildWaitingStatus, type StoreMoment } from '../../rules/tasks/plan.js';
+import { buildWaitingStatus } from '../../rules/tasks/plan.js';
+import type { StoreMoment } from '../../store/types.js';
 import type { AddressDraft } from './draft.js';
 import { getAddressResource, INGRESS_ADDRESSES, type AwaitedResource } from './wait-list.js';
 

@@ -34,9 +34,8 @@ import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/types.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { findConvertedOriginals } from './conversions.js';
 import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
 import {

@@ -34,8 +34,7 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Cluster, Node, ServiceSpec } from '../../../proto/types.js';
-import type { StoreView } from '../../store/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import { findSwitchProblems } from './switch-problems.js';
 

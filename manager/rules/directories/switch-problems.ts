@@ -24,8 +24,7 @@ import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import type { StoreView } from '../../store/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import {
   describeUnacceptedData,

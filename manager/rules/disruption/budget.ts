@@ -11,8 +11,7 @@ import {
 } from '../../../model/disruption/availability.js';
 import { getDrainDeadline } from '../../../model/node/drain.js';
 import type { Task } from '../../../proto/types.js';
-import type { StoreChange } from '../../store/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
+import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { listPodPeerTasks } from '../tasks/pods.js';
 
 export interface StopDecision {

@@ -16,13 +16,12 @@ import { formatTaskName } from '../../../model/task/name.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { writesToVolume } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { fitsOnNode } from './node-fit.js';
 import { listVolumeNeeds } from '../volumes/needs.js';
 import { findVolumeStopReason } from '../volumes/slot-volumes.js';
 import { movesStartFirst, updatesStartFirst } from '../volumes/task-order.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { isOnLostNode, isRunningAsDesired, isTaskOutdated, listSlotTasks } from '../tasks/task.js';
 import { computeWaitEnd } from '../tasks/wait.js';
 

@@ -7,8 +7,8 @@ import type { UnavailableMember } from '../../../model/disruption/availability.j
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
 import type { Volume } from '../../../proto/types.js';
 import { decideStop } from '../disruption/budget.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
+import type { StoreMoment } from '../../store/types.js';
 import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
 /**

@@ -13,10 +13,10 @@ import type { StoreView } from '../../store/kinds.js';
 import { getNodeName } from '../objects/resolve.js';
 import { TaskRequirements } from './task-requirements.js';
 import { buildNodeInfoWithout } from './node-fit.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { listBoundServices, formatStoredVolumeRef, formatNodeName } from '../volumes/find.js';
 import { withOperation } from '../volumes/operation.js';
 import { describeNodeProblem } from '../volumes/waits.js';
+import type { StoreMoment } from '../../store/types.js';
 
 /**
  * Returns the service of the primary database: among the services that the volume ties to its node ("bound"), the one

@@ -15,9 +15,9 @@ import { isSameTaskTemplate, buildRollbackSpec } from '../../../model/revision/v
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { judgePreviousVersion, type TrackRecord } from '../tasks/track-record.js';
 import { checkAgainstStored } from '../validate/against-stored.js';
+import type { StoreMoment } from '../../store/types.js';
 import { computeFinalOutcome } from './outcome.js';
 
 /** Returns the outcome of the current version so far. */

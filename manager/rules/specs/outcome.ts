@@ -8,9 +8,9 @@ import { isJobService } from '../../../model/service/job-runs.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceRevision } from '../../../proto/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { computeProvenTime, judgeCurrentVersion } from '../tasks/track-record.js';
 import { hasTerminated, isTaskOutdated } from '../tasks/task.js';
+import type { StoreMoment } from '../../store/types.js';
 
 type RevisionOutcome = ServiceRevision['outcome'];
 

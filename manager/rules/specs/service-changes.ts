@@ -13,9 +13,9 @@ import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.
 import { differsOnlyInPolicies, withCurrentPolicies } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { buildStatusAfterRollback } from '../tasks/track-record.js';
 import { specError } from '../validate/errors.js';
+import type { StoreMoment } from '../../store/types.js';
 import { chooseRollbackTarget, getVersionOutcome } from './good-version.js';
 import { withLatestCredentials } from './service-history.js';
 

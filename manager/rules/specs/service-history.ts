@@ -13,10 +13,9 @@ import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { makeServiceRevision, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { findReservedRoute } from '../../store/routes.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { withDataSwitch, type SwitchOrigin } from '../directories/older-data.js';
 import { getClusterLevel } from '../objects/levels.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { computeFinalOutcome } from './outcome.js';
 
 /**

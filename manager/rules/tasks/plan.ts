@@ -9,13 +9,8 @@ import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { TalliesByVersion } from '../../../model/usage/requests.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../../proto/types.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 
-/** A view of the cluster store together with the current time: the input of every decision. */
-export interface StoreMoment {
-  view: StoreView;
-  now: Millis;
-}
 export interface ReconcileContext extends StoreMoment {
   /** Creates the id of a new object. */
   newId: () => string;

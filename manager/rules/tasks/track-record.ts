@@ -19,9 +19,9 @@ import { isUpdateOnlyMonitoring, isUpdatePaused } from '../../../model/service/u
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { StoreMoment } from '../../store/types.js';
 import { computeUpdateRetryTime } from './due-times.js';
 import { getHeadStart, computeHeadStartDelay } from './head-start.js';
-import type { StoreMoment } from './plan.js';
 import { countConsecutiveCrashes, STABLE_UPTIME_MS } from './restart.js';
 import { exitedOnItsOwn, hasTerminated, isTaskOutdated, isFinished } from './task.js';
 import { getUpdateRules } from './update-rules.js';

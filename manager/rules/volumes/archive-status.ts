@@ -9,8 +9,8 @@ import { volumeAllows } from '../../../model/volume/arbiter.js';
 import type { BaseBackup } from '../../../model/volume/calls/backup.js';
 import { makeArchiveStatus } from '../../../proto/blank.js';
 import type { ArchiveStatus, Volume } from '../../../proto/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
 import { computeWaitEnd } from '../tasks/wait.js';
+import type { StoreMoment } from '../../store/types.js';
 
 const EMPTY_STATUS = makeArchiveStatus();
 

@@ -17,8 +17,7 @@ import { appendToHistory } from '../../../model/volume/routine-backups.js';
 import { makeVolumeOperation } from '../../../proto/blank.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
-import type { StoreMoment } from '../tasks/plan.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { checkLoneRestore } from './lone-restore.js';
 
 export const buildVolumeUpdate = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });

@@ -15,9 +15,8 @@ import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOpera
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
 import type { BackupStatus, StackBackup, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
 import { getClusterId, withFailedBackup } from '../../data/backups/repository.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 
 export type StackOperationResult = Pick<StackOperation, 'state' | 'message'>;
 

@@ -20,10 +20,9 @@ import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '
 import { getClusterId } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { buildVariablesRestore } from '../../rules/objects/variables.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
-import type { StoreChange } from '../../store/types.js';
+import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { findRestoredSources } from '../deploys/definitions.js';
 import { acceptDeploy } from '../deploys/request.js';
 import { collectConfinements, writeRevision } from '../deploys/revision.js';

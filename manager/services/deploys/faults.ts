@@ -38,8 +38,7 @@ import {
 } from '../../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { FAILURE_FREE_MS, isServiceStable } from './found-revision.js';
 import type { LatestRequestCounts } from './proxies.js';
 import { findStackService, listStackServices } from './stack.js';

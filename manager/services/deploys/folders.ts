@@ -24,8 +24,8 @@ import {
 } from '../../rules/objects/folder-versions.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getVersionOutcome } from '../../rules/specs/good-version.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreView } from '../../store/kinds.js';
+import type { StoreMoment } from '../../store/types.js';
 import { getStepSpec } from './steps.js';
 
 interface FolderOrigin {

@@ -14,7 +14,7 @@ import {
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
+import type { StoreMoment } from '../../store/types.js';
 import { collectConfinements } from './revision.js';
 import { buildObservedState, withLogin } from './stack.js';
 

@@ -8,8 +8,7 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
 import { hasTaskTemplate, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { writeRevision } from './revision.js';
 import { findStackService } from './stack.js';
 

@@ -30,12 +30,11 @@ import { checkNoRefusals, explainRefusals } from '../../rules/directories/older-
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { toValidatedSpec } from '../../rules/specs/service-writes.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { checkNotNegative, fieldError, withServiceContext } from '../../rules/validate/errors.js';
 import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { withCreatedSecrets } from '../../store/draft.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { checkConversion } from './conversion.js';
 import { planDefinitionUpdate, planSources, withDefinition } from './definitions.js';
 import { listChangedFolders, withFolders } from './folders.js';

@@ -9,8 +9,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isRemoval, isRevisionInProgress, findLastGoodStackRevision } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
 import { listUnrecordedRemovals } from '../../rules/objects/tombstones.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { getWatchEnd } from './revision.js';
 import { listStackServices } from './stack.js';
 

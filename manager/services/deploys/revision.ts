@@ -7,8 +7,7 @@ import { limits } from '../../../lib/limits.js';
 import { computePortWaits, type ServiceSpecChange } from '../../../model/stack/port-order.js';
 import { makeStackRevision } from '../../../proto/objects.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
-import type { StoreChange } from '../../store/types.js';
+import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { withLogin } from './stack.js';
 
 export type RevisionStep = StackRevision['steps'][number];

@@ -28,7 +28,7 @@ import { isRollingBack, isUpdating } from '../../../model/service/update-state.j
 import { isReadyForPeers } from '../../../model/task/readiness.js';
 import { isAfter, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { ServiceDependency, Service, ServiceRevision, Task } from '../../../proto/types.js';
-import type { StoreMoment, ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
 import { withOwnerTask } from '../../rules/tasks/pods.js';
 import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
 import {
@@ -40,7 +40,7 @@ import {
   listSlotTasks,
 } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { listInheritedMigrations } from './migrations.js';
 import { findDependencyOutage } from './outage.js';
 import { admitToPod } from './pods.js';

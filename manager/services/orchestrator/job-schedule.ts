@@ -10,8 +10,9 @@ import { getCurrentIteration, isGlobal, isInCurrentRun } from '../../../model/se
 import type { Service, Task } from '../../../proto/types.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
 import { computeNextDue, findSettledTime } from '../../rules/tasks/due-times.js';
-import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { mayHaveContainer, acceptsServiceTasks } from '../../rules/tasks/task.js';
+import type { StoreMoment } from '../../store/types.js';
 import { isRunInProgress } from './reconcile-jobs.js';
 
 const OVERLAP_MESSAGE = 'the run before it was not over';

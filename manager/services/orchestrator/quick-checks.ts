@@ -16,9 +16,10 @@ import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getHeadStart } from '../../rules/tasks/head-start.js';
-import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isTaskOutdated, isRunningAsDesired } from '../../rules/tasks/task.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
+import type { StoreMoment } from '../../store/types.js';
 
 /**
  * `service` must have the specification of the new task's version. `stopsFirst` is true if an old task stops before the

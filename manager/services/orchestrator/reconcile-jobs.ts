@@ -16,8 +16,9 @@ import { isGlobal, isInCurrentRun } from '../../../model/service/job-runs.js';
 import { getJobSize } from '../../../model/service/mode.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { hasTerminated, mayHaveContainer, isOnLostNode, computeNodeReturnDeadline } from '../../rules/tasks/task.js';
+import type { StoreMoment } from '../../store/types.js';
 import { listNumberedSlots, markForRemoval, type NumberedSlot } from './reconcile-replicated.js';
 import { closeSlot, stopTask, fillSlot, computeStopDeadline, getSlotState, reconcileSlot } from './slot.js';
 

@@ -3,11 +3,12 @@ import { getTaskReason } from '../../../model/reasons.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { StoreMoment, ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
 import { exitedOnItsOwn, wasStoppedWithService, isOnLostNode } from '../../rules/tasks/task.js';
 import { findLastTaskWithData } from '../../rules/volumes/data-node.js';
 import { rankSlotByData } from '../../rules/volumes/slot-volumes.js';
+import type { StoreMoment } from '../../store/types.js';
 import { fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /**

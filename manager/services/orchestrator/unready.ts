@@ -8,9 +8,10 @@ import { withReadyDefaults, READY_DEFAULTS } from '../../../model/service/ready-
 import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
-import type { StoreMoment, ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import type { StoreMoment } from '../../store/types.js';
 
 /**
  * Whether the slot's newest task is not ready, but may still recover in time. Schedules a reconciliation for the

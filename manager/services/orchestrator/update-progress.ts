@@ -8,10 +8,10 @@ import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { computeConfirmedUptime } from '../../rules/tasks/head-start.js';
-import type { StoreMoment, ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { exitedOnItsOwn, isTaskOutdated, isFinished, isUnschedulable } from '../../rules/tasks/task.js';
 import { getUpdateRules, type UpdateRules } from '../../rules/tasks/update-rules.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { isMoving } from './relocate.js';
 import { isAwaitingReadiness, findOverdueTask } from './unready.js';
 

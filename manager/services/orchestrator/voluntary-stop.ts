@@ -18,9 +18,10 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
+import type { StoreMoment } from '../../store/types.js';
 
 /**
  * Returns false if the task must keep running at present. `cause` is shown by `service ps`. The tasks that have joined

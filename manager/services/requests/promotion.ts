@@ -11,9 +11,8 @@ import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { toPromoted } from '../orchestrator/canary.js';
 
 export function planPromotion({ view, now }: StoreMoment, request: Promotion): StoreChange {

@@ -28,10 +28,9 @@ import {
   buildRevisionRollback,
   buildServiceUpdate,
 } from '../../rules/specs/service-writes.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { checkClusterForStandby } from '../../rules/validate/standby.js';
-import type { Store, StoreChange } from '../../store/types.js';
+import type { Store, StoreChange, StoreMoment } from '../../store/types.js';
 import { planServiceRemoval } from '../deploys/removal.js';
 import { planPromotion } from './promotion.js';
 

@@ -7,9 +7,8 @@ import type { SetStoppedRequest } from '../../../proto/gen/swarm/v1/SetStoppedRe
 import type { Service } from '../../../proto/types.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { createUpdateStatus } from '../../rules/specs/service-changes.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { fitTransaction } from '../../store/transaction.js';
-import type { Store } from '../../store/types.js';
+import type { Store, StoreMoment } from '../../store/types.js';
 import { withCanaryPhase, hasMissedCanaries } from '../orchestrator/canary.js';
 
 /** Uses as few transactions as possible. Throws NOT_FOUND before it changes anything. */

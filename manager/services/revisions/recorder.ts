@@ -17,8 +17,7 @@ import type { Service, ServiceRevision } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
 import { computeCurrentOutcome } from '../../rules/specs/outcome.js';
 import { buildOutcomeWrite, supportsRevisions, listSurplusRevisions } from '../../rules/specs/service-history.js';
-import type { StoreMoment } from '../../rules/tasks/plan.js';
-import type { StoreChange } from '../../store/types.js';
+import type { StoreChange, StoreMoment } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
 export class RevisionRecorder extends KeyedLoop {
