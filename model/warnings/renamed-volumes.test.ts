@@ -22,6 +22,13 @@ test('a new volume in the place of one with data: the warning names the data, an
   );
 });
 
+test('data on a removed node is left behind too, and cannot be copied', async () => {
+  assert.match(
+    await warnings(db([named('new')]), { before, volumes: [record('old', { node_id: 'removed' })] }),
+    /starts empty, .* The data stays in old on a removed node\. To keep using it, .* db"$/,
+  );
+});
+
 test('no data is left behind if the new volume has some, the old one has none, or it stays mounted', async () => {
   const next = db([named('new')]);
   assert.equal(await warnings(next, { before, volumes: [...volumes, record('new', { in_use: false })] }), '');

@@ -22,9 +22,9 @@ import { hasLocalData, type VolumeWarningContext } from './volume-context.js';
 
 /** The data that a new volume lacks. */
 interface LeftBehindData {
-  /** The name of the old volume, and the name of its node. */
+  /** The name of the old volume, and the name of its node, unless that was removed. */
   name: string;
-  node: string;
+  node: string | undefined;
   /** The name of the new volume. */
   next: string;
 }
@@ -96,7 +96,7 @@ function listReplacedMountWarnings(
       : formatKeepNameAdvice(spec, mount, old.source);
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. ` +
-      `The data stays in ${formatLocations(leftData)}. To keep using it, ${keepAdvice}. ${formatCopyAdvice(leftData)}`,
+      `The data stays in ${formatLocations(leftData)}. To keep using it, ${keepAdvice}${formatCopyAdvice(leftData)}`,
   ];
 }
 
@@ -169,9 +169,9 @@ function listLeftBehindData(
   const isFilled = ({ name, has_data, has_driver, copies }: Volume): boolean =>
     name === newName && (has_data || has_driver || copies.length > 0);
   if (newName === undefined || volumes.some(isFilled)) return [];
-  return old.filter(hasLocalData).flatMap(({ name, node_id }) => {
+  return old.filter(hasLocalData).map(({ name, node_id }) => {
     const dataNode = nodes.find(({ id }) => id === node_id);
-    return dataNode ? [{ name, node: getNodeName(dataNode), next: newName }] : [];
+    return { name, node: dataNode && getNodeName(dataNode), next: newName };
   });
 }
 
@@ -193,7 +193,7 @@ const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number):
   resolveNodeIndependentVolumeName(source, { ...buildFirstSlotTask(spec), slot });
 
 const formatLocations = (leftData: readonly LeftBehindData[]): string =>
-  formatShortList([...new Set(leftData.map(({ name, node }) => `${name} on ${node}`))]);
+  formatShortList([...new Set(leftData.map(({ name, node }) => `${name} on ${node ?? 'a removed node'}`))]);
 
 /**
  * Returns advice on how to keep using the old volume `name`. If the new volume holds a local folder that the deploy
@@ -213,7 +213,7 @@ function formatRemountFlags(current: Mount, { source, target }: Mount): string {
 }
 
 function formatCopyAdvice([first]: readonly LeftBehindData[]): string {
-  if (!first) return '';
+  if (first?.node === undefined) return '';
   const refs = [first.name, first.next].map((name) => shellQuote(`${first.node}:${name}`));
-  return `Or copy it before this change, while the service is stopped: "swarm volume cp ${refs.join(' ')}"`;
+  return `. Or copy it before this change, while the service is stopped: "swarm volume cp ${refs.join(' ')}"`;
 }
