@@ -9,6 +9,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
 import { makeNode, makeStackRevision, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
+import { simulateChanges } from '../../services/scheduler/preview.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 import { buildServiceCreation, buildServiceUpdate } from '../specs/service-writes.js';
@@ -113,6 +114,20 @@ test('older data: a volume that nobody has written holds nothing, and one that w
   await other.run(app('web', 'second'), 'changed');
   assert.deepEqual(other.listRefused([app('web', 'first')]), ['user']);
   assert.ok(mayRollBackTo(other.cluster.view, other.cluster.view.services.byName('web')!, app('web', 'first')));
+});
+
+test('older data: the forecast of a switch that needs consent has its downtime, and a node for its task', async () => {
+  const shop = await Shop.start();
+  await shop.run(app('web', 'first'), 'served');
+  await shop.run(app('web', 'second'), 'served');
+  const change = { specs: [app('web', 'first')], remove_services: [] };
+  assert.deepEqual(shop.listRefused(change.specs), ['user', 'rollback']);
+  const { services, downtimes } = runToCompletion(simulateChanges(shop.moment.view, change, shop.moment.now));
+  assert.equal(services[0]?.unplaced_reason, '');
+  assert.deepEqual(
+    downtimes.map(({ service, action }) => [service, action]),
+    [['web', 'update']],
+  );
 });
 
 test('older data: a path that leads to the same folder through a symbolic link has no older data', async () => {

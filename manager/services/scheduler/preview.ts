@@ -22,6 +22,7 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { isSwitch, withDataSwitch } from '../../rules/directories/older-data.js';
 import { completeDowntimes } from '../../rules/disruption/downtime.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
@@ -31,7 +32,7 @@ import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
-import type { StoreView } from '../../store/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
 import { mustFollowMembers } from '../orchestrator/pods.js';
 import { ClusterState } from './cluster-state.js';
 import { runSchedulingPass, type SchedulingDecision } from './schedule.js';
@@ -89,7 +90,7 @@ export function* simulateChanges(
   });
   let replicaBudget: number = limits.preview_replicas_max;
   for (const [index, spec] of specs.entries()) {
-    const service = buildProposedService(view, spec, index);
+    const service = withAssumedConsent({ view, now }, buildProposedService(view, spec, index));
     const isSkipped = skips_jobs && isOneOffJob(spec);
     // At least one task of each service is simulated, since it reveals requirements that no node meets.
     const taskChanges = isSkipped
@@ -214,6 +215,17 @@ function buildProposedService(view: StoreView, spec: ServiceSpec, index: number)
   if (stored) return { ...makeService({ ...stored, job_status, spec }), spec, version, spec_version: version };
   const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   return makeService({ id: `preview-${index + 1}`, spec, stopped, version, spec_version: version, job_status });
+}
+
+/**
+ * A switch to older data is either refused as a whole, or made with consent. So its tasks never wait for that data, and
+ * the old ones stop as in any update.
+ */
+function withAssumedConsent(moment: StoreMoment, service: Service): Service {
+  const stored = moment.view.services.get(service.id);
+  return isSwitch({ stored, spec: service.spec })
+    ? withDataSwitch(moment, stored, service, { acceptsOlderData: true })
+    : service;
 }
 
 function predictRemoval(service: Service, view: StoreView): PredictedTaskChanges {
