@@ -120,7 +120,9 @@ export class EngineWatcher {
     const filters = { type: ['container'], event: ['create', 'start', 'die'], label };
     const stream = await client.stream('GET', '/events', { query: { filters }, signal });
     stream.once('close', () => this.#outages.push(Date.now()));
-    const lines = createInterface({ input: stream })[Symbol.asyncIterator]();
+    // The iterator reports errors only until the loop below has ended, and the stream may break later.
+    const reader = createInterface({ input: stream }).on('error', () => undefined);
+    const lines = reader[Symbol.asyncIterator]();
     const inspect = async (id: string): Promise<boolean> => {
       const info = await client.find<ContainerInspectInfo>(`/containers/${id}/json`, { signal });
       if (!info) return false;
