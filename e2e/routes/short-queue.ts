@@ -3,6 +3,7 @@ import { uptime } from 'node:os';
 import { parseStats } from '../../agent/ingress/command-output.js';
 import { WAITING_ROOM } from '../../agent/ingress/waiting-room.js';
 import { must } from '../../lib/assert.js';
+import { limits } from '../../lib/limits.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { until } from '../lab/run.js';
 import type { Visitor } from '../proxy/visitor.js';
@@ -10,14 +11,27 @@ import type { Cluster } from '../scenarios/cluster.js';
 
 const NAME = 'httpd';
 const URL = 'http://httpd.test/';
+const LISTEN_QUEUE = 10;
+const PRINT_OVERFLOWS = `/^TcpExt/ { if (n) print $n; else for (i = 1; i <= NF; i++) if ($i == "ListenOverflows") n = i }`;
 const SCRIPT = `until [ -z "$GATE" -o -e "$GATE" ]; do sleep 0.1; done
-  mkdir /www; cat /proc/uptime > /www/index.html; exec httpd -f -p 8080 -h /www`;
+  mkdir /www; cat /proc/uptime > /www/index.html; touch /overflowed
+  (while [ "$(awk '${PRINT_OVERFLOWS}' /proc/net/netstat)" = 0 ]; do sleep 0.2; done; cat /proc/uptime > /overflowed) &
+  exec httpd -f -p 8080 -h /www`;
+
+/**
+ * For how long the proxy sends no more requests than the queue takes, even if the task answers none. Later, a task on a
+ * busy machine gets more by design (agent/ingress/pacing.ts).
+ */
+export const PACED_SECONDS =
+  (limits.route_release_ms / 1000) * Math.cbrt((LISTEN_QUEUE - limits.route_release_window) / limits.route_held_max);
 
 export interface ReleaseResult {
   /** The number of answers with 200. */
   served: number;
   /** By the task's kernel. */
   overflows: number;
+  /** From the opening of the port until the task has noticed the first overflow, or Infinity. */
+  secondsToOverflow: number;
   /** From the opening of the port to the last answer. */
   seconds: number;
   /** What the update has printed. */
@@ -54,14 +68,15 @@ export async function releaseToShortQueue(
     ),
   );
   const served = (await Promise.all(answers)).filter(({ status }) => status === 200);
-  const seconds = uptime() - parseFloat(served[0]?.body ?? '');
+  const openedAt = parseFloat(served[0]?.body ?? '');
+  const seconds = uptime() - openedAt;
 
-  const [names = [], values = []] = (await inTask('grep', '^TcpExt', '/proc/net/netstat'))
-    .split('\n')
-    .map((line) => line.split(' '));
+  const overflows = Number(await inTask('awk', PRINT_OVERFLOWS, '/proc/net/netstat'));
+  const overflowedAt = await inTask('cat', '/overflowed');
+  const secondsToOverflow = overflowedAt === '' ? Infinity : parseFloat(overflowedAt) - openedAt;
   const { stderr: said } = await update;
   await cluster.swarm('service', 'rm', NAME);
-  return { served: served.length, overflows: Number(values[names.indexOf('ListenOverflows')]), seconds, said };
+  return { served: served.length, overflows, secondsToOverflow, seconds, said };
 }
 
 async function countHeld({ lab }: Cluster): Promise<number> {

@@ -16,7 +16,7 @@ import { wordpressImage } from '../../images/wordpress.js';
 import { until } from '../../lab/run.js';
 import { launchBrowser } from '../../page/browser.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
-import { releaseToShortQueue } from '../../routes/short-queue.js';
+import { PACED_SECONDS, releaseToShortQueue } from '../../routes/short-queue.js';
 import { beginDownload, beginUpload } from '../../routes/transfers.js';
 import { WORDPRESS_REPOSITORIES, WordpressSite } from '../../routes/wordpress-site.js';
 import { available } from '../available.js';
@@ -139,9 +139,10 @@ test('restarts: visitors of a single task see no error', async (t) => {
     }),
   );
 
-  await chapter('400 held requests do not overflow a short listen queue, and the update counts them', async () => {
-    const { served, overflows, said } = await releaseToShortQueue(cluster, visitor, { host: 'h2', count: 400 });
-    assert.deepEqual({ served, overflows }, { served: 400, overflows: 0 });
+  await chapter('400 held requests reach a short listen queue gradually, and the update counts them', async () => {
+    const { served, secondsToOverflow, said } = await releaseToShortQueue(cluster, visitor, { host: 'h2', count: 400 });
+    assert.equal(served, 400);
+    assert.ok(secondsToOverflow >= PACED_SECONDS, `the queue overflowed after ${secondsToOverflow} s`);
     assert.match(
       said,
       /The proxy held 400 requests while httpd restarted, and lost none\nThe longest wait for httpd was \d+s\n/,
