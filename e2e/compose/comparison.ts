@@ -11,7 +11,9 @@ import { listFaults } from './verdict.js';
 
 /** Compose and a deploy both wait for the health check, so the gate must open meanwhile. */
 async function runThroughGate(trial: Trial, command: 'deploy' | 'start'): Promise<void> {
-  await Promise.all([trial.run(command), trial.passGate()]);
+  // A container that the command replaces may be unhealthy while it stops, and is not the one at the gate.
+  const former = await trial.listRunningIds();
+  await Promise.all([trial.run(command), trial.passGate(former)]);
 }
 
 const ACTIONS: Record<Step, (trial: Trial) => Promise<void>> = {

@@ -81,6 +81,10 @@ export class Trial {
     );
   }
 
+  async listRunningIds(): Promise<string[]> {
+    return (await this.#listRunning()).map(({ id }) => id);
+  }
+
   /** Makes the health check of the gated service fail. */
   async closeGate(): Promise<void> {
     const { gate } = this.project;
@@ -88,10 +92,12 @@ export class Trial {
   }
 
   /** Waits until the gated service runs without being healthy, probes it, and lets its check pass. */
-  async passGate(): Promise<void> {
+  async passGate(ignoredIds: readonly string[] = []): Promise<void> {
     const { gate } = this.project;
     if (!gate) return;
-    const gated = await this.#awaitContainer(gate.service, (container) => this.#side.awaitsCheck(container));
+    const isAtGate = (container: Container): boolean =>
+      !ignoredIds.includes(container.id) && this.#side.awaitsCheck(container);
+    const gated = await this.#awaitContainer(gate.service, isAtGate);
     await this.#execute(gated, ':');
     await this.#probe(gate.observer, [await this.#awaitContainer(gate.observer)], gate.probes);
     await this.#execute(gated, `echo ${gate.service} healthy >>/journal/events; touch ${GATE_FILE}`);
