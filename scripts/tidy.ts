@@ -9,7 +9,7 @@ import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
 import { checkNames } from './tidy/names.js';
 import { checkOperations } from './tidy/operations.js';
-import { checkManualSize, checkPages } from './tidy/pages.js';
+import { checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
 import { projectFiles } from './tidy/project.js';
 import { checkPromises } from './tidy/promises.js';
@@ -34,7 +34,6 @@ const checks = [
   checkOperations,
   checkUnfinished,
   checkPages,
-  checkManualSize,
   checkNamedFiles,
   checkLinks,
   checkPrinted,

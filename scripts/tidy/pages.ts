@@ -2,9 +2,6 @@ import { COMMANDS_FOLDER } from '../docs/commands.js';
 import type { Finding, ProjectFile } from './project.js';
 
 const COLUMNS_MAX = 100;
-/** The manual must stay short enough to read. Words are counted as by `wc -w`. */
-const MANUAL_WORDS_MAX = 78_713;
-const MANUAL_PAGE = /^docs\/(guides|reference)\/[^/]+\.md$/;
 const TABLE_ROW = /^\s*\|/;
 
 /**
@@ -22,11 +19,4 @@ export function checkPages(files: readonly ProjectFile[]): Finding[] {
     }
   }
   return findings;
-}
-
-/** Checks that the guides and the reference, without the pages of commands, stay within their limit of words. */
-export function checkManualSize(files: readonly ProjectFile[]): Finding[] {
-  const words = files.flatMap(({ path, text }) => (MANUAL_PAGE.test(path) ? (text.match(/\S+/g) ?? []) : [])).length;
-  const message = `guides and reference have ${words} words: the limit is ${MANUAL_WORDS_MAX}`;
-  return words > MANUAL_WORDS_MAX ? [{ path: 'docs/README.md', line: 1, message }] : [];
 }

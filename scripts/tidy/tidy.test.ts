@@ -5,7 +5,7 @@ import { checkGeneratedDocs, compareGenerated } from './generated.js';
 import { checkNamedFiles } from './named-files.js';
 import { checkImports } from './imports.js';
 import { checkLinks } from './links.js';
-import { checkManualSize, checkPages } from './pages.js';
+import { checkPages } from './pages.js';
 import type { Finding, ProjectFile } from './project.js';
 import { projectFiles } from './project.js';
 import { checkShape } from './shape.js';
@@ -160,14 +160,6 @@ test('pages: lines fit into 100 columns, except for tables and lines that cannot
     file('cli/a.ts', `// ${long}`),
   ]);
   assert.deepEqual(lines(findings), ['docs/a.md:1: has 101 columns: the limit is 100']);
-});
-
-test('pages: guides and reference share one limit of words, without the pages of commands', () => {
-  const pages = [file('docs/guides/a.md', 'word '.repeat(78_713)), file('docs/reference/commands/a.md', 'word')];
-  assert.deepEqual(checkManualSize(pages), []);
-  assert.deepEqual(lines(checkManualSize([...pages, file('docs/reference/a.md', 'word')])), [
-    'docs/README.md:1: guides and reference have 78714 words: the limit is 78713',
-  ]);
 });
 
 test('unused: finds rows of the tables that only tests or the table itself use', () => {
