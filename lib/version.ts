@@ -1,5 +1,5 @@
 /** The same as in package.json. A test compares them. */
-export const VERSION = '0.23.0';
+export const VERSION = '0.24.0';
 
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
@@ -17,4 +17,4 @@ export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : ''
  * Nodes and clients report their level, so that a cluster uses an option only when it is understood. Versions that
  * report none have level 0.
  */
-export const FEATURE_LEVEL = 22;
+export const FEATURE_LEVEL = 23;

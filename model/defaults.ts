@@ -6,9 +6,9 @@ import { swarmError } from '../lib/errors.js';
 import type { Cluster } from '../proto/types.js';
 
 /** The values of the setting, oldest first. Each version includes the defaults of the earlier versions. */
-export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22', '0.23'] as const;
+export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22', '0.23', '0.24'] as const;
 type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
-export const LATEST_DEFAULTS: DefaultsVersion = '0.23';
+export const LATEST_DEFAULTS: DefaultsVersion = '0.24';
 
 /**
  * The version that introduces each default:
