@@ -16,10 +16,37 @@ export interface Site {
   readonly address: SiteAddress;
 }
 
-export interface CommandRecord extends Interval {
+/** What the engines must show once a command has succeeded. Names are those of the engine, such as "shop_db". */
+export type Effect =
+  | {
+      readonly type: 'containers';
+      readonly service: string;
+      /** How many run. Default: at least one. */
+      readonly count?: number;
+      /** Each has these variables. */
+      readonly env?: Readonly<Record<string, string>>;
+      /** Each has started after the command began. */
+      readonly areNew?: boolean;
+    }
+  /** The containers that mount the volume run on `to`, or else on another host than before. */
+  | { readonly type: 'move'; readonly volume: string; readonly to?: string };
+
+/** What the operator knows about a command before it runs. */
+export interface Intent {
+  /** Set if the command is harmless: without a fault, it must succeed as it is typed, and have these effects. */
+  readonly expects?: readonly Effect[] | undefined;
+  /** Of a restore that does not take the last backup: what was confirmed before this time must return. */
+  readonly restoresTo?: Millis | undefined;
+  /** It is the first thing that `status` has advised for a problem. */
+  readonly isAdvised?: boolean | undefined;
+}
+
+export interface CommandRecord extends Interval, Intent {
   readonly host: string;
   /** Without "swarm". */
   readonly args: readonly string[];
+  /** Of a deploy: its stack file, which is JSON. */
+  readonly stackFile?: string | undefined;
   /** To every question that it has asked. */
   readonly answer: 'y' | 'n';
   readonly outcome: Outcome;
@@ -40,7 +67,10 @@ export interface CallRecord extends Interval, SiteResponse {
   readonly request: SiteRequest;
 }
 
-export interface FaultRecord extends Interval, Fault {}
+export interface FaultRecord extends Interval, Fault {
+  /** The host never returns. The interval ends with the history. */
+  readonly isPermanent?: boolean;
+}
 
 /** A time in which a host was no node of the operator's swarm. */
 export interface Absence extends Interval {

@@ -24,11 +24,17 @@ export async function playPlan(
   const operator = new Operator(backend, plan, trace);
   const { clients } = operator;
   const faults: FaultRecord[] = [];
+  const losses: Omit<FaultRecord, 'end'>[] = [];
   const inject = async ({ fault, delay, duration }: FaultStep): Promise<void> => {
     await sleep(clock, delay);
     const begin = clock.now();
     trace(`fault: ${fault.type} on ${fault.host} for ${duration / SECOND} s`);
     const end = await backend.inject(fault);
+    if (duration === Infinity) {
+      operator.lostHosts.add(fault.host);
+      losses.push({ ...fault, start: begin, isPermanent: true });
+      return;
+    }
     await sleep(clock, fault.type === 'kill-container' ? 0 : duration);
     await end();
     trace(`end of the fault: ${fault.type} on ${fault.host}`);
@@ -73,7 +79,7 @@ export async function playPlan(
       commands,
       edits,
       calls,
-      faults,
+      faults: [...faults, ...losses.map((loss) => ({ ...loss, end: clock.now() }))],
       absences,
       runs,
       recovery,

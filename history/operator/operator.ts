@@ -3,13 +3,14 @@ import { sleep, SECOND, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
 import { BACKUP_TARGET, type Backend, type Topology } from '../backend.js';
 import { Clients } from '../clients.js';
-import { getOutput, type Absence, type CommandRecord, type EditRecord } from '../history.js';
+import { getOutput, type Absence, type CommandRecord, type EditRecord, type Intent } from '../history.js';
 import type { Edit, EditName } from '../project/edits.js';
 import type { Project } from '../project/project.js';
 import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../project/stack-file.js';
 
 /** The operator's checkout is on this host, so it stays a manager, and founds each new swarm. */
 export const HOME = 'h1';
+const STACK_FILE = 'compose.yaml';
 const COMMAND_TIMEOUT: Millis = 90 * SECOND;
 const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
@@ -31,12 +32,18 @@ export interface NodeRow {
   readonly isManager: boolean;
 }
 
-export interface RunOptions {
+export interface RunOptions extends Intent {
   readonly host?: string;
   readonly files?: Readonly<Record<string, string>>;
   /** Default: yes. */
   readonly answer?: 'y' | 'n';
   readonly timeout?: Millis;
+}
+
+export interface DeployOptions extends Intent, Pick<RunOptions, 'timeout'> {
+  /** Whether the operator accepts older data, if the deploy asks. */
+  readonly accepts?: boolean;
+  readonly usesLinks?: boolean;
 }
 
 export class Operator {
@@ -55,6 +62,8 @@ export class Operator {
   isFileDeployed = false;
   /** The last backup of the managers, with the nodes that it has. */
   managersBackup: { readonly file: string; readonly hosts: Set<string> } | undefined;
+  /** The hosts that will never return. */
+  readonly lostHosts = new Set<string>();
   readonly #absences: Absence[] = [];
   readonly #absentSince = new Map<string, Millis>();
   readonly #prepared = new Set<string>();
@@ -76,10 +85,11 @@ export class Operator {
   }
   /** The hosts that are in the swarm, as far as the operator knows. */
   get nodes(): string[] {
-    return this.topology.hosts.filter((host) => !this.#absentSince.has(host));
+    return this.topology.hosts.filter((host) => !this.#absentSince.has(host) && !this.lostHosts.has(host));
   }
+  /** The hosts that could join. */
   get outsiders(): string[] {
-    return this.topology.hosts.filter((host) => this.#absentSince.has(host));
+    return this.topology.hosts.filter((host) => this.#absentSince.has(host) && !this.lostHosts.has(host));
   }
   get hasSwarm(): boolean {
     return !this.#absentSince.has(HOME);
@@ -116,7 +126,7 @@ export class Operator {
   /** `line`: without "swarm". No word of it has a blank. */
   async run(
     line: string,
-    { host = HOME, files = {}, answer = 'y', timeout = COMMAND_TIMEOUT }: RunOptions = {},
+    { host = HOME, files = {}, answer = 'y', timeout = COMMAND_TIMEOUT, ...intent }: RunOptions = {},
   ): Promise<CommandRecord> {
     const { clock } = this.backend;
     const args = line.split(' ').filter(Boolean);
@@ -132,7 +142,17 @@ export class Operator {
     const outcome = await this.backend.run({ host, args, files, answer, onOutput, timeout });
     if (rest !== '') onOutput('\n');
     this.#trace(`  (${outcome})`);
-    const record = { host, args, answer, outcome, lines, start, end: clock.now() };
+    const record = {
+      ...intent,
+      host,
+      args,
+      stackFile: files[STACK_FILE],
+      answer,
+      outcome,
+      lines,
+      start,
+      end: clock.now(),
+    };
     this.commands.push(record);
     return record;
   }
@@ -141,25 +161,26 @@ export class Operator {
   async runWithConsent(line: string, accepts: boolean, options: RunOptions = {}): Promise<CommandRecord> {
     const record = await this.run(line, options);
     const isAsked = record.outcome === 'failed' && getOutput(record).includes('run swarm with --accept-older-data');
-    return isAsked && accepts ? this.run(`${line} --accept-older-data`, options) : record;
+    if (!isAsked || !accepts) return record;
+    return this.run(`${line} --accept-older-data`, { ...options, expects: undefined, isAdvised: false });
   }
 
   /** Deploys the present file. */
   async deploy(
     stack: string,
     flags: string,
-    { accepts = false, usesLinks = false, timeout = COMMAND_TIMEOUT } = {},
+    { accepts = false, usesLinks = false, ...options }: DeployOptions = {},
   ): Promise<CommandRecord> {
     const { project, backend } = this;
     await this.#prepareFolders();
     await this.#once(BACKUP_TARGET, () => backend.addBackupTarget());
     const files = {
-      'compose.yaml': renderStackFile(project, { images: backend.images, hasNfs: backend.hasNfs, stack, usesLinks }),
+      [STACK_FILE]: renderStackFile(project, { images: backend.images, hasNfs: backend.hasNfs, stack, usesLinks }),
     };
     this.stacks.add(stack);
     this.clients.addSites(listSites(project, stack));
-    const line = `stack deploy -c compose.yaml --resolve-image never ${flags} ${stack}`;
-    const record = await this.runWithConsent(line, accepts, { files, timeout });
+    const line = `stack deploy -c ${STACK_FILE} --resolve-image never ${flags} ${stack}`;
+    const record = await this.runWithConsent(line, accepts, { ...options, files });
     if (stack === MAIN_STACK) this.isFileDeployed = record.outcome === 'ok';
     return record;
   }
