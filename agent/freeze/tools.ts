@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pauseBulkWork } from '../../lib/bulk-throttle.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
-import { withDefaultOomScore } from '../../lib/oom-score.js';
+import { setOomScore } from '../../lib/oom-score.js';
 
 export interface PassOptions {
   /** Whether the writers run. Files may then change or vanish, and the work yields the processor to other programs. */
@@ -35,8 +35,9 @@ export async function* streamTool(
   { cwd, input = [], isLive, signal }: ToolOptions,
 ): AsyncGenerator<Buffer> {
   signal.throwIfAborted();
-  const [program, ...args] = withDefaultOomScore(['env', '-u', 'TAR_OPTIONS', 'LC_ALL=C', ...command]);
-  const child = spawn(program, args, { cwd });
+  // No shell may run here: a safe mount belongs to no namespace, so getcwd(3) fails in it.
+  const child = spawn('env', ['-u', 'TAR_OPTIONS', 'LC_ALL=C', ...command], { cwd });
+  if (child.pid !== undefined) setOomScore(child.pid, 0);
   await once(child, 'spawn').catch((cause: unknown) => {
     throw swarmError('FREEZE_COPY_FAILED', { detail: getErrorMessage(cause) }, { cause });
   });
