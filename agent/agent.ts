@@ -53,7 +53,7 @@ export class Agent {
     const onChange = (): void => this.sendDescription();
     const hostname = (): string => this.#engine.lastInfo?.hostname ?? nodeId;
     this.#options = options;
-    this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
+    this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir, log });
     this.#engine = new EngineSubsystem(options, { onChange, signal });
     this.#session = new SessionSubsystem(options);
     this.#shortcomings = findShortcomings && new ShortcomingMonitor({ findShortcomings, onChange, clock, log });

@@ -5,14 +5,17 @@
  * no files of a terminated task, and never reveals the content of a file. It throws SECRETS_UNAVAILABLE for every
  * failure.
  */
-import { chmod, chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { access, chmod, chown, constants, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import type { FileMount } from '../engine/config/mounts.js';
 import type { TaskFile } from './task-files.js';
 import { systemTmpfs, type Tmpfs } from './tmpfs.js';
+
+const ANY_EXECUTE_BIT = 0o111;
 
 /** The methods that the agent uses. */
 export type TaskFileStore = Pick<TaskFolder, 'sweep' | 'has' | 'write' | 'release' | 'remove'>;
@@ -20,14 +23,16 @@ export type TaskFileStore = Pick<TaskFolder, 'sweep' | 'has' | 'write' | 'releas
 export class TaskFolder {
   readonly #path: string;
   readonly #tmpfs: Tmpfs;
+  readonly #log: Log | undefined;
   /** The total size of each task's files in bytes, by task id. */
   readonly #sizes = new Map<string, number>();
   /** Serializes the tmpfs checks: two concurrent checks could both mount a tmpfs. */
   readonly #tmpfsCheck = new Mutex();
 
-  constructor(options: { path: string; tmpfs?: Tmpfs }) {
+  constructor(options: { path: string; tmpfs?: Tmpfs; log?: Log }) {
     this.#path = options.path;
     this.#tmpfs = options.tmpfs ?? systemTmpfs;
+    this.#log = options.log;
   }
 
   /** Removes the files of all tasks except `taskIds`, whose containers may still use their files. */
@@ -56,6 +61,8 @@ export class TaskFolder {
         await this.#remove(taskId);
         throw error;
       }
+      const program = files.find(({ mode }) => (mode & ANY_EXECUTE_BIT) !== 0);
+      if (program) await this.#ensureExecutable(join(this.#path, taskId, program.path));
       return files.map(({ path, target }) => ({ source: join(this.#path, taskId, path), target }));
     });
   }
@@ -88,6 +95,22 @@ export class TaskFolder {
       await mkdir(this.#path, { recursive: true, mode: 0o700 });
       // Twice the limit, because each file occupies whole pages.
       await this.#tmpfs.ensure(this.#path, 2 * limits.task_files_bytes_max);
+    });
+  }
+  /**
+   * Debian mounts /run with `noexec`, and a container's mounts inherit that. A failure rejects no task, since many
+   * files have an execute bit that nothing uses.
+   */
+  #ensureExecutable(file: string): Promise<void> {
+    return this.#tmpfsCheck.run(async () => {
+      try {
+        await access(file, constants.X_OK).catch(() => this.#tmpfs.allowExecution(this.#path));
+      } catch (error) {
+        this.#log?.warn(
+          { folder: this.#path, err: getErrorMessage(error) },
+          'tasks cannot execute their secrets and configs: cannot mount the folder without noexec',
+        );
+      }
     });
   }
   async #remove(taskId: string): Promise<void> {

@@ -55,7 +55,11 @@ export function testPreparer(
   });
   return { store, folder, preparer };
 }
-export const plainFolder: Tmpfs = { ensure: () => Promise.resolve(), remove: (folder) => rmdir(folder) };
+export const plainFolder: Tmpfs = {
+  ensure: () => Promise.resolve(),
+  allowExecution: () => Promise.resolve(),
+  remove: (folder) => rmdir(folder),
+};
 
 export const secretMessage = (id: string, data: string): Secret =>
   makeSecret({ id, spec: { name: `name-of-${id}`, data: Buffer.from(data) } });
