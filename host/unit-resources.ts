@@ -24,6 +24,8 @@ const SETTINGS: readonly Setting[] = [
   // Without it, the kernel evicts swarmd's code under memory pressure, and heartbeats wait for the disk.
   { line: 'MemoryLow=256M', overrides: ['MemoryLow', 'MemoryLimit'] },
   { line: OOM_SCORE_LINE, overrides: ['OOMScoreAdjust'] },
+  // By default, systemd stops the whole service when the OOM killer takes any of its child programs.
+  { line: 'OOMPolicy=continue', overrides: ['OOMPolicy'] },
 ];
 
 /** Returns the lines that a unit lacks. `text` is the unit's file with its drop-ins. */

@@ -31,13 +31,13 @@ async function update(t: TestContext, { text = OLD_UNIT, dropIn = '', sliceLow =
 
 test('own unit: it gets the settings that it lacks, and its slice the same memory protection', async (t) => {
   assert.deepEqual(await update(t, {}), {
-    text: OLD_UNIT.replace('ExecStart', 'CPUWeight=1000\nMemoryLow=256M\nExecStart'),
+    text: OLD_UNIT.replace('ExecStart', 'CPUWeight=1000\nMemoryLow=256M\nOOMPolicy=continue\nExecStart'),
     changes: ['daemon-reload', 'set-property --runtime system.slice MemoryLow=1024'],
   });
 });
 
 test('own unit: what a user has set stays in force, also in older terms', async (t) => {
-  const dropIn = '[Service]\nCPUShares = 512\nMemoryLimit=1G\n';
+  const dropIn = '[Service]\nCPUShares = 512\nMemoryLimit=1G\nOOMPolicy=kill\n';
   assert.deepEqual(await update(t, { dropIn, sliceLow: '4096' }), { text: OLD_UNIT, changes: [] });
 });
 
