@@ -39,6 +39,7 @@ import { listInterfaceAddresses } from './address/interfaces.js';
 import { procCpuMeter } from './cpu-meter.js';
 import { Daemon } from './daemon.js';
 import { toShortcomings } from './host-faults.js';
+import { addPriorityPrefix, isJournalStream } from './journal.js';
 import { LOG_FILE_NAME, createRotatingLog } from './own-log.js';
 import { updateOwnUnit } from './own-unit.js';
 import { resolvesWithin } from '../lib/timeout.js';
@@ -96,7 +97,8 @@ async function run(flags: Flags): Promise<void> {
   const webUi = parseWebUiFlags(flags);
   ensureFolder(flags.stateDir);
   /** Logs to stderr (file descriptor 2), and rotates the log file if stderr is that file. */
-  const log = createLog(flags.logLevel, createRotatingLog(join(flags.stateDir, LOG_FILE_NAME), 2));
+  const stderr = createRotatingLog(join(flags.stateDir, LOG_FILE_NAME), 2);
+  const log = createLog(flags.logLevel, isJournalStream(2, process.env) ? addPriorityPrefix(stderr) : stderr);
   const exitOnFatalError = (error: unknown): never => {
     log.fatal({ err: error, ...(error instanceof SwarmError ? { code: error.code } : {}) }, 'swarmd ends');
     process.exit(1);
