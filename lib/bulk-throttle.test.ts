@@ -35,13 +35,13 @@ class SimulatedHost implements CpuMeter {
 
   /**
    * Runs bulk work that could fill a core. Returns the cores that the process has used. `usualWork` are the cores that
-   * it uses during pauses too.
+   * it uses during pauses too. The work can pause only after each `step`.
    */
-  async work(duration: Millis, usualWork = 0): Promise<{ cores: number; steps: number }> {
+  async work(duration: Millis, usualWork = 0, step: Millis = 1): Promise<{ cores: number; steps: number }> {
     const before = this.#own;
     let steps = 0;
     for (let elapsed = 0; elapsed < duration; elapsed++) {
-      const isPaused = this.throttle.pauseIfDue() !== undefined;
+      const isPaused = steps % step === 0 && this.throttle.pauseIfDue() !== undefined;
       if (!isPaused) steps++;
       this.backlog += this.demand;
       const wanted = isPaused ? usualWork : 1;
@@ -81,6 +81,14 @@ test('bulk throttle: on a saturated host, the work gets a quarter', async () => 
     const used = (await host.work(SECOND)).cores;
     assert.ok(Math.abs(used - cores / 4) < 0.03, `${used} of ${cores} cores`);
   }
+});
+
+test('bulk throttle: the work gets no more than a quarter on a slow host, where each step is long', async () => {
+  const host = new SimulatedHost(1);
+  host.demand = 2;
+  await host.work(SECOND, 0, 250);
+  const used = (await host.work(4 * SECOND, 0, 250)).cores;
+  assert.ok(Math.abs(used - 1 / 4) < 0.03, `${used} cores`);
 });
 
 test('bulk throttle: work goes on while the rest of the process uses more than the whole share', async () => {

@@ -19,8 +19,12 @@ const HEADROOM_CORES_MAX = 0.3;
 const SAMPLE_INTERVAL: Millis = 200;
 /** The CPU time that work may use before its first pause. */
 const BURST: Millis = 20;
-/** All CPU time of the process is charged to bulk work. With this limit, it makes progress on a busy leader too. */
-const PAUSE_MAX: Millis = 100;
+/**
+ * All CPU time of the process is charged to bulk work. So that it makes progress on a busy leader too, a pause is no
+ * longer than the step before it can have needed. This is the range of that limit. On a slow host, one step takes
+ * hundreds of milliseconds.
+ */
+const PAUSE_LIMIT = { min: 100, max: 3_000 };
 
 /** Totals since the boot, over the cores on which this process may run. */
 export interface HostCpuTimes {
@@ -62,6 +66,8 @@ export class BulkThrottle {
   #share: number;
   /** The CPU time that may still be used, as of `at`, when the process had used `own`. Negative after an overdraft. */
   #bucket: { balance: Millis; at: Millis; own: Millis };
+  /** When the work has last gone on after a charge. */
+  #resumedAt: Millis;
   #sliceEnd: Millis = 0;
   #pause: Promise<void> | undefined;
 
@@ -72,6 +78,7 @@ export class BulkThrottle {
     this.#sample = { ...meter.readHostTimes(), at, own };
     this.#share = this.#sample.cores;
     this.#bucket = { balance: BURST, at, own };
+    this.#resumedAt = at;
   }
 
   /** Call it between the steps of bulk work. Returns the pause to wait for, if one is due. */
@@ -79,7 +86,8 @@ export class BulkThrottle {
     const now = this.#clock.monotonic();
     if (this.#pause || now < this.#sliceEnd) return this.#pause;
     const duration = this.#chargeBucket(now);
-    this.#sliceEnd = now + duration + SLICE_MS;
+    this.#resumedAt = now + duration;
+    this.#sliceEnd = this.#resumedAt + SLICE_MS;
     if (duration > 0) this.#pause = sleep(this.#clock, duration).then(() => (this.#pause = undefined));
     return this.#pause;
   }
@@ -94,7 +102,9 @@ export class BulkThrottle {
     }
     const earned = (now - this.#bucket.at) * this.#share;
     const used = own - this.#bucket.own;
-    const balance = Math.min(Math.max(this.#bucket.balance + earned - used, -PAUSE_MAX * this.#share), BURST);
+    const pauseForStep = (now - this.#resumedAt) * (1 / this.#share - 1);
+    const pauseMax = Math.min(Math.max(pauseForStep, PAUSE_LIMIT.min), PAUSE_LIMIT.max);
+    const balance = Math.min(Math.max(this.#bucket.balance + earned - used, -pauseMax * this.#share), BURST);
     this.#bucket = { balance, at: now, own };
     return Math.max(0, -balance / this.#share);
   }
