@@ -1,8 +1,9 @@
 /** Runs restic commands on one repository. Each command ends in bounded time if the backup target fails or hangs. */
 import { readLines } from '../../engine/streams/lines.js';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
-import { hasCode } from '../../lib/errors.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
 import type { ResticContainer } from './restic-container.js';
 import { streamExec, type ExecRequest, type ByteSource } from '../exec/exec.js';
@@ -13,6 +14,7 @@ import {
   withoutTimes,
   type ResticLine,
 } from './output.js';
+import { ACTIVITY_SCRIPT, parseActivity } from './activity.js';
 import type { ResticSnapshot } from './snapshots.js';
 import { StallWatchdog } from './watchdog.js';
 
@@ -164,8 +166,9 @@ class ResticCommand {
     this.watchdog = new StallWatchdog({
       clock,
       stallTimeout,
-      bytesRead: async () => Number(/rchar: (\d+)/.exec(await container.runShell('cat /proc/$(pidof restic)/io'))?.[1]),
+      readActivity: async () => parseActivity(await container.runShell(ACTIVITY_SCRIPT)),
       onStall: () => giveUp.abort(this.errors.createStallError(stallTimeout)),
+      onStarvation: (ms) => giveUp.abort(swarmError('RESTIC_STARVED', { command: name, limit: formatMillis(ms) })),
     });
     this.#exec = {
       containerId: container.id,
@@ -175,7 +178,7 @@ class ResticCommand {
       onError: (line) => {
         const error = this.errors.handleLine(
           line.replaceAll(container.layout.root, ''),
-          clock.monotonic(),
+          clock.monotonic() - this.watchdog.starvedTime,
           stallTimeout,
         );
         if (error) giveUp.abort(error);

@@ -1,34 +1,48 @@
-/** Detects a stalled restic command, without limiting how long a command that makes progress may take. */
+/**
+ * Detects a stalled restic command, without limiting how long a command that makes progress may take. restic is also
+ * silent while it derives its key, which takes minutes on a starved host. Unlike a restic that waits for its target, it
+ * is then runnable.
+ */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import type { ResticActivity } from './activity.js';
 
-/** The number of consecutive checks without progress after which a command counts as stalled. */
+/** A command counts as stalled when this many checks since its last progress have found it idle. */
 const IDLE_CHECKS_MAX = 4;
+/** A command that was runnable for this part of the time between two checks needs a CPU, and not its target. */
+const STARVED_FRACTION = 0.5;
+
+type CommandState = 'progressing' | 'starved' | 'idle';
 
 export interface StallWatchdogOptions {
   clock: Clock;
   stallTimeout: Millis;
-  /**
-   * Returns how many bytes the command has read from files and from the network. That shows progress where restic
-   * prints none: while it uploads its last files, verifies or checks.
-   */
-  bytesRead: () => Promise<number>;
+  readActivity: () => Promise<ResticActivity>;
   onStall: () => void;
+  /** Called if the command has been runnable for `ms` without any progress. */
+  onStarvation: (ms: Millis) => void;
 }
 
 export class StallWatchdog {
   readonly #options: StallWatchdogOptions;
   #hasProgress = false;
   #pauseCount = 0;
-  /** The byte count at the previous check. Undefined if that check did not need to fetch it. */
-  #bytesRead: number | undefined;
-  #idleChecks = 0;
+  /** The activity at the previous check. Undefined if that check did not need to fetch it. */
+  #sample: (ResticActivity & { at: Millis }) | undefined;
+  /** The results of the checks since the last progress. */
+  #checks = { idle: 0, starved: 0 };
+  #starvedTime: Millis = 0;
   /** Cancels the next check. Undefined once the watchdog is stopped. */
   #cancel: Cancel | undefined;
 
   constructor(options: StallWatchdogOptions) {
     this.#options = options;
     this.#scheduleCheck();
+  }
+
+  /** How long the command has been starved in all. That time says nothing about its target. */
+  get starvedTime(): Millis {
+    return this.#starvedTime;
   }
 
   /** Call this at each sign of progress. */
@@ -57,20 +71,34 @@ export class StallWatchdog {
   }
 
   async #check(): Promise<void> {
-    const isBusy = this.#hasProgress || this.#pauseCount > 0;
-    this.#hasProgress = false;
-    if (isBusy) this.#bytesRead = undefined;
-    this.#idleChecks = isBusy || (await this.#hasReadData()) ? 0 : this.#idleChecks + 1;
+    const { stallTimeout, onStall, onStarvation } = this.#options;
+    const state = await this.#observe();
     if (!this.#cancel) return;
-    if (this.#idleChecks < IDLE_CHECKS_MAX) this.#scheduleCheck();
-    else this.#options.onStall();
+    if (state === 'progressing') this.#checks = { idle: 0, starved: 0 };
+    else this.#checks[state]++;
+    if (this.#checks.idle >= IDLE_CHECKS_MAX) onStall();
+    else if ((this.#checks.starved * stallTimeout) / IDLE_CHECKS_MAX >= limits.restic_starved_ms)
+      onStarvation(limits.restic_starved_ms);
+    else this.#scheduleCheck();
   }
 
-  async #hasReadData(): Promise<boolean> {
-    const previous = this.#bytesRead;
-    const current = await this.#options.bytesRead().catch(() => NaN);
-    this.#bytesRead = current;
+  /** Returns what the command has done since the previous check. */
+  async #observe(): Promise<CommandState> {
+    const { clock, readActivity } = this.#options;
+    const previous = this.#sample;
+    this.#sample = undefined;
+    const isBusy = this.#hasProgress || this.#pauseCount > 0;
+    this.#hasProgress = false;
+    if (isBusy) return 'progressing';
+    const activity = await readActivity().catch(() => undefined);
     // If the system does not report the bytes read, assume progress. Then only the timeout of the whole backup applies.
-    return Number.isNaN(current) || (previous !== undefined && current - previous >= limits.restic_idle_bytes);
+    if (!activity || Number.isNaN(activity.bytesRead)) return 'progressing';
+    this.#sample = { ...activity, at: clock.monotonic() };
+    if (!previous) return 'idle';
+    if (activity.bytesRead - previous.bytesRead >= limits.restic_idle_bytes) return 'progressing';
+    const elapsed = this.#sample.at - previous.at;
+    if (activity.runnableTime - previous.runnableTime < STARVED_FRACTION * elapsed) return 'idle';
+    this.#starvedTime += elapsed;
+    return 'starved';
   }
 }

@@ -18,6 +18,10 @@ export const resticErrors = {
     'restic {command} was killed. Somebody has stopped its container, or it needs more than {memory} of memory',
     'ABORTED',
   ),
+  RESTIC_STARVED: defineError(
+    'restic {command} has computed or waited for a CPU for {limit} without progress. Check the load and the free memory of its node',
+    'RESOURCE_EXHAUSTED',
+  ),
   TARGET_FOLDER_MISSING: defineError(
     'the node has no folder {address}. Create or mount it on each node that has volumes with backups',
     'FAILED_PRECONDITION',

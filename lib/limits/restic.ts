@@ -15,6 +15,16 @@ export const resticLimits = {
   restic_stall_ms: 2 * 60_000,
   /** The same timeout for a command that reads or writes a few small files. Somebody may be waiting for it. */
   restic_short_stall_ms: 30_000,
+  /**
+   * The time in which restic computes, or waits for a CPU, does not count for those timeouts, but has this limit. It is
+   * below the 22 minutes after which restic gives up a lock that it could not renew.
+   */
+  restic_starved_ms: 20 * 60_000,
+  /**
+   * On a host without idle CPUs, the timeouts of a backup's other commands are up to this many times as long. A command
+   * that hangs there is then still ended.
+   */
+  backup_slowdown_max: 10,
   /** A backup target that fails from the first request on is retried for this long. */
   restic_opening_ms: 10_000,
   /**
