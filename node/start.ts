@@ -36,7 +36,7 @@ import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../model/access/
 import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../model/service/opt-ins.js';
 import { checkApiName, parseListenAddr, parseServerNames, type HostPort } from '../proto/rpc/address.js';
 import { listInterfaceAddresses } from './address/interfaces.js';
-import { procCpuMeter } from './cpu-meter.js';
+import { procCpuMeter } from '../agent/usage/cpu-meter.js';
 import { Daemon } from './daemon.js';
 import { toShortcomings } from './host-faults.js';
 import { addPriorityPrefix, isJournalStream } from './journal.js';

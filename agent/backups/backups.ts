@@ -13,7 +13,9 @@ import type { TextRedactor } from '../../model/variables/redact.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { NodeCallHandlers } from '../server/calls.js';
+import { procCpuMeter } from '../usage/cpu-meter.js';
 import { BACKUP_LABEL, isBackupContainer, type BackupDeps, type BackupServiceOptions } from './deps.js';
+import { LoadAwareClock } from './load-aware-clock.js';
 
 type Handlers = NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
 
@@ -25,7 +27,8 @@ export class BackupService {
     const loaderRedactors = new Map<string, TextRedactor>();
     /** Returns what removes a container's secret values from text. */
     const findRedactor = (id: string): TextRedactor => loaderRedactors.get(id) ?? options.findRedactor(id);
-    this.#deps = { ...options, containersInUse: new Set(), loaderRedactors, findRedactor };
+    const commandClock = new LoadAwareClock(options.clock, procCpuMeter);
+    this.#deps = { ...options, commandClock, containersInUse: new Set(), loaderRedactors, findRedactor };
   }
 
   get calls(): Handlers {

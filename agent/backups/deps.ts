@@ -62,6 +62,8 @@ export interface BackupServiceOptions extends TaskRuntime {
 }
 
 export interface BackupDeps extends BackupServiceOptions {
+  /** For the timeouts of commands in containers. Its timers run slower on a host without idle CPUs. */
+  commandClock: Clock;
   /**
    * Names of the backup containers that are in use: by a running request from a manager, or by a pool that keeps them
    * for reuse.

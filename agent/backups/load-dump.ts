@@ -72,7 +72,7 @@ async function waitUntilReady(
     createNotLoadedError(
       `its container is not ready after ${formatMillis(timeout)}${lastFailure && `: ${lastFailure}`}`,
     );
-  await runWithTimeout(clock, { ms: timeout, createTimeoutError, signal: callerSignal }, async (signal) => {
+  await runWithTimeout(deps.commandClock, { ms: timeout, createTimeoutError, signal: callerSignal }, async (signal) => {
     for (let successes = 0; successes < limits.loader_ready_checks;) {
       await sleep(clock, limits.loader_ready_poll_ms, signal);
       try {

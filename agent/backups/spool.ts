@@ -143,7 +143,7 @@ export class WalSpool {
     const exec = { containerId, command: ['sh', '-ec', script, 'sh', ...args], name: 'sh', failure };
     const timeout = limits.archive_spool_ms;
     const createTimeoutError = (): Error => createSpoolError(`a command has not ended within ${formatMillis(timeout)}`);
-    return runWithTimeout(deps.clock, { ms: timeout, createTimeoutError, signal }, (signal) =>
+    return runWithTimeout(deps.commandClock, { ms: timeout, createTimeoutError, signal }, (signal) =>
       read(limitBytes(bytesMax, streamExec(deps, exec, signal))),
     );
   }

@@ -3,6 +3,7 @@
  * dump.
  */
 import { Readable } from 'node:stream';
+import type { Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
@@ -45,12 +46,14 @@ export async function runHook(
   hook: ContainerExecRequest,
   signal?: AbortSignal,
 ): Promise<void> {
-  const timeout = limits.backup_hook_ms;
+  await runLimited(deps, buildTaskExec(deps, role, hook), limits.backup_hook_ms, signal);
+}
+
+/** Like `runExec`, with a timeout that is longer on a starved host. */
+function runLimited(deps: BackupDeps, exec: ExecRequest, ms: Millis, signal: AbortSignal | undefined): Promise<string> {
   const createTimeoutError = (): SwarmError =>
-    createCommandError(role, `has not ended within ${formatMillis(timeout)}`);
-  await runWithTimeout(deps.clock, { ms: timeout, createTimeoutError, signal }, (signal) =>
-    runExec(deps, buildTaskExec(deps, role, hook), signal),
-  );
+    swarmError('BACKUP_COMMAND_FAILED', { role: exec.name, how: `has not ended within ${formatMillis(ms)}` });
+  return runWithTimeout(deps.commandClock, { ms, createTimeoutError, signal }, (signal) => runExec(deps, exec, signal));
 }
 
 const toByteSource =
@@ -83,7 +86,7 @@ export const streamCommandOutput = (
  */
 export async function runArchiveCommand(
   deps: BackupDeps,
-  { input: text, ...command }: NodeCallRequest<'archive-command'>,
+  { input: text, timeoutMs, ...command }: NodeCallRequest<'archive-command'>,
   signal: AbortSignal,
 ): Promise<NodeCallResult<'archive-command'>> {
   let failedResult: NodeCallResult<'archive-command'> | undefined;
@@ -91,12 +94,10 @@ export async function runArchiveCommand(
     failedResult = { code, output };
     return createExitHandler('archive')(code, output);
   };
-  const input = toByteSource(text);
+  const exec = { ...buildTaskExec(deps, 'archive', command), input: toByteSource(text), failure };
   try {
-    return {
-      code: 0,
-      output: await runExec(deps, { ...buildTaskExec(deps, 'archive', command), input, failure }, signal),
-    };
+    const output = await (timeoutMs ? runLimited(deps, exec, timeoutMs, signal) : runExec(deps, exec, signal));
+    return { code: 0, output };
   } catch (error) {
     if (!failedResult) throw error;
     return failedResult;

@@ -45,4 +45,6 @@ export const backupSetLimits = {
    * of its mounted folders for the first time. Each attempt pauses the tasks that write to the volumes.
    */
   set_attempts_max: 3,
+  /** How often a set at least tries to store a database's WAL. On a starved host, one attempt outlasts the timeout. */
+  set_wal_attempts_min: 3,
 } as const;

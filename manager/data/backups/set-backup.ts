@@ -8,25 +8,22 @@
  * afterwards. A snapshot only counts once the leader has confirmed it.
  */
 import { must } from '../../../lib/assert.js';
-import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
-import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
-import { toArchiveRepository } from '../../../model/volume/archive.js';
-import type { BaseBackup } from '../../../model/volume/calls/backup.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
 import { getSharedMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
-import { spanCovers, computeRestorableSpan } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupPolicy, BackupStatus, StackBackupPolicy, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun, VolumeChange } from '../volumes/run.js';
-import { flushArchive } from './archive/flush.js';
+import { waitForArchivedWal } from './archive/flush.js';
 import {
   withBackupSetPolicy,
   canBackUp,
@@ -306,7 +303,8 @@ class SetBackup {
     const confirmed = await backup.confirm(this.#signal, { stack, ids: [...stackOperation.kept_sets, id] });
     await backup.run.update((stored) => backup.withResult(stored, confirmed));
     const at = this.#replayUntil.get(backup) ?? '';
-    if (confirmed.base) await this.#waitForArchivedWal(backup, confirmed.base, at);
+    const caller = { view, clock: backup.run.clock, callNode: this.#callNode, signal: this.#signal };
+    if (confirmed.base) await waitForArchivedWal(caller, volume, backup.plan.repository, { base: confirmed.base, at });
     const checkResult = await backup.checkRepositoryIfDue();
     const { target, clusterId: cluster_id, volumeId: volume_id } = backup.plan.repository;
     const result = {
@@ -316,33 +314,6 @@ class SetBackup {
       moment,
     };
     return { volumeId: volume.id, policy: backup.plan.policy, found: checkResult, result };
-  }
-
-  /**
-   * Resolves when the backup target has the WAL that is needed to restore the database from its `base` backup to the
-   * time `at`. A new cluster would have nothing but that storage.
-   */
-  async #waitForArchivedWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
-    const { view, clock, volume } = run;
-    const [callNode, signal] = [this.#callNode, this.#signal];
-    const repository = toArchiveRepository(plan.repository);
-    for (const deadline = clock.monotonic() + limits.archive_patience_ms; ;) {
-      const [flushed] = await Promise.allSettled([
-        flushArchive({ view, callNode, clock, signal }, this.#getLatestRecord(volume)),
-      ]);
-      const { parts } = await callNode(volume.node_id, 'archive-list', { repository }, { signal });
-      if (spanCovers(computeRestorableSpan(base, parts), at)) return;
-      if (clock.monotonic() > deadline) {
-        const cause =
-          flushed.status === 'rejected'
-            ? getErrorMessage(flushed.reason)
-            : this.#getLatestRecord(volume).backup_status.archive?.failure ||
-              (parseTime(at) > clock.now() ? "its node's clock is ahead" : 'its WAL receiver is behind');
-        const why = `the target lacks its WAL up to the moment of the set: ${cause}`;
-        throw swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why });
-      }
-      await sleep(clock, limits.archive_look_ms, signal);
-    }
   }
 
   #getLatestRecord(volume: Volume): Volume {

@@ -32,9 +32,13 @@ export interface ArchivePart {
 export interface ArchiveCalls {
   /**
    * Runs a short command, such as a query that the archiving needs, in the database's task. `output` is the end of
-   * stdout, or of stderr after a failure.
+   * stdout, or of stderr after a failure. The node prolongs `timeoutMs` while its host has no idle CPU. Nodes before
+   * 0.24.0 ignore it.
    */
-  'archive-command': { request: ContainerExecRequest & { input: string }; result: { code: number; output: string } };
+  'archive-command': {
+    request: ContainerExecRequest & { input: string; timeoutMs?: number };
+    result: { code: number; output: string };
+  };
   /** Returns the fingerprint of all WAL that a receiver has got from a database that has exited, or "". */
   'archive-fingerprint': {
     /** `image` is the restic image of the backup target. */

@@ -1,7 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MINUTE } from '../../../../lib/clock.js';
+import { formatRfc3339, MINUTE } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { assertEvery } from '../../../../lib/testing/every.js';
 import { listVolumeBackupProblems } from '../../../../model/volume/backup-health.js';
@@ -10,7 +10,9 @@ import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPol
 import { makeNetwork, makeService } from '../../../../proto/objects.js';
 import { getArchiveStatus } from '../../../rules/volumes/archive-status.js';
 import { EXIT_NOT_READY } from '../postgres/scripts.js';
+import { getOwnRepository } from '../repository.js';
 import { BackupWorld } from '../testing/backup-world.js';
+import { getArchiveTarget, waitForArchivedWal } from './flush.js';
 import { getReceiverName, getReceiverSessionName } from './receiver.js';
 
 const segment = (number: number): string => `00000001${number.toString(16).toUpperCase().padStart(16, '0')}`;
@@ -311,6 +313,37 @@ test('archive: a database may take a minute to start, but a wrong image is a pro
   assert.equal(shop.problems, '');
   await shop.world.pass(MINUTE);
   assert.match(shop.problems, /it is starting/);
+});
+
+test('archive: the node decides when a command has taken too long, since its host may be starved', async () => {
+  const shop = await Shop.open();
+  const { nodes } = shop.world;
+  nodes.before = (name) => (name === 'archive-command' ? 2 * MINUTE : undefined);
+  await shop.world.pass(10 * MINUTE);
+  assert.equal(shop.status.failure, '');
+  assert.equal(nodes.requests('archive-command').at(-1)?.timeoutMs, limits.archive_command_ms);
+});
+
+test('archive: a set gets its WAL at the second attempt, although the first one has used up its time', async (t) => {
+  const { world, status } = await Shop.open();
+  const { view, clock } = world.cluster;
+  const [volume, at] = [world.cluster.volume(), formatRfc3339(clock.now())];
+  const [chain, first] = [status.chain, segment(1)];
+  const base = {
+    chain,
+    first,
+    version: '15',
+    system: '7',
+    folder: '/data/pg',
+    ended: formatRfc3339(clock.now() - MINUTE),
+  };
+  const listings = [[], [{ snapshot: 's', time: at, chain, first, last: first, until: at }]];
+  world.nodes.before = (name) => (name === 'archive-list' ? 2 * MINUTE : undefined);
+  world.nodes.more['archive-list'] = () => ({ parts: listings.shift() ?? [] });
+  const caller = { view, clock, callNode: world.nodes.call, signal: t.signal };
+  const backups = getOwnRepository(view, getArchiveTarget(view, 'vault'), volume.id);
+  await Promise.all([waitForArchivedWal(caller, volume, backups, { base, at }), world.pass(5 * MINUTE)]);
+  assert.deepEqual(listings, []);
 });
 
 test('archive: after a change of the method, nothing of it is left, and nothing runs', async () => {

@@ -3,12 +3,14 @@
  * comes from the "receiver", a service that streams it from the database into a spool volume. The archive's `chain`
  * names the current unbroken history of WAL, and its `fingerprint` is a checksum that proves that history.
  */
-import { formatRfc3339, type Clock } from '../../../../lib/clock.js';
-import { swarmError } from '../../../../lib/errors.js';
+import { formatRfc3339, parseTime, sleep, type Clock } from '../../../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { runWithTimeout } from '../../../../lib/timeout.js';
 import { toArchiveRepository } from '../../../../model/volume/archive.js';
+import type { BaseBackup, ResticRepository } from '../../../../model/volume/calls/backup.js';
 import type { NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
+import { computeRestorableSpan, spanCovers } from '../../../../model/volume/spans.js';
 import type { BackupTarget, Task, Volume } from '../../../../proto/types.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import { explainVolumeCopyDenial } from '../../../rules/objects/containers.js';
@@ -46,14 +48,16 @@ export function connectToDatabase(
   const run: ArchivedDatabase['run'] = async (command, input) => {
     const denial = explainVolumeCopyDenial(view, volume.name);
     if (denial) throw swarmError('ARCHIVE_FAILED', { why: `that needs commands in a container, but ${denial}` });
+    // Only the node can tell whether the command hangs or is starved. The manager's timeout is for older nodes.
+    const timeoutMs = limits.archive_command_ms;
     return runWithTimeout(
       clock,
-      createBackupTimeLimit('command in its task', limits.archive_command_ms, signal),
+      createBackupTimeLimit('command in its task', (limits.backup_slowdown_max + 1) * timeoutMs, signal),
       (signal) =>
         callNode(
           task.node_id,
           'archive-command',
-          { containerId: getTaskContainerId(task), command, input },
+          { containerId: getTaskContainerId(task), command, input, timeoutMs },
           { signal },
         ),
     );
@@ -105,6 +109,37 @@ export async function flushArchive(caller: ArchiveCaller, volume: Volume): Promi
     report && { until, position: report.recordEnd || knownPosition, fingerprint: report.fingerprint },
   );
   return true;
+}
+
+/**
+ * Resolves when the backup target has the WAL that is needed to restore the database from its `base` backup to the time
+ * `at`. A new cluster would have nothing but that storage. `backups` is the repository of the volume's base backups.
+ */
+export async function waitForArchivedWal(
+  caller: ArchiveCaller,
+  volume: Volume,
+  backups: ResticRepository,
+  { base, at }: { base: BaseBackup; at: string },
+): Promise<void> {
+  const { view, callNode, clock, signal } = caller;
+  const getLatestRecord = (): Volume => view.volumes.get(volume.id) ?? volume;
+  const repository = toArchiveRepository(backups);
+  const deadline = clock.monotonic() + limits.archive_patience_ms;
+  for (let attempt = 1; ; attempt++) {
+    const [flushed] = await Promise.allSettled([flushArchive(caller, getLatestRecord())]);
+    const { parts } = await callNode(volume.node_id, 'archive-list', { repository }, { signal });
+    if (spanCovers(computeRestorableSpan(base, parts), at)) return;
+    if (attempt >= limits.set_wal_attempts_min && clock.monotonic() > deadline) {
+      const cause =
+        flushed.status === 'rejected'
+          ? getErrorMessage(flushed.reason)
+          : getLatestRecord().backup_status.archive?.failure ||
+            (parseTime(at) > clock.now() ? "its node's clock is ahead" : 'its WAL receiver is behind');
+      const why = `the target lacks its WAL up to the moment of the set: ${cause}`;
+      throw swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why });
+    }
+    await sleep(clock, limits.archive_look_ms, signal);
+  }
 }
 
 /**

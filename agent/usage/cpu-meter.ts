@@ -1,9 +1,9 @@
 /** Reads CPU times from /proc (proc(5)). A file that cannot be read counts as empty. */
 import { readFileSync } from 'node:fs';
-import { splitRows, sumBy } from '../agent/usage/kernel-files.js';
-import type { CpuMeter, HostCpuTimes } from '../lib/bulk-throttle.js';
-import type { Millis } from '../lib/clock.js';
-import { trySystemCall } from '../lib/system-errors.js';
+import type { CpuMeter, HostCpuTimes } from '../../lib/bulk-throttle.js';
+import type { Millis } from '../../lib/clock.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { splitRows, sumBy } from './kernel-files.js';
 
 /** sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports. */
 const TICK: Millis = 10;
