@@ -252,7 +252,7 @@ async function startInBackground(io: DaemonIo, options: DaemonLaunchOptions): Pr
 }
 
 /** The order matters: `findBackgroundDaemon` recognizes a daemon by the first two flags. */
-function buildDaemonFlags(options: DaemonStartOptions): string[] {
+export function buildDaemonFlags(options: DaemonStartOptions): string[] {
   return ['--state-dir', resolve(options.stateDir), '--host', options.host, ...buildSettingFlags(options)];
 }
 

@@ -1,9 +1,8 @@
 /** The three real managers, and what the benchmark asks them. */
 import { dirname, join } from 'node:path';
 import { formManagers, MANAGERS, pidOfSwarmd } from '../../e2e/fleet/managers.js';
-import { accepts } from '../../e2e/lab/host.js';
 import type { Lab } from '../../e2e/lab/lab.js';
-import { pause, until } from '../../e2e/lab/run.js';
+import { pause } from '../../e2e/lab/run.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage, SwarmError } from '../../lib/errors.js';
@@ -54,11 +53,7 @@ export class Managers {
   }
   async start(host: string): Promise<void> {
     const lab = this.#lab;
-    await lab.startProgram(host, 'swarmd', ['env', `NODE_OPTIONS=${this.#nodeFlag}`, 'swarmd']);
-    await until(`swarmd of ${host} answers`, () => {
-      this.#checkRunning(host);
-      return accepts(lab.controlSocket(host));
-    });
+    await lab.startSwarmd(host, [], { NODE_OPTIONS: this.#nodeFlag });
     this.#controls.set(host, connect(Control, { unix: lab.controlSocket(host) }));
   }
   /** The signal comes from outside, since a command on a host that is short of processor time would be late. */

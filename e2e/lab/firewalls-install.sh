@@ -5,6 +5,7 @@
 set -euo pipefail
 root=/run/firewalls
 mkdir -p $root /var/lib/firewalls/{files,work} /run/dbus /run/sbin
+mount -t tmpfs -o mode=755 tmpfs /run/sbin # /run itself is noexec
 mount -t overlay -o "lowerdir=$1,upperdir=/var/lib/firewalls/files,workdir=/var/lib/firewalls/work" overlay $root
 for folder in /dev /proc /run/dbus; do
   mkdir -p $root$folder

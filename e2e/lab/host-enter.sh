@@ -9,4 +9,7 @@ while [ "$1" != -- ]; do
   shift
 done
 shift
+# The unit gives swarmd an OOM score, and swarmd starts its programs differently with any score but 0. Not every machine
+# may lower a score, so each daemon inherits a raised one, whether the lab, `swarm init` or systemd starts it.
+echo 100 >/proc/self/oom_score_adj
 exec nsenter --target "$pid" --all -- "$@"

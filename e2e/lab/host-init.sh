@@ -11,8 +11,9 @@ read -r -a stat </proc/self/stat # the machine's /proc is still mounted here
 
 cgroups=$(stat --file-system --format %T /sys/fs/cgroup) # by the mounts, as in cgroups.ts
 
-mount -t proc proc /proc
-mount -t sysfs sysfs /sys
+# The options of /proc, /sys and /run are those that Debian gives them.
+mount -t proc -o nosuid,nodev,noexec proc /proc
+mount -t sysfs -o nosuid,nodev,noexec sysfs /sys
 if [ "$cgroups" = cgroup2fs ]; then
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
   sed -e 's/[a-z]\+/+&/g' /sys/fs/cgroup/cgroup.controllers >/sys/fs/cgroup/cgroup.subtree_control
@@ -30,7 +31,7 @@ else
 fi
 
 resolv=$(readlink -m /etc/resolv.conf) # often a link into /run, which the next mount hides
-mount -t tmpfs -o mode=755 tmpfs /run
+mount -t tmpfs -o nosuid,nodev,noexec,size=10%,mode=755 tmpfs /run
 mkdir -p /run/lab /run/lock
 mount --bind "$dir" /run/lab
 hostname "$name"
@@ -65,6 +66,8 @@ if [ ! . -ef "$checkout" ]; then
   mkdir -p "$checkout"
   mount --no-canonicalize --rbind . "$checkout"
 fi
+# As systemd does. unshare has made all mounts private, so none of them is a peer of one of the machine's.
+mount --make-rshared /
 cd /
 ip link set lo up
 

@@ -25,6 +25,7 @@ import { bootId, hasErrno, processStat } from './processes.js';
 import { must, PATH, shellWord, until } from './run.js';
 import { layOut } from './software.js';
 import { hostDir, labDir, type Wiring } from './state.js';
+import { buildStartCommand, renderDefaultUnit, type UnitChanges } from './unit.js';
 
 const SCRIPTS = join(CHECKOUT, 'e2e/lab');
 export const GATEWAY = '10.77.0.254';
@@ -95,13 +96,14 @@ export function furnish(lab: string, host: string, { hosts, engine = {}, program
 export function install(lab: string, host: string, release?: string): void {
   const dir = hostDir(lab, host);
   const node = existsSync(join(dir, 'sbin/node')) ? realpathSync(join(dir, 'sbin/node')) : process.execPath;
-  for (const [program, main, flags] of [
-    ['swarm', mainFile('cli', release), []],
-    ['swarmd', mainFile('node', release), DAEMON_FLAGS],
-  ] as const) {
+  for (const [program, main, flags, prelude] of [
     // Without the dashes, Node.js 20 would treat the command's `--env-file` as its own option.
-    const command = [node, ...flags, '--', main].map(shellWord).join(' ');
-    writeFileSync(join(dir, 'bin', program), `#!/bin/sh\nexec ${command} "$@"\n`);
+    ['swarm', mainFile('cli', release), ['--'], ''],
+    // The shell sets PWD, which a service does not have.
+    ['swarmd', mainFile('node', release), DAEMON_FLAGS, 'unset PWD\n'],
+  ] as const) {
+    const command = [node, ...flags, main].map(shellWord).join(' ');
+    writeFileSync(join(dir, 'bin', program), `#!/bin/sh\n${prelude}exec ${command} "$@"\n`);
     chmodSync(join(dir, 'bin', program), 0o755);
   }
 }
@@ -165,6 +167,13 @@ export async function plugIn(theSwitch: ProcessId, host: RunningHost): Promise<v
 /** Starts a daemon in the host. Its output goes to NAME.log and its pid to NAME.pid in the host's folder. */
 export async function startDaemon(host: RunningHost, name: string, argv: readonly string[]): Promise<void> {
   await must(inHost(host, ['bash', join(SCRIPTS, 'background.sh'), name, ...argv]));
+}
+
+/** Starts the host's swarmd as its systemd unit would. On a bare host, that is the one which a scenario has installed. */
+export async function startSwarmd(host: RunningHost, changes: UnitChanges): Promise<void> {
+  const isBare = !existsSync(join(hostDir(host.lab, host.name), 'bin/swarmd'));
+  const unit = renderDefaultUnit(isBare ? 'swarmd' : '/run/lab/bin/swarmd');
+  await must(inHost(host, buildStartCommand(unit, changes)));
 }
 
 export async function startEngine(host: RunningHost, launcher: readonly string[] = []): Promise<void> {

@@ -256,10 +256,13 @@ export class Lab {
     hosts.install(this.name, this.#host(host).name, release);
   }
 
-  /** Starts a host's swarmd, optionally with more arguments. Resolves when its control socket accepts connections. */
-  async startSwarmd(host: string, args: readonly string[] = []): Promise<void> {
+  /**
+   * Starts a host's swarmd as its systemd unit would (unit.ts), optionally with more flags and variables. Resolves when
+   * its control socket accepts connections.
+   */
+  async startSwarmd(host: string, flags: readonly string[] = [], env: Record<string, string> = {}): Promise<void> {
     if (this.isRunning(host, 'swarmd')) throw new Error(`swarmd of ${host} is running already`);
-    await hosts.startDaemon(this.#on(host), 'swarmd', ['swarmd', ...args]);
+    await hosts.startSwarmd(this.#on(host), { flags, env });
     const socket = this.controlSocket(host);
     await until(`swarmd of ${host} answers`, () => {
       if (!this.isRunning(host, 'swarmd')) throw new Error(`swarmd of ${host} has ended:\n${this.log(host, 'swarmd')}`);

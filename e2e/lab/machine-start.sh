@@ -21,12 +21,12 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
     mkdir -p "$root/var/lib/$folder"
     mount --bind "$disk/$folder" "$root/var/lib/$folder"
   done
-  mount -t tmpfs -o mode=755 tmpfs "$root/run"
-  mount -t tmpfs tmpfs "$root/tmp"
-  mount -t proc proc "$root/proc"
+  mount -t tmpfs -o nosuid,nodev,noexec,size=10%,mode=755 tmpfs "$root/run"
+  mount -t tmpfs -o nosuid,nodev tmpfs "$root/tmp"
+  mount -t proc -o nosuid,nodev,noexec proc "$root/proc"
   cat /proc/sys/kernel/random/uuid >"$root/run/boot_id"
   mount --bind "$root/run/boot_id" "$root/proc/sys/kernel/random/boot_id"
-  mount -t sysfs -o ro sysfs "$root/sys" # systemd must not set up hardware of this machine
+  mount -t sysfs -o ro,nosuid,nodev,noexec sysfs "$root/sys" # systemd must not set up hardware of this machine
   cgroup=/sys/fs/cgroup enter=()
   # With cgroup v2, systemd can hand out controllers only in a cgroup that has no other processes.
   if [ -e $cgroup/cgroup.controllers ]; then
@@ -65,6 +65,7 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   mkdir run/outside
   pivot_root . run/outside
   umount --lazy /run/outside
+  mount --make-rshared / # systemd does that itself only outside a container
   # From version 256 on, systemd needs the last word on a machine with cgroup v1.
   exec "${enter[@]}" env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
 ' machine-start "$system" "$service" "$disk" "$root" "$first_boot" "$@"

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
@@ -11,7 +11,7 @@ import { processesOf } from '../../lab/cgroups.js';
 import { asUser } from '../../lab/host.js';
 import { Lab } from '../../lab/lab.js';
 import { CHECKOUT } from '../../lab/programs.js';
-import { must } from '../../lab/run.js';
+import { must, until } from '../../lab/run.js';
 import { labDir } from '../../lab/state.js';
 
 /** Returns everything on this machine that a lab must not change. */
@@ -31,6 +31,21 @@ function assertGone(name: string): void {
   assert.ok(!readFileSync('/proc/self/mounts', 'utf8').includes(`swarm-lab-${name}`));
 }
 
+/** Asks the kernel about a daemon that has got the variable EXTRA. */
+async function assertRunsAsUnit(lab: Lab, host: string): Promise<void> {
+  const proc = lab.procFolder(host, 'swarmd');
+  const read = (file: string): string => readFileSync(join(proc, file), 'utf8');
+  assert.match(read('cmdline'), /node\/main\.js\0--state-dir\0\/var\/lib\/swarm\0--host\0/);
+  const variables = read('environ').match(/(?<=^|\0)\w+/g) ?? [];
+  assert.equal(variables.toSorted().join(' '), 'EXTRA INVOCATION_ID JOURNAL_STREAM LANG PATH SYSTEMD_EXEC_PID USER');
+  assert.equal(readlinkSync(join(proc, 'cwd')), '/');
+  assert.match(readlinkSync(join(proc, 'fd/2')), /^pipe:/);
+  assert.match(read('oom_score_adj'), /^(-500|100)\n$/);
+  const run = await lab.must(host, ['findmnt', '--noheadings', '--output', 'VFS-OPTIONS,PROPAGATION', '/run']);
+  assert.match(run, /nosuid,nodev,noexec\S* +shared\n$/);
+  await until('the log has its lines', () => /^\{.*swarmd serves/m.test(lab.log(host, 'swarmd')));
+}
+
 const PAGE = 'http://h1:8080/group';
 
 test('lab: hosts have their own engines, can be cut off and powered off, and leave nothing behind', async (t) => {
@@ -45,6 +60,8 @@ test('lab: hosts have their own engines, can be cut off and powered off, and lea
   assert.equal((await lab.must('h2', ['docker', 'ps', '-q'])).trim(), '');
   assert.equal((await lab.must('h2', ['hostname'])).trim(), 'h2');
   assert.match(await lab.fetch('h2', PAGE), /root/);
+  await lab.startSwarmd('h2', [], { EXTRA: 'a b' });
+  await assertRunsAsUnit(lab, 'h2');
   assert.deepEqual(await machine(), before);
 
   await lab.cut('h1');
@@ -108,6 +125,7 @@ test('lab: a checkout works in a folder that only root may enter, and that hosts
   t.after(() => rmSync(copy, { recursive: true }));
   for (const part of ['package.json', 'e2e/lab', 'dist/.built', 'dist/lib', 'dist/host', 'dist/e2e', 'dist/bundle'])
     cpSync(join(CHECKOUT, part), join(copy, part), { recursive: true });
+  symlinkSync(join(CHECKOUT, 'dist/cli'), join(copy, 'dist/cli')); // for the text of the unit
   const program = `
     import { Lab } from './dist/e2e/lab/lab.js';
     const lab = await Lab.up({ name: 'moved-${process.pid}', hosts: 1, owned: true });

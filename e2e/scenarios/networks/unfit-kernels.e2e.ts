@@ -20,10 +20,11 @@ test('unfit kernels: a node does without what is optional, and gets no networked
   const replace = async (host: string, program: string, write: (real: string) => string): Promise<void> => {
     const real = await shell(
       host,
-      `cp -a ${FIRST_IN_PATH} /run/real; cp -a /run/real /run/replays; mount --bind /run/replays ${FIRST_IN_PATH}
-      rm -f /run/replays/${program}; PATH=/run/real:/usr/sbin:/usr/bin:/sbin:/bin command -v ${program} || :`,
+      `cp -a ${FIRST_IN_PATH} /var/lib/real; cp -a /var/lib/real /var/lib/replays
+      mount --bind /var/lib/replays ${FIRST_IN_PATH}
+      rm -f /var/lib/replays/${program}; PATH=/var/lib/real:/usr/sbin:/usr/bin:/sbin:/bin command -v ${program} || :`,
     );
-    await shell(host, `cat >/run/replays/${program}; chmod +x /run/replays/${program}`, write(real.trim()));
+    await shell(host, `cat >/var/lib/replays/${program}; chmod +x /var/lib/replays/${program}`, write(real.trim()));
   };
   await replace('h1', 'nft', (real) => replayNftWithout('ct timeout', real));
   await replace('h2', 'ip', replayIpWithoutVxlan);

@@ -36,8 +36,7 @@ test('old builds: nodes remove those that nothing needs, and new nodes get the o
   const { lab } = cluster;
   const disk = await SmallDisk.on(lab, 'h2', 200);
   const preload = await writeOn(lab, 'h2', 'later.cjs', LATER);
-  await lab.startProgram('h2', 'swarmd', ['env', `NODE_OPTIONS=--require ${preload}`, 'swarmd']);
-  await until('swarmd answers', async () => (await lab.exec('h2', ['swarm', 'info'])).code === 0);
+  await lab.startSwarmd('h2', [], { NODE_OPTIONS: `--require ${preload}` });
   await cluster.join('h2', await cluster.token());
   const build = async (version: number, command: string): Promise<void> => {
     const script = `cd "$(mktemp -d -p /run)" && VERSION=${version} swarm stack ${command} --build -c -`;

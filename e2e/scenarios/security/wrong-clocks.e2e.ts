@@ -13,18 +13,18 @@ import { chapters } from '../chapters.js';
 const OLD = 'a2a757ea';
 const HOSTS = ['h1', 'h2', 'h3'];
 const FILE = '/run/faketime';
-const FAKED = [
-  `FAKETIME_TIMESTAMP_FILE=${FILE}`,
-  'FAKETIME_CACHE_DURATION=1',
-  'FAKETIME_DONT_FAKE_MONOTONIC=1',
-  'FAKETIME_FORCE_MONOTONIC_FIX=0',
-  'NO_FAKE_STAT=1',
-];
+const FAKED = {
+  FAKETIME_TIMESTAMP_FILE: FILE,
+  FAKETIME_CACHE_DURATION: '1',
+  FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  FAKETIME_FORCE_MONOTONIC_FIX: '0',
+  NO_FAKE_STAT: '1',
+};
 
 test('wrong clocks: status names the host, and the swarm heals when the clock is corrected', async (t) => {
   const old = await available(t, releaseOf(OLD));
   if (old === undefined) return;
-  const preload = `LD_PRELOAD=${await unpacked(['libfaketime'])}/usr/$LIB/faketime/libfaketimeMT.so.1`;
+  const preload = `${await unpacked(['libfaketime'])}/usr/$LIB/faketime/libfaketimeMT.so.1`;
   const lab = await Lab.up({ name: `clocks-${process.pid}`, hosts: HOSTS.length, owned: true });
   t.after(() => lab.down());
   const chapter = chapters(t);
@@ -36,7 +36,7 @@ test('wrong clocks: status names the host, and the swarm heals when the clock is
   const restart = async (offset: string, ...hosts: string[]): Promise<void> => {
     for (const host of hosts) if (lab.isRunning(host, 'swarmd')) await lab.kill(host, 'swarmd');
     await setClock(offset, ...hosts);
-    for (const host of hosts) await lab.startProgram(host, 'swarmd', ['env', preload, ...FAKED, 'swarmd']);
+    for (const host of hosts) await lab.startSwarmd(host, [], { LD_PRELOAD: preload, ...FAKED });
     for (const host of hosts) await until(`${host} answers`, async () => (await swarm(host, 'info')).code === 0);
   };
   const says = async (host: string, pattern: RegExp): Promise<string> => {

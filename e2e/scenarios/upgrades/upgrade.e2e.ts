@@ -206,7 +206,7 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
     const weight = `cat /sys/fs/cgroup/${cgroup}/cpu.weight 2>/dev/null || cat /sys/fs/cgroup/cpu/${cgroup}/cpu.shares`;
     assert.match(await machine.must(['sh', '-c', weight]), /^(1000|10240)$/m);
   };
-  assert.equal(await show('swarmd', 'OOMScoreAdjust'), '0\n');
+  assert.doesNotMatch(await machine.must(['systemctl', 'cat', 'swarmd']), /OOMScoreAdjust/);
   await machine.must(upgrade);
   await assertResources();
   await machine.reboot();
@@ -215,11 +215,11 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
 
   await npmInstall('./new.tgz');
   // A positive score, because a lab may lack the right to set a negative one.
-  await machine.must(['sed', '-i', 's/^OOMScoreAdjust=.*/OOMScoreAdjust=100/', '/etc/systemd/system/swarmd.service']);
+  await machine.must(['sed', '-i', 's/^OOMScoreAdjust=.*/OOMScoreAdjust=200/', '/etc/systemd/system/swarmd.service']);
   await machine.must(['swarm', 'restart-daemon']);
   assert.match(await machine.must(['systemctl', 'cat', 'swarmd']), /node_modules\/swarm-ts\/dist/);
   const pid = (await show('swarmd', 'MainPID')).trim();
-  assert.equal(await machine.must(['cat', `/proc/${pid}/oom_score_adj`]), '100\n');
+  assert.equal(await machine.must(['cat', `/proc/${pid}/oom_score_adj`]), '200\n');
   const readScores = `for child in $(pgrep -P ${pid} -x sh); do cat /proc/$child/oom_score_adj; done | sort -u`;
   await until('its shells have no score', async () => (await machine.must(['sh', '-c', readScores])) === '0\n');
 });
