@@ -53,6 +53,23 @@ test('secrets: exist only on nodes with their tasks, only in memory, and only as
     .inspect();
   assert.doesNotMatch(JSON.stringify(seen), /hunter2/);
 
+  await t.test('a config and a secret with the mode 0755 can be executed, although /run is noexec', async () => {
+    const start = '#!/bin/sh\n/run/secrets/greet >/tmp/said && exec sleep 1d\n';
+    await cluster.lab.swarm('h1', ['config', 'create', 'start', '-'], { input: start });
+    await cluster.lab.swarm('h1', ['secret', 'create', 'greet', '-'], { input: '#!/bin/sh\necho hello\n' });
+    const scripts = [
+      ['--config', 'source=start,target=/start.sh,mode=0755', '--secret', 'source=greet,mode=0755'],
+      ['--entrypoint', '/start.sh', '--constraint', 'node.hostname==h2', '--stop-signal', 'SIGKILL'],
+    ];
+    await cluster.swarm('service', 'create', '--detach', '--name', 'scripts', ...scripts.flat(), 'busybox');
+    const findFailure = () => cluster.tasks('scripts').find(({ status }) => status.state === 'failed');
+    await until('the scripts have run or failed', async () => {
+      assert.equal(findFailure()?.status.err, undefined);
+      return (await cluster.trySwarm('exec', 'scripts', 'cat', '/tmp/said')).stdout === 'hello\n';
+    });
+    await cluster.swarm('service', 'rm', 'scripts');
+  });
+
   // A restarted daemon keeps the files of running tasks.
   await cluster.waitLongForNodes();
   await cluster.lab.kill('h2', 'swarmd');

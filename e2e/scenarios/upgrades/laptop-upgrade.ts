@@ -1,11 +1,13 @@
 /** `swarm upgrade` from a laptop, for a manager and a worker that run the package of an earlier release. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { ownBuild, packageOf, packageThat } from '../../lab/packages.js';
 import type { PastRelease } from '../../lab/release.js';
+import { until } from '../../lab/run.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
@@ -28,6 +30,7 @@ services:
     stop_signal: SIGKILL
     environment: [RELEASE=1]
     secrets: [key]
+    configs: [motd]
     volumes: ['data:/data']
     deploy: { placement: { constraints: [node.hostname==h2] } }
   notes:
@@ -39,10 +42,14 @@ services:
     volumes: ['notes:/notes']
     ${NOTES_PLACEMENT}
 secrets: { key: { file: key } }
+configs: { motd: { file: motd } }
 volumes:
   data: {}
   notes: { driver_opts: { type: none, o: bind, device: ${NOTES_FOLDER} } }
 `;
+
+/** A plain bind mount of /run also shows the files that a mount below it hides. */
+const LIST_TASK_FILES = 'mount --bind /run /mnt && find /run/swarm/tasks /mnt/swarm/tasks -type f';
 
 export async function upgradeFromLaptop(t: TestContext, release: PastRelease): Promise<void> {
   const old = await available(t, packageOf(release.commit));
@@ -69,6 +76,7 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
   await cluster.swarm('service', 'create', '--name', 'web', '--mode', 'global', 'busybox', 'sleep', '1d');
   const write = folder(t);
   write('key', 'the key');
+  write('motd', 'the config');
   const deploy = (stack: string) => cluster.swarm('stack', 'deploy', '-c', write('stack.yml', stack), 'shop');
   for (const host of NODES) await lab.must(host, ['mkdir', NOTES_FOLDER]);
   await deploy(STACK);
@@ -84,6 +92,9 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     );
     assert.deepEqual(await containers(), atFirst);
   };
+  const oldTask = must(cluster.running('shop_app')[0], 'the task of the app').id;
+  const hasOldFiles = async (): Promise<boolean> =>
+    (await lab.must('h2', ['unshare', '--mount', 'sh', '-c', LIST_TASK_FILES])).includes(oldTask);
   const chapter = chapters(t);
 
   await chapter('a package whose daemon ends is taken back', async () => {
@@ -101,6 +112,36 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     assert.match(await cluster.swarm('info'), new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
   });
 
+  await chapter(
+    'a new task can execute its config, and an old one keeps its files, also through a restart',
+    async () => {
+      await cluster.swarm('config', 'create', 'script', write('script', '#!/bin/sh\necho executed'));
+      const flags = [
+        '--config',
+        'source=script,mode=0755',
+        '--constraint',
+        'node.hostname==h2',
+        '--stop-signal',
+        'KILL',
+      ];
+      await cluster.swarm('service', 'create', '--name', 'tool', ...flags, 'busybox', 'sleep', '1d');
+      const assertFilesWork = async (): Promise<void> => {
+        assert.equal(await cluster.swarm('exec', 'tool', 'sh', '-c', '/script'), 'executed\n');
+        assert.equal(
+          await cluster.swarm('exec', 'shop_app', 'cat', '/run/secrets/key', '/motd'),
+          'the key\nthe config\n',
+        );
+        assert.ok(await hasOldFiles());
+      };
+      await assertFilesWork();
+      await asRoot('h2', ['swarm', 'restart-daemon']);
+      await until('h2 is back', async () => (await cluster.trySwarm('exec', 'tool', 'true')).code === 0);
+      await assertFilesWork();
+      await cluster.swarm('service', 'rm', 'tool');
+      await until('its container is gone', async () => (await cluster.containers('h2', 'tool')).length === 0);
+    },
+  );
+
   await chapter('an unchanged deploy replaces nothing, and a changed one keeps the data and the secret', async () => {
     await deploy(STACK);
     await allRun(build);
@@ -109,5 +150,6 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     assert.equal(await cluster.swarm('exec', 'shop_notes', 'ls', '/notes'), '1\n2\n');
     const files = await cluster.swarm('exec', 'shop_app', 'wget', '-qO-', 'http://app/key-1', 'http://app/key-2');
     assert.equal(files, 'the key\nthe key\n');
+    await until('the files of the replaced task are gone', async () => !(await hasOldFiles()));
   });
 }
