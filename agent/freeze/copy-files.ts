@@ -71,7 +71,7 @@ export const packPaths = (paths: readonly TreePath[], cwd: string, options: Pass
 
 async function runTar(paths: readonly TreePath[], { source, target }: PassFolders, options: PassOptions) {
   if (paths.length === 0) return;
-  // Nobody else changes the target, so each complaint counts. With `--ignore-zeros`, tar reads all of its input.
+  // Nobody else changes the target, so each error counts. With `--ignore-zeros`, tar reads all of its input.
   const command = ['tar', '-x', ...TAR_ARGS, ...UNPACK_ARGS, '--ignore-zeros'] as const;
   await runTool(command, { ...options, isLive: false, cwd: target, input: packPaths(paths, source, options) });
 }

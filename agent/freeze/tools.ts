@@ -5,8 +5,9 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pauseBulkWork } from '../../lib/bulk-throttle.js';
-import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { setOomScore } from '../../lib/oom-score.js';
+import { ToolMessages } from './tool-messages.js';
 
 export interface PassOptions {
   /** Whether the writers run. Files may then change or vanish, and the work yields the processor to other programs. */
@@ -18,16 +19,6 @@ export interface ToolOptions extends PassOptions {
   cwd: string;
   input?: Iterable<Buffer> | AsyncIterable<Buffer>;
 }
-
-/** What find, tar and cp say about a file that a writer has changed under them. The next pass sees that change. */
-const CHANGED_FILE_MESSAGE = new RegExp(
-  [
-    ': (No such file or directory|Not a directory|Too many levels of symbolic links)$',
-    ': (file changed as we read it|File removed before we read it|File shrank by \\d+ bytes; padding with zeros)$',
-    ': Exiting with failure status due to previous errors$',
-    ', as it was replaced while being copied$',
-  ].join('|'),
-);
 
 /** Yields the program's output, and ends when the program has. Throws FREEZE_COPY_FAILED. */
 export async function* streamTool(
@@ -44,13 +35,8 @@ export async function* streamTool(
   const closed = once(child, 'close');
   const kill = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', kill);
-  let failure: string | undefined;
-  let hasMetChanges = false;
-  createInterface(child.stderr).on('line', (line) => {
-    if (isLive && CHANGED_FILE_MESSAGE.test(line)) return void (hasMetChanges = true);
-    failure ??= line;
-    kill();
-  });
+  const messages = new ToolMessages(isLive);
+  createInterface(child.stderr).on('line', (line) => messages.add(line));
   const fed = Promise.allSettled([pipeline(Readable.from(input), child.stdin)]);
   try {
     for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
@@ -59,12 +45,11 @@ export async function* streamTool(
     }
     const [, [feeding]] = await Promise.all([closed, fed]);
     signal.throwIfAborted();
-    if (failure !== undefined) throw swarmError('FREEZE_COPY_FAILED', { detail: failure });
+    // If the program that writes the input has failed, this one only complains about the consequence.
+    if (feeding.status === 'rejected' && feeding.reason instanceof SwarmError) throw feeding.reason;
+    const detail = messages.explainFailure(command[0], child);
+    if (detail !== undefined) throw swarmError('FREEZE_COPY_FAILED', { detail });
     if (feeding.status === 'rejected') throw feeding.reason;
-    if (child.exitCode === null || (child.exitCode !== 0 && !hasMetChanges))
-      throw swarmError('FREEZE_COPY_FAILED', {
-        detail: `${command[0]} has ended with ${child.exitCode ?? child.signalCode}`,
-      });
   } finally {
     signal.removeEventListener('abort', kill);
     kill();
