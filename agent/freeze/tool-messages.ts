@@ -17,6 +17,12 @@ const CHANGED_FILE_MESSAGE = new RegExp(
 /** tar exits with 0 if it cannot read or set an access list or an extended attribute, and no listing shows the loss. */
 const LOST_ATTRIBUTE_MESSAGE = /^tar: .*(xattr|acl_|\bACL)/i;
 
+/**
+ * tar sets an access list on each file. A file system without such lists, as ZFS is by default, has none to lose, since
+ * a copy is on the file system of its volume.
+ */
+const NO_ACL_SUPPORT_MESSAGE = /^tar: \w+: Cannot (set|drop default) POSIX ACLs for file .*: Operation not supported$/;
+
 /** Collects what one program writes to its standard error. */
 export class ToolMessages {
   readonly #isLive: boolean;
@@ -29,6 +35,7 @@ export class ToolMessages {
   }
 
   add(line: string): void {
+    if (NO_ACL_SUPPORT_MESSAGE.test(line)) return;
     if (!OWN_MESSAGE.test(line)) this.#first.foreign ??= line;
     else if (this.#isLive && CHANGED_FILE_MESSAGE.test(line)) this.#hasMetChanges = true;
     else this.#first[LOST_ATTRIBUTE_MESSAGE.test(line) ? 'lostAttribute' : 'own'] ??= line;
