@@ -9,7 +9,7 @@ export interface ListedEntry {
   /** The number of names. Always 1 for a folder. */
   links: number;
   size: number;
-  /** The disk space, which is less than `size` if the file has holes. */
+  /** The disk space, which is less than `size` if the file has holes or is compressed. */
   bytes: number;
   /** What an exact copy has too: type, size, mode, owner and mtime. */
   attributes: string;

@@ -17,16 +17,26 @@ export type PatchResult = 'same' | 'patched' | 'vanished';
 
 /** Throws the errors of the file system. */
 export async function patchFile(source: Buffer, target: Buffer, options: PassOptions): Promise<PatchResult> {
-  // Non-blocking, since a writer may have replaced the file with a named pipe.
-  const from = await open(source, O_RDONLY | O_NONBLOCK).catch(ignoreReplaced);
-  if (!from) return 'vanished';
-  try {
-    const stats = await from.stat();
-    if (!stats.isFile()) return 'vanished';
+  const result = await withVolumeFile(source, async (from, size) => {
     const to = await open(target, O_RDWR | O_CREAT, 0o600);
-    return await patchContent(from, to, stats.size, options).finally(() => to.close());
+    return patchContent(from, to, size, options).finally(() => to.close());
+  });
+  return result ?? 'vanished';
+}
+
+/** Opens a file for reading. Returns undefined if a writer has removed it, or replaced it with something else. */
+export async function withVolumeFile<Result>(
+  path: Buffer,
+  use: (file: FileHandle, size: number) => Promise<Result>,
+): Promise<Result | undefined> {
+  // Non-blocking, since a writer may have replaced the file with a named pipe.
+  const file = await open(path, O_RDONLY | O_NONBLOCK).catch(ignoreReplaced);
+  if (!file) return undefined;
+  try {
+    const stats = await file.stat();
+    return stats.isFile() ? await use(file, stats.size) : undefined;
   } finally {
-    await from.close();
+    await file.close();
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ListedEntry } from './listing.js';
-import { isSettled, planPass, type CopyState, type PlanOptions } from './plan.js';
+import { isSettled, listSparseCandidates, planPass, type CopyState, type PlanOptions } from './plan.js';
 import { computeHealthTolerance } from './writers.js';
 
 const MIB = 2 ** 20;
@@ -15,10 +15,15 @@ const ROOT = file('1', { kind: 'folder' });
 
 type Files = Record<string, ListedEntry>;
 type Options = Partial<PlanOptions> & { state?: CopyState };
-function plan(before: Files, after: Files, { state = 'settled', canClone = false, isLive = true }: Options = {}) {
+function plan(before: Files, after: Files, { state = 'settled', ...options }: Options = {}) {
   const record = new Map(Object.entries(before).map(([path, entry]) => [path, { entry, state }]));
   record.set('.', { entry: ROOT, state: 'settled' });
-  return planPass(record, new Map(Object.entries({ '.': ROOT, ...after })), { canClone, isLive });
+  return planPass(record, new Map(Object.entries({ '.': ROOT, ...after })), {
+    canClone: false,
+    isLive: true,
+    sparse: new Set(),
+    ...options,
+  });
 }
 
 test('freeze plan: a ctime that differs by a nanosecond is a change', () => {
@@ -33,7 +38,15 @@ test('freeze plan: a large file is patched in place, or cloned, unless it is mos
   const after = { './db': file('2', { size: 8 * MIB, ctime: '200.1' }) };
   assert.deepEqual(plan(before, after), { ...NOTHING, patched: ['./db'], archived: ['.'] });
   assert.deepEqual(plan(before, after, { canClone: true }).cloned, ['./db']);
-  assert.deepEqual(plan({}, { './db': file('2', { size: 8 * MIB, bytes: 4096 }) }).archived, ['.', './db']);
+  assert.deepEqual(plan(before, after, { sparse: new Set(['./db']) }).archived, ['.', './db']);
+});
+
+test('freeze plan: few blocks make a changed file a candidate for holes, but it may only be compressed', () => {
+  const small = file('2', { size: 8 * MIB, bytes: MIB });
+  const files = { './new': small, './same': small, './full': file('3', { size: 8 * MIB }) };
+  const record = new Map([['./same', { entry: small, state: 'settled' as const }]]);
+  assert.deepEqual(listSparseCandidates(record, new Map(Object.entries(files))), ['./new']);
+  assert.deepEqual(plan({}, { './new': small }).patched, ['./new']);
 });
 
 test('freeze plan: an unsettled file is compared, and an incomplete one is written', () => {

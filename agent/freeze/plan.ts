@@ -52,16 +52,33 @@ export function isSettled(entry: ListedEntry, { at, open, mapped }: OpenFiles): 
   return getChangeTime(entry) < at - (open.has(entry.inode) ? WRITE_MARGIN : clockMargin);
 }
 
-/** Only tar keeps hard links, and skips holes without reading them. */
-const isPatchable = ({ kind, links, size, bytes }: ListedEntry): boolean =>
-  kind === 'file' && links === 1 && size - bytes < Math.max(bytes, LARGE_FILE_BYTES);
+/** Only tar keeps hard links. */
+const isPlainFile = ({ kind, links }: ListedEntry): boolean => kind === 'file' && links === 1;
+
+/** Returns the files that the next pass must read, and that take at most half their size on the disk. */
+export function listSparseCandidates(record: CopyRecord, listing: TreeListing): TreePath[] {
+  const paths: TreePath[] = [];
+  for (const [path, entry] of listing) {
+    if (!isPlainFile(entry) || entry.size - entry.bytes < Math.max(entry.bytes, LARGE_FILE_BYTES)) continue;
+    const copied = record.get(path);
+    if (copied?.state !== 'settled' || !isSameVersion(copied.entry, entry)) paths.push(path);
+  }
+  return paths;
+}
 
 export interface PlanOptions {
   canClone: boolean;
   isLive: boolean;
+  /** The files that are mostly holes. Only tar skips those without reading them. */
+  sparse: ReadonlySet<TreePath>;
 }
 
-export function planPass(record: CopyRecord, listing: TreeListing, { canClone, isLive }: PlanOptions): PassPlan {
+export function planPass(
+  record: CopyRecord,
+  listing: TreeListing,
+  { canClone, isLive, sparse }: PlanOptions,
+): PassPlan {
+  const isPatchable = (path: TreePath, entry: ListedEntry): boolean => isPlainFile(entry) && !sparse.has(path);
   const plan: PassPlan = { removed: [], patched: [], cloned: [], compared: [], archived: [] };
   const changed = new Set<TreePath>();
   const changedInodes = new Set<string>();
@@ -71,7 +88,7 @@ export function planPass(record: CopyRecord, listing: TreeListing, { canClone, i
     const isSame = copied !== undefined && copied.state !== 'incomplete' && isSameVersion(copied.entry, entry);
     if (isSame && copied.state === 'settled') continue;
     // A reflink is quicker, but only a comparison can show that a round needs no freeze.
-    if (isSame && isPatchable(entry) && (isLive || !canClone)) plan.compared.push(path);
+    if (isSame && isPatchable(path, entry) && (isLive || !canClone)) plan.compared.push(path);
     else changed.add(path);
     if (entry.links > 1) changedInodes.add(entry.inode);
   }
@@ -81,7 +98,7 @@ export function planPass(record: CopyRecord, listing: TreeListing, { canClone, i
   const archived = new Set<TreePath>();
   for (const [path, entry] of changed.size > 0 ? listing : []) {
     if (!changed.has(path)) continue;
-    const isLarge = isPatchable(entry) && entry.size >= LARGE_FILE_BYTES;
+    const isLarge = isPatchable(path, entry) && entry.size >= LARGE_FILE_BYTES;
     if (isLarge) plan[canClone ? 'cloned' : 'patched'].push(path);
     else archived.add(path);
     const before = record.get(path)?.entry;

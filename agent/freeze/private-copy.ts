@@ -21,8 +21,17 @@ import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
 import { findDifference, formatPath, isSameVersion, listTree, sumBytes, type TreeListing } from './listing.js';
-import { isSettled, listWritten, planPass, type CopyRecord, type OpenFiles, type PassPlan } from './plan.js';
+import {
+  isSettled,
+  listSparseCandidates,
+  listWritten,
+  planPass,
+  type CopyRecord,
+  type OpenFiles,
+  type PassPlan,
+} from './plan.js';
 import { withSafeMount } from './safe-mount.js';
+import { findSparseFiles } from './sparse.js';
 import type { PassOptions } from './tools.js';
 import { hasStaleXattrs } from './xattrs.js';
 
@@ -107,7 +116,8 @@ export class CopyUpdater {
   async plan(openFiles: OpenFiles, options: PassOptions): Promise<CopyPass> {
     const listing = await listTree({ ...options, cwd: this.#folders.source });
     const { record, canClone } = this.copy;
-    return { listing, plan: planPass(record, listing, { canClone, isLive: options.isLive }), openFiles };
+    const sparse = await findSparseFiles(this.#folders.source, listSparseCandidates(record, listing), options.signal);
+    return { listing, plan: planPass(record, listing, { canClone, sparse, isLive: options.isLive }), openFiles };
   }
 
   /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE and FREEZE_COPY_FAILED. */
