@@ -33,6 +33,12 @@ const WRITER = `
 /** Every file seems to have been changed some seconds ago. */
 const clock = new (class extends SystemClock {
   override now = () => super.now() + 10 * SECOND;
+  /** By their duration, so that a test can end one early. */
+  readonly timers = new Map<number, () => void>();
+  override after(ms: number, fn: () => void) {
+    this.timers.set(ms, fn);
+    return super.after(ms, fn);
+  }
 })();
 
 function setUp(t: TestContext, readyCheck?: ReadyCheck) {
@@ -69,11 +75,11 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
       await once(child.stdout, 'data');
     },
     refresh: (maxFreeze = 60_000) => service.calls['freeze-refresh']({ volume, maxFreeze }, context),
-    /** Changes the volume after its files are copied, and before the thaw. */
-    freezeWithChange: () => {
+    /** Calls `interfere` after the files are copied, and before the thaw. */
+    freezeWith: (interfere: () => void) => {
       function* receiveSignals(): Generator<string> {
         yield FREEZE_SIGNALS.freeze;
-        writeFileSync(join(data, 'new'), '');
+        interfere();
         yield FREEZE_SIGNALS.thaw;
       }
       const signals = receiveSignals();
@@ -125,10 +131,31 @@ test(
   'freeze: a change during the freeze is blamed on a container that has just started, if any',
   { skip },
   async (t) => {
-    const { data, writer, freezeWithChange } = setUp(t);
+    const { data, writer, freezeWith } = setUp(t);
+    const freezeWithChange = () => freezeWith(() => writeFileSync(join(data, 'new'), ''));
     await assert.rejects(freezeWithChange(), /a process that was not frozen has changed/);
     rmSync(join(data, 'new'));
     writer.missedListings = 1;
     await assert.rejects(freezeWithChange(), /db has started during the freeze/);
+  },
+);
+
+test(
+  "freeze: a round that takes too long names its largest changing file, and knows MySQL's log",
+  { skip },
+  async (t) => {
+    const { data, refresh, freezeWith } = setUp(t);
+    const runOvertime = async (sizes: Record<string, number>): Promise<unknown> => {
+      await refresh();
+      for (const [name, size] of Object.entries(sizes)) writeFileSync(join(data, name), Buffer.alloc(size, 1));
+      return freezeWith(() => must(clock.timers.get(60_000), 'the timeout')());
+    };
+    writeFileSync(join(data, 'unchanged'), Buffer.alloc(5e6, 1));
+    for (const [sizes, message] of [
+      [{ small: 10 }, /the method "stop"$/],
+      [{ ibdata1: 3e6, 'binlog.000001': 2e6 }, /The largest changing file is "\.\/ibdata1" \(2\.86 MiB\)$/],
+      [{ ibdata1: 3e6, 'binlog.000001': 4e6 }, /"\.\/binlog\.000001" \(3\.81 MiB\)\. .*--skip-log-bin/],
+    ] as const)
+      await assert.rejects(runOvertime(sizes), { code: 'FREEZE_OVERTIME', message });
   },
 );

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { findVolumeFolder, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
 import { SECOND, type Millis } from '../../lib/clock.js';
-import { getErrorMessage, hasCode, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { formatBytes, formatCount } from '../../lib/format.js';
 import { generateId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -21,6 +21,7 @@ import { removeCopiesFolder } from './copy-folder.js';
 import type { FreezeDeps } from './deps.js';
 import { whileFrozen } from './freeze.js';
 import { isGone, type Freezer } from './freezer.js';
+import { describeLargestChange } from './largest-change.js';
 import { sumBytes } from './listing.js';
 import type { OpenFiles } from './plan.js';
 import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass } from './private-copy.js';
@@ -112,13 +113,15 @@ async function runLivePasses(round: Round, updater: CopyUpdater): Promise<CopyPa
 async function runFrozenPasses(round: Round, barrier: FreezeBarrier) {
   const { deps, updaters, freezers, maxFreeze, signal } = round;
   const openFiles = await findOpenFiles(round);
-  return whileFrozen({ freezers, limit: maxFreeze, clock: deps.clock, signal }, async (signal) => {
+  const passes: CopyPass[] = [];
+  const freezing = whileFrozen({ freezers, limit: maxFreeze, clock: deps.clock, signal }, async (signal) => {
     const options = { isLive: false, signal };
     await barrier.reportFrozen();
     const results = [];
     for (const updater of updaters) {
       updater.copy.frozen = undefined;
       const pass = await updater.plan(openFiles, options);
+      passes.push(pass);
       await updater.apply(pass, options).catch(async (error: unknown) => {
         // A file that has vanished is no fault of the copy.
         if (hasCode(error, 'FREEZE_COPY_FAILED')) await updater.checkVolumeUnchanged(pass, options);
@@ -131,7 +134,13 @@ async function runFrozenPasses(round: Round, barrier: FreezeBarrier) {
     for (const { updater, pass } of results) await updater.checkVolumeUnchanged(pass, options);
     return results;
   });
+  return freezing.catch((error: unknown) => {
+    throw error instanceof SwarmError && error.code === 'FREEZE_OVERTIME' ? withLargestChange(error, passes) : error;
+  });
 }
+
+const withLargestChange = ({ code, message }: SwarmError, passes: readonly CopyPass[]): SwarmError =>
+  new SwarmError(code, message + describeLargestChange(passes));
 
 /** A container that has started meanwhile was not frozen, and may have written through a mapping. */
 async function checkSameWriters({ deps, names, writers }: Round): Promise<void> {
@@ -147,15 +156,19 @@ async function checkSameWriters({ deps, names, writers }: Round): Promise<void> 
 
 function checkSize(
   { volume: { Name: name } }: PrivateCopy,
-  { listing, plan }: CopyPass,
+  pass: CopyPass,
   { maxFreeze, isLast }: { maxFreeze: Millis; isLast: boolean },
 ): void {
+  const { listing, plan } = pass;
   const [seconds, limit] = [maxFreeze / SECOND, formatMillis(maxFreeze)];
   if (listing.size > seconds * limits.freeze_files_per_second)
     throw swarmError('FREEZE_TOO_LARGE', { name, found: formatCount(listing.size, 'file'), limit });
   const changing = sumBytes([...plan.patched, ...plan.archived].flatMap((path) => listing.get(path) ?? []));
   if (isLast && changing > seconds * limits.freeze_bytes_per_second)
-    throw swarmError('FREEZE_TOO_LARGE', { name, found: `${formatBytes(changing)} of changing files`, limit });
+    throw withLargestChange(
+      swarmError('FREEZE_TOO_LARGE', { name, found: `${formatBytes(changing)} of changing files`, limit }),
+      [pass],
+    );
 }
 
 async function withRound<Result>(
