@@ -148,7 +148,7 @@ export class CopyUpdater {
   async checkVolumeUnchanged({ listing }: CopyPass, options: PassOptions): Promise<void> {
     const path = findDifference(listing, await listTree({ ...options, cwd: this.#folders.source }), isSameVersion);
     if (path === undefined) return;
-    const why = `a process that was not frozen has changed ${formatPath(path)}`;
+    const why = `a process that was not frozen has changed ${formatPath(path)}. If that is a health check, make it write outside the volume, for example with HOME=/tmp`;
     throw swarmError('FREEZE_DISTURBED', { name: this.copy.volume.Name, why });
   }
 

@@ -21,6 +21,8 @@ export const backupRunLimits = {
    * CockroachDB 2 s, Galera 5 s, MongoDB 10 s, and Redis Cluster 15 s.
    */
   freeze_member_ms: 750,
+  /** The writers run this long before a disturbed freeze is repeated, so that they serve the clients that have waited. */
+  freeze_retry_ms: 2_000,
   /** What even a fast, idle host cannot exceed in a freeze: files listed twice, and bytes compared. */
   freeze_files_per_second: 150_000,
   freeze_bytes_per_second: 4e9,

@@ -1,6 +1,6 @@
 /** Brings the private copies of volumes with the method `freeze` to one moment. `VolumeBackup` then stores them. */
 import { must } from '../../../lib/assert.js';
-import type { Millis } from '../../../lib/clock.js';
+import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -89,8 +89,22 @@ export class FreezeRound {
   /**
    * Returns the copies by volume id, and freezes the writers unless all volumes are unchanged. Call it after `refresh`.
    * The last run of `atMoment` is at a time when all volumes equal their copies.
+   *
+   * A freeze that was disturbed is repeated once. The usual causes are over by then: a task that has just started, or
+   * a health check that writes to the volume.
    */
   async capture(atMoment?: MomentAction): Promise<Map<string, CapturedCopy>> {
+    try {
+      return await this.#captureOnce(atMoment);
+    } catch (error) {
+      if (!hasCode(error, 'FREEZE_DISTURBED')) throw error;
+    }
+    await sleep(this.#context.clock, limits.freeze_retry_ms, this.#context.signal);
+    await this.refresh();
+    return this.#captureOnce(atMoment);
+  }
+
+  async #captureOnce(atMoment: MomentAction | undefined): Promise<Map<string, CapturedCopy>> {
     if (this.#unchangedCopies && atMoment) {
       await atMoment(this.#context.signal);
       await this.refresh();

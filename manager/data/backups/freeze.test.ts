@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, HOUR, MINUTE, parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
@@ -88,6 +89,22 @@ test('freeze: a round that is given up is retried, and raises an alert only when
   const [problem] = listProblems(world);
   assert.equal(problem?.kind, 'overdue');
   assert.match(problem.text, /has not been made: the freeze ended after 2s.* give the volume the method "stop"$/);
+});
+
+test('freeze: a disturbed freeze is repeated once, after the writers have run for a while', async () => {
+  const world = await open();
+  const { freezer } = world.nodes;
+  let disturbances = 1;
+  freezer.onFrozen = () => {
+    if (disturbances-- > 0) throw swarmError('FREEZE_DISTURBED', { name: 'data', why: 'a check has written' });
+  };
+  assert.match(await world.backUp(), /^succeeded/);
+  const [, thaw, second] = freezer.events;
+  assert.ok(second!.at - thaw!.at >= limits.freeze_retry_ms);
+  world.nodes.data.set('h1:data', 'more rows');
+  disturbances = Infinity;
+  assert.match(await world.backUp(), /^failed: .*a check has written/);
+  assert.deepEqual([count(world), world.nodes.good()], [[4, 1], ['rows']]);
 });
 
 test('freeze: the alert of frequent rounds that are all given up lasts through the next attempts', async () => {

@@ -47,6 +47,19 @@ test('if one node gives up, the other thaws, and the stack has no failed backup'
   assert.match(world.record().status.given_up, /the freeze ended/);
 });
 
+test('if one node is disturbed, all nodes freeze again', async () => {
+  const world = await SetWorld.open({ method: 'freeze' });
+  const { freezer } = world.nodes;
+  freezer.onFrozen = () => {
+    if (freezer.events.length === 2) throw swarmError('FREEZE_DISTURBED', { name: 'a', why: 'a check has written' });
+  };
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.deepEqual(
+    freezer.events.slice(4).map(({ type }) => type),
+    ['freeze', 'freeze', 'thaw', 'thaw'],
+  );
+});
+
 test('a scheduled set is made only if the data or the stack has changed', async () => {
   const world = await SetWorld.open(FREQUENT);
   const countFreezes = () => world.nodes.requests('freeze-copy').length;
