@@ -15,6 +15,8 @@ export interface FreezerCgroup {
 }
 
 const CHILD_NAME = 'swarm-freeze';
+/** With systemd's cgroup driver, crun puts a container into this child of the cgroup that has its id. */
+const CRUN_SUBGROUP = 'container';
 const POLL_INTERVAL: Millis = 2;
 const FIRST_PATIENCE: Millis = 50;
 
@@ -42,8 +44,7 @@ export class Freezer {
 
   /** Whether the container has made cgroups of its own, as systemd does. Their processes would not be frozen. */
   async hasNestedCgroups(): Promise<boolean> {
-    const entries = await readdir(this.#parent, { withFileTypes: true });
-    return entries.some((entry) => entry.isDirectory() && entry.name !== CHILD_NAME);
+    return (await listChildren(this.#parent)).some((name) => name !== CHILD_NAME);
   }
 
   async listProcesses(): Promise<string[]> {
@@ -89,6 +90,16 @@ export class Freezer {
     await Promise.allSettled([rmdir(this.#child)]);
   }
 }
+
+/** Returns crun's child of a container's cgroup if that has all of the processes, and otherwise the cgroup itself. */
+export async function findProcessCgroup(folder: string): Promise<string> {
+  const [child, ...others] = await listChildren(folder);
+  const isWrapper = child === CRUN_SUBGROUP && others.length === 0 && (await readPids(folder)).length === 0;
+  return isWrapper ? `${folder}/${child}` : folder;
+}
+
+const listChildren = async (cgroup: string): Promise<string[]> =>
+  (await readdir(cgroup, { withFileTypes: true })).filter((entry) => entry.isDirectory()).map(({ name }) => name);
 
 const readPids = async (cgroup: string): Promise<string[]> =>
   (await readFile(`${cgroup}/cgroup.procs`, 'utf8')).match(/\d+/g) ?? [];

@@ -48,8 +48,10 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   writeFileSync(join(data, 'db'), '-');
   const child = spawn('perl', ['-e', WRITER, join(data, 'db')]);
   writeFileSync(`${cgroup}/cgroup.procs`, String(child.pid));
+  const subgroups: string[] = [];
   t.after(async () => {
     if (child.kill('SIGKILL')) await once(child, 'exit');
+    for (const subgroup of subgroups) rmdirSync(subgroup);
     rmdirSync(cgroup);
     rmSync(root, { recursive: true });
   });
@@ -70,6 +72,12 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   return {
     data,
     writer,
+    /** Moves the writer into a new child of its container's cgroup. */
+    moveToSubgroup: (name: string): void => {
+      subgroups.push(join(cgroup, name));
+      mkdirSync(join(cgroup, name));
+      writeFileSync(join(cgroup, name, 'cgroup.procs'), String(child.pid));
+    },
     write: async (byte: string): Promise<void> => {
       child.stdin.write(byte);
       await once(child.stdout, 'data');
@@ -157,5 +165,20 @@ test(
       [{ ibdata1: 3e6, 'binlog.000001': 4e6 }, /"\.\/binlog\.000001" \(3\.81 MiB\)\. .*--skip-log-bin/],
     ] as const)
       await assert.rejects(runOvertime(sizes), { code: 'FREEZE_OVERTIME', message });
+  },
+);
+
+test(
+  "freeze: a container in crun's child cgroup is frozen, unless other cgroups are beside it",
+  { skip },
+  async (t) => {
+    const { moveToSubgroup, write, refresh, freeze } = setUp(t);
+    moveToSubgroup('container');
+    await write('a');
+    await refresh();
+    await write('b');
+    assert.equal(await freeze(), 'b');
+    moveToSubgroup('init.scope');
+    await assert.rejects(refresh(), /it manages cgroups of its own/);
   },
 );

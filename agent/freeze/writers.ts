@@ -10,7 +10,7 @@ import { withReadyDefaults } from '../../model/service/ready-check.js';
 import type { ReadyCheck } from '../../proto/types.js';
 import { findCgroupFolder, parseCgroupMounts } from '../usage/cgroups.js';
 import type { VolumeEngine } from '../volumes/engine.js';
-import { Freezer, ignoreGone } from './freezer.js';
+import { findProcessCgroup, Freezer, ignoreGone } from './freezer.js';
 import type { OpenFiles } from './plan.js';
 import { streamTool } from './tools.js';
 
@@ -55,7 +55,8 @@ async function findFreezer(id: string, pid: number): Promise<Freezer | undefined
   const mounts = parseCgroupMounts(await readFile('/proc/self/mountinfo', 'utf8'));
   // A host with both versions has its controllers in v1.
   const v1 = findCgroupFolder(id, membership, mounts, 'freezer');
-  const folder = v1 ?? findCgroupFolder(id, membership, mounts, '');
+  const cgroup = v1 ?? findCgroupFolder(id, membership, mounts, '');
+  const folder = cgroup && (await findProcessCgroup(cgroup).catch(ignoreGone));
   return folder === undefined ? undefined : new Freezer({ version: v1 === undefined ? 2 : 1, folder });
 }
 
