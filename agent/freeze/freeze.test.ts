@@ -10,7 +10,8 @@ import { parseCgroupMounts } from '../usage/cgroups.js';
 import { whileFrozen } from './freeze.js';
 import { Freezer, type FreezerCgroup } from './freezer.js';
 
-const mounts = process.getuid?.() === 0 ? parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8')) : [];
+const isRoot = process.getuid?.() === 0;
+const mounts = isRoot ? parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8')) : [];
 const findMount = (controller: string) => mounts.find(({ controllers }) => controllers.includes(controller))?.folder;
 const unitsFolder = findMount('') ?? findMount('name=systemd');
 const clock = new SystemClock();
@@ -54,31 +55,39 @@ async function startDaemon(t: TestContext, cgroup: FreezerCgroup, limit: number,
   return daemon;
 }
 
+test('root finds a freezer, so that the tests below are not all skipped', { skip: !isRoot && 'needs root' }, () => {
+  assert.ok(findMount('freezer') ?? findMount(''));
+});
+
 for (const [version, controller] of [
   [1, 'freezer'],
   [2, ''],
 ] as const) {
-  const folder = findMount(controller);
-  if (folder === undefined) continue;
+  const folder = findMount(controller) ?? '';
+  const skip = folder === '' && `needs root, and the freezer of cgroup v${version}`;
   const root = { version, folder };
 
-  test(`cgroup v${version}: a process answers only after the freeze, and is back in its cgroup`, async (t) => {
-    const { cgroup, freezer, echo, pid } = startWriter(t, root);
-    const other = startWriter(t, root);
-    const events: string[] = [];
-    let answer: Promise<unknown> | undefined;
-    await whileFrozen({ freezers: [freezer], clock, limit: 60_000, signal: t.signal }, async () => {
-      answer = echo().then(() => events.push('answer'));
-      for (let count = 0; count < 100; count++) await other.echo();
-      events.push('work');
-    });
-    await answer;
-    assert.deepEqual(events, ['work', 'answer']);
-    assert.equal(readFileSync(`${cgroup.folder}/cgroup.procs`, 'utf8'), `${pid}\n`);
-    assert.equal(existsSync(`${cgroup.folder}/swarm-freeze`), false);
-  });
+  test(
+    `cgroup v${version}: a process answers only after the freeze, and is back in its cgroup`,
+    { skip },
+    async (t) => {
+      const { cgroup, freezer, echo, pid } = startWriter(t, root);
+      const other = startWriter(t, root);
+      const events: string[] = [];
+      let answer: Promise<unknown> | undefined;
+      await whileFrozen({ freezers: [freezer], clock, limit: 60_000, signal: t.signal }, async () => {
+        answer = echo().then(() => events.push('answer'));
+        for (let count = 0; count < 100; count++) await other.echo();
+        events.push('work');
+      });
+      await answer;
+      assert.deepEqual(events, ['work', 'answer']);
+      assert.equal(readFileSync(`${cgroup.folder}/cgroup.procs`, 'utf8'), `${pid}\n`);
+      assert.equal(existsSync(`${cgroup.folder}/swarm-freeze`), false);
+    },
+  );
 
-  test(`cgroup v${version}: a shell that keeps calling vfork is frozen`, async (t) => {
+  test(`cgroup v${version}: a shell that keeps calling vfork is frozen`, { skip }, async (t) => {
     const { freezer, echo } = startWriter(t, root, 'while read -r _; do /bin/echo; done');
     const options = { freezers: [freezer], clock, limit: 60_000, signal: t.signal };
     for (let round = 0; round < 30; round++) {
@@ -88,7 +97,7 @@ for (const [version, controller] of [
     }
   });
 
-  test(`cgroup v${version}: the cgroup of a container that has exited is not created again`, async (t) => {
+  test(`cgroup v${version}: the cgroup of a container that has exited is not created again`, { skip }, async (t) => {
     const gone = mkdtempSync(`${folder}/swarm-test-`);
     rmdirSync(gone);
     const freezers = [new Freezer({ version, folder: gone })];
@@ -97,7 +106,7 @@ for (const [version, controller] of [
     assert.equal(existsSync(gone), false);
   });
 
-  test(`cgroup v${version}: the freeze ends when swarmd is killed`, async (t) => {
+  test(`cgroup v${version}: the freeze ends when swarmd is killed`, { skip }, async (t) => {
     const { cgroup, freezer, echo } = startWriter(t, root);
     const daemon = await startDaemon(t, cgroup, 3_600_000);
     assert.equal(await freezer.isFrozen(), true);
@@ -105,23 +114,31 @@ for (const [version, controller] of [
     await echo();
   });
 
-  test(`cgroup v${version}: the timer leaves the cgroup of swarmd's unit, whose processes systemd may all kill`, async (t) => {
-    const { cgroup, echo } = startWriter(t, root);
-    const unit = mkdtempSync(`${unitsFolder}/swarm-test-`);
-    const daemon = await startDaemon(t, cgroup, 3_600_000, unit);
-    t.after(() => rmdirSync(unit));
-    assert.equal(readFileSync(`${unit}/cgroup.procs`, 'utf8'), `${daemon.pid}\n`);
-    await stop(daemon);
-    await echo();
-  });
+  test(
+    `cgroup v${version}: the timer leaves the cgroup of swarmd's unit, whose processes systemd may all kill`,
+    { skip },
+    async (t) => {
+      const { cgroup, echo } = startWriter(t, root);
+      const unit = mkdtempSync(`${unitsFolder}/swarm-test-`);
+      const daemon = await startDaemon(t, cgroup, 3_600_000, unit);
+      t.after(() => rmdirSync(unit));
+      assert.equal(readFileSync(`${unit}/cgroup.procs`, 'utf8'), `${daemon.pid}\n`);
+      await stop(daemon);
+      await echo();
+    },
+  );
 
-  test(`cgroup v${version}: the freeze ends while swarmd is stalled, which then voids the round`, async (t) => {
-    const { cgroup, echo } = startWriter(t, root);
-    const daemon = await startDaemon(t, cgroup, 2_000);
-    daemon.kill('SIGSTOP');
-    await echo();
-    daemon.kill('SIGCONT');
-    daemon.stdin.write('\n');
-    assert.equal(String(await once(daemon.stdout, 'data')), 'FREEZE_OVERTIME\n');
-  });
+  test(
+    `cgroup v${version}: the freeze ends while swarmd is stalled, which then voids the round`,
+    { skip },
+    async (t) => {
+      const { cgroup, echo } = startWriter(t, root);
+      const daemon = await startDaemon(t, cgroup, 2_000);
+      daemon.kill('SIGSTOP');
+      await echo();
+      daemon.kill('SIGCONT');
+      daemon.stdin.write('\n');
+      assert.equal(String(await once(daemon.stdout, 'data')), 'FREEZE_OVERTIME\n');
+    },
+  );
 }
