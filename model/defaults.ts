@@ -33,6 +33,9 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.24';
  * - `transfers_survive_deploys`: a replaced task keeps its open requests while they make progress.
  * - `stable_hostnames`: a task that keeps its data keeps its host name.
  * - `members_meet`: a service's names, with its `hostname` and Compose's, lead to its starting tasks while none serves.
+ * - `older_databases_refused`: calling a database again that a service has left needs `--accept-older-data`.
+ * - `silent_writers_ask`: replacing a volume's data needs consent if a task on a node that does not answer may write to it.
+ * - `shared_writers_wait`: any single task with data on shared storage waits for its lost host, as a database does.
  */
 const INTRODUCED_IN = {
   routed_start_first: '0.17',
@@ -55,6 +58,9 @@ const INTRODUCED_IN = {
   transfers_survive_deploys: '0.23',
   stable_hostnames: '0.23',
   members_meet: '0.23',
+  older_databases_refused: '0.24',
+  silent_writers_ask: '0.24',
+  shared_writers_wait: '0.24',
 } satisfies Record<string, DefaultsVersion>;
 
 export const getDefaultsVersion = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

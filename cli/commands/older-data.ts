@@ -1,6 +1,7 @@
 /**
  * `--accept-older-data`: the managers refuse a change that would give a service older data than it last wrote, unless
- * the user consents. An example is a return to a host folder whose data has since been moved into a volume.
+ * the user consents. An example is a return to a host folder whose data has since been moved into a volume, or to a
+ * database that the service has left for another.
  */
 import { Option } from 'commander';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';

@@ -18,11 +18,14 @@ function probesPort({ task_template: { ready, container_spec: container } }: Ser
  */
 export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean {
   if (caller.name === service.name) return false;
-  const { env, command, args } = caller.task_template.container_spec;
   const dependsOnService = caller.depends_on.some((dependency) => dependency.service === service.name);
-  return (
-    (dependsOnService && probesPort(service)) || mentionsServiceHost([...env, ...command, ...args].join('\n'), service)
-  );
+  return (dependsOnService && probesPort(service)) || mentionsServiceHost(getSettingsText(caller), service);
+}
+
+/** Returns the parts of a specification in which a service is told the names of hosts. */
+export function getSettingsText({ task_template }: ServiceSpec): string {
+  const { env, command, args } = task_template.container_spec;
+  return [...env, ...command, ...args].join('\n');
 }
 
 export const mentionsServiceHost = (text: string, { name, task_template: { networks } }: ServiceSpec): boolean =>

@@ -14,7 +14,7 @@ import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 import { buildServiceCreation, buildServiceUpdate } from '../specs/service-writes.js';
 import type { FormerName } from './former-name.js';
-import { explainRefusals, hasDataToAccept, mayRollBackTo, withDataSwitch } from './older-data.js';
+import { explainRefusals, hasDataToAccept, mayContinueWith, mayRollBackTo, withDataSwitch } from './older-data.js';
 import { findSwitchProblems } from './switch-problems.js';
 
 function app(name: string, source: string, { image = 'app:1', constraints = [], ...more }: SpecOverrides = {}) {
@@ -36,10 +36,10 @@ class Shop {
     this.hosts = hosts;
     this.cluster = hosts.cluster;
   }
-  static async start(): Promise<Shop> {
+  static async start(defaults = '0.23'): Promise<Shop> {
     const shop = new Shop(await Hosts.start());
     const cluster = shop.cluster.view.cluster()!;
-    const object = { ...cluster, feature_level: FEATURE_LEVEL, spec: { ...cluster.spec, defaults: '0.23' } };
+    const object = { ...cluster, feature_level: FEATURE_LEVEL, spec: { ...cluster.spec, defaults } };
     await shop.cluster.change({ action: 'update', kind: 'cluster', object });
     await shop.cluster.setNodeLevels(FEATURE_LEVEL);
     return shop;
@@ -300,4 +300,74 @@ test('older data: a version that resumes a paused switch has a later epoch than 
   await shop.report('first', { start_epoch: earlier.data_epoch }, 'served');
   await shop.run(app('web', 'second'), 'served');
   assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user', 'rollback']);
+});
+
+function site(host: string, { dependsOn = [] as string[], image = 'site:1' } = {}): ServiceSpec {
+  return specOf('site', {
+    labels: { [STACK_LABEL]: 'shop' },
+    depends_on: dependsOn.map((service) => ({ service, required: true })),
+    task_template: { container_spec: { image, env: [`DATABASE_HOST=${host}`] } },
+  });
+}
+
+/** The site has moved from `db` to `mydb`, and both run. */
+async function moveSite(from: ServiceSpec, to: ServiceSpec, { defaults = '0.24', fails = false } = {}): Promise<Shop> {
+  const shop = await Shop.start(defaults);
+  await shop.run(app('db', 'first'), 'served');
+  await shop.write(from);
+  await shop.run(app('mydb', 'second'), 'served');
+  if (fails) shop.cluster.ends = () => 'failed';
+  await shop.write(to);
+  await shop.cluster.settle(60_000);
+  return shop;
+}
+
+test('older database: calling it again needs consent, however the service names it', async () => {
+  const moves = [
+    [site('db'), site('mydb')],
+    [site('db', { dependsOn: ['db'] }), site('mydb', { dependsOn: ['db'] })],
+    [site('', { dependsOn: ['db'] }), site('', { dependsOn: ['mydb'], image: 'site:2' })],
+  ] as const;
+  for (const [from, to] of moves) {
+    const shop = await moveSite(from, to);
+    const message = /^site would get older data from the volume first of db, .* the volume second of mydb/;
+    assert.match(shop.plan(from), message);
+    await assert.rejects(shop.write(from), { code: 'OLDER_DATA', message });
+    await shop.write(from, { acceptsOlderData: true });
+    await assert.rejects(shop.write(to), { code: 'OLDER_DATA' }, 'the writes since the return count too');
+  }
+});
+
+test('older database: only a release that was never ready returns to it without a person', async () => {
+  for (const fails of [true, false]) {
+    const shop = await moveSite(site('db'), site('mydb'), { fails });
+    const { view } = shop.cluster;
+    assert.deepEqual(shop.listRefused([site('db')]), fails ? ['user'] : ['user', 'rollback']);
+    for (const may of [mayRollBackTo, mayContinueWith])
+      assert.equal(may(view, view.services.byName('site')!, site('db')), fails);
+  }
+});
+
+test('older database: the removal of the later one is no consent', async () => {
+  const shop = await moveSite(site('db'), site('mydb'));
+  assert.deepEqual(shop.listRefused([site('db')], ['mydb']), ['user', 'rollback']);
+  await shop.addFile(app('mydb', 'second'), site('mydb'));
+  await shop.cluster.remove('mydb');
+  await assert.rejects(shop.write(site('db')), { code: 'OLDER_DATA' });
+});
+
+test('older database: a change that leaves no writes behind needs no consent', async () => {
+  const shop = await moveSite(site('db'), site('mydb'));
+  await shop.run(app('third', 'third'), 'served');
+  assert.deepEqual(shop.listRefused([site('third')]), [], 'a database that it has never called');
+  assert.deepEqual(shop.listRefused([site('mydb', { dependsOn: ['db'], image: 'site:2' })]), [], 'both');
+  assert.deepEqual(shop.listRefused([site('db'), app('db', 'second')], ['mydb']), [], 'the data comes along');
+  await shop.report('second', { change_epoch: 0, epoch: 0 });
+  assert.deepEqual(shop.listRefused([site('db')]), [], 'nothing was written');
+});
+
+test('older database: under earlier defaults, a plan only warns', async () => {
+  const shop = await moveSite(site('db'), site('mydb'), { defaults: '0.23' });
+  assert.match(shop.plan(site('db')), /^site would get older data/);
+  assert.deepEqual(shop.listRefused([site('db')]), []);
 });

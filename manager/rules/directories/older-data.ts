@@ -1,5 +1,4 @@
 /** Decides whether a change of a service, or its next task, may switch to older data, and stores the consent. Pure. */
-import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -30,6 +29,8 @@ import {
 import { WRITE_EVIDENCE_LEVEL, WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -45,6 +46,7 @@ import {
   listOwnWrites,
   listWritesOfUsers,
 } from './node-writes.js';
+import { describeOlderDatabase, findOlderDatabases, refusesOlderDatabases } from './older-databases.js';
 
 /** One service of a change. */
 export interface ServiceChange {
@@ -169,12 +171,33 @@ export function needsConsent(view: StoreView, olderData: OlderDataMount): boolea
 const listRefusals = (view: StoreView, change: ServiceChange, actor: SwitchActor): OlderDataMount[] =>
   findSwitchToOlderData(view, change, actor).filter((finding) => needsConsent(view, finding));
 
+/** Describes each return to an earlier database that needs consent. A release that was never ready must still roll back. */
+function explainDatabaseRefusals(
+  view: StoreView,
+  { stored, spec }: ServiceChange,
+  actor: SwitchActor,
+  others?: readonly ServiceSpec[],
+): string[] {
+  if (!stored || !refusesOlderDatabases(view)) return [];
+  return findOlderDatabases(view, stored, spec, others)
+    .filter(({ hasServed }) => hasServed || actor === 'user')
+    .map(describeOlderDatabase);
+}
+
 export const mayRollBackTo = (view: StoreView, stored: Service, spec: ServiceSpec): boolean =>
-  listRefusals(view, { stored, spec }, 'rollback').length === 0;
+  listRefusals(view, { stored, spec }, 'rollback').length === 0 &&
+  explainDatabaseRefusals(view, { stored, spec }, 'rollback').length === 0;
 
 /** A slot may also continue with an earlier version as long as other tasks still use that version's data. */
-export const mayContinueWith = (view: StoreView, stored: Service, spec: ServiceSpec): boolean =>
-  listRefusals(view, { stored, spec }, 'rollback').every(({ older }) => older?.in_use);
+export function mayContinueWith(view: StoreView, stored: Service, spec: ServiceSpec): boolean {
+  const runsVersion = (task: Task): boolean =>
+    task.status.state === 'running' && isDesiredToRun(task) && isSameTaskTemplate(task.spec, spec.task_template);
+  return (
+    listRefusals(view, { stored, spec }, 'rollback').every(({ older }) => older?.in_use) &&
+    (explainDatabaseRefusals(view, { stored, spec }, 'rollback').length === 0 ||
+      [...view.tasks.byService(stored.id)].some(runsVersion))
+  );
+}
 
 /** Returns the directory of `old` that the service leaves for one that it has used before. */
 export function findLeftDirectory(view: StoreView, stored: Service, old: Task): OlderDataMount['newer'] | undefined {
@@ -211,14 +234,14 @@ export function explainRefusals(
   actor: SwitchActor,
 ): string {
   const { view, changes } = resolveChanges(before, proposed);
-  return formatRefusals(
-    changes.flatMap((change) => listRefusals(view, change, actor)),
-    now,
-  );
+  return [
+    ...changes.flatMap((change) => explainMountRefusals({ view, now }, change, actor)),
+    ...changes.flatMap((change) => explainDatabaseRefusals(before, change, actor, proposed.specs)),
+  ].join('. ');
 }
 
-const formatRefusals = (refusals: readonly OlderDataMount[], now: Millis): string =>
-  refusals.map((each) => explainOlderData(each, now)).join('. ');
+const explainMountRefusals = ({ view, now }: StoreMoment, change: ServiceChange, actor: SwitchActor): string[] =>
+  listRefusals(view, change, actor).map((each) => explainOlderData(each, now));
 
 /** Throws OLDER_DATA unless `changes` is "". */
 export function checkNoRefusals(changes: string): void {
@@ -231,6 +254,8 @@ export interface SwitchOrigin {
   /** The leader rolls back without a user's request. */
   isAutomatic?: boolean | undefined;
   former?: FormerName | undefined;
+  /** The revision of the stack of which the change is a step. */
+  stack_revision?: number;
 }
 
 /** Returns `next` with a new data epoch and switch, if its directories change or it gets consent. Throws OLDER_DATA. */
@@ -244,8 +269,12 @@ export function withDataSwitch(
   // A deploy may create a service before it has removed the former one.
   const view = withoutServices(moment.view, former ? [former.name] : []);
   const change = { stored, spec: next.spec, former };
-  if (!acceptsOlderData)
-    checkNoRefusals(formatRefusals(listRefusals(view, change, isAutomatic ? 'rollback' : 'user'), moment.now));
+  if (!acceptsOlderData) {
+    const actor = isAutomatic ? 'rollback' : 'user';
+    // A revision was checked as a whole. Between its steps, a database may still have the directory that it is to leave.
+    const databases = origin.stack_revision ? [] : explainDatabaseRefusals(view, change, actor);
+    checkNoRefusals([...explainMountRefusals({ view, now: moment.now }, change, actor), ...databases].join('. '));
+  }
   const isChanged = stored
     ? !hasSameDirectories(stored.spec, next.spec) || resumesSwitch(view, stored, next.spec)
     : listSpecMounts(next.spec).length > 0;

@@ -37,14 +37,29 @@ import {
   resolveChanges,
   type ServiceChange,
 } from './older-data.js';
+import { describeOlderDatabase, findOlderDatabases, refusesOlderDatabases } from './older-databases.js';
 
 export function* findSwitchProblems(
   { view: before, now }: StoreMoment,
   proposed: ProposedServices,
 ): PausableWork<DataProblem[]> {
   const { view, changes } = resolveChanges(before, proposed);
-  return (yield* mapInSteps(changes, (change) => findServiceProblems({ view, now }, change))).flat();
+  const problems = yield* mapInSteps(changes, (change) => [
+    ...findServiceProblems({ view, now }, change),
+    ...findDatabaseProblems(before, change, proposed),
+  ]);
+  return problems.flat();
 }
+
+const findDatabaseProblems = (
+  view: StoreView,
+  { stored, spec }: ServiceChange,
+  { specs }: ProposedServices,
+): DataProblem[] =>
+  (stored ? findOlderDatabases(view, stored, spec, specs) : []).map((database) => ({
+    kind: refusesOlderDatabases(view) ? 'older_data' : 'warning',
+    text: describeOlderDatabase(database),
+  }));
 
 const toWarning = (text: string): DataProblem => ({ kind: 'warning', text });
 
