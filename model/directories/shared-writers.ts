@@ -18,8 +18,8 @@ import {
   isOnSharedStorage,
   type DirectoryMount,
 } from './directory.js';
-import { toWorkload, type Workload, type WorkloadMount } from './sharing.js';
-import { hasState } from './state.js';
+import { adviseOnSharing, toWorkload, type Workload, type WorkloadMount } from './sharing.js';
+import { hasState, mayHaveExclusiveData } from './state.js';
 import { classifyStorage } from './storage.js';
 
 /** The parts of the store that these rules read. */
@@ -34,6 +34,8 @@ export interface SharedWriterView {
 export interface ExclusiveMount {
   mount: WorkloadMount;
   isDatabase: boolean;
+  /** It has the data of an unknown program, which may keep a database of its own there. */
+  hasData: boolean;
   /** What the user has chosen for it. */
   onLoss: OnLoss;
 }
@@ -43,6 +45,7 @@ export interface SharedWriter {
   task: Task;
   node: Node;
   mount: WorkloadMount;
+  isDatabase: boolean;
 }
 
 /** `spec` is the current specification of the task's service, unless that was removed. */
@@ -50,6 +53,7 @@ export function listExclusiveMounts(
   task: MountingTask,
   spec: ServiceSpec | undefined,
   nodes: readonly Node[],
+  cluster: Pick<Cluster, 'spec'> | undefined,
 ): ExclusiveMount[] {
   const workload = toWorkload(task, spec);
   const labels = spec?.labels ?? task.service_labels;
@@ -59,9 +63,12 @@ export function listExclusiveMounts(
     const isDatabase = hasDatabase(workload, mount, nodes);
     const onLoss = readOnLoss(mount, labels, spec);
     const isSoleWriter = mount.mayConflict && mount.isSoleTask && !spec?.mode.global;
+    const hasData = isSoleWriter && mayHaveExclusiveData(task, mount.expanded);
     const isExclusive =
-      isDatabase || (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded)));
-    return isExclusive ? { mount, isDatabase, onLoss } : [];
+      isDatabase ||
+      (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded))) ||
+      (hasData && cluster !== undefined && hasDefault(cluster, 'shared_writers_wait'));
+    return isExclusive ? { mount, isDatabase, hasData, onLoss } : [];
   });
 }
 
@@ -70,7 +77,7 @@ export const mayBeShared = ({ expanded }: DirectoryMount): boolean =>
   ['shared', 'folder'].includes(classifyStorage(expanded).kind);
 
 /** Replicas on one directory are made for that, unless their image or command shows a server. */
-const hasDatabase = ({ server }: Workload, mount: WorkloadMount, nodes: readonly Node[]): boolean =>
+export const hasDatabase = ({ server }: Workload, mount: WorkloadMount, nodes: readonly Node[]): boolean =>
   (mount.dataPath !== undefined && !server?.kind.mayBeCache) ||
   (mount.isSoleTask && nodes.some((node) => findDatabaseByFiles(mount, node) !== undefined));
 
@@ -85,9 +92,15 @@ function readOnLoss(
 }
 
 /** Whether the mount's task stays the only writer while its host does not answer. */
-export function waitsForLostHost({ isDatabase, onLoss }: ExclusiveMount, cluster: Cluster | undefined): boolean {
+export function waitsForLostHost(
+  { isDatabase, hasData, onLoss }: ExclusiveMount,
+  cluster: Pick<Cluster, 'spec'> | undefined,
+): boolean {
   if (onLoss !== 'inherit') return onLoss !== 'empty';
-  return isDatabase && cluster?.spec.on_loss === 'wait' && hasDefault(cluster, 'shared_databases_wait');
+  if (cluster?.spec.on_loss !== 'wait') return false;
+  return isDatabase
+    ? hasDefault(cluster, 'shared_databases_wait')
+    : hasData && hasDefault(cluster, 'shared_writers_wait');
 }
 
 /** Returns one entry for each directory that the task keeps. */
@@ -95,11 +108,11 @@ export function listKeptDirectories(task: Task, view: SharedWriterView): SharedW
   const node = view.nodes.get(task.node_id);
   if (!node || task.spec.container_spec.mounts.length === 0 || !hasUnconfirmedEnd(task)) return [];
   const service = view.services.byName(task.service_name);
-  const kept = listExclusiveMounts(task, service?.spec, [...view.nodes.values()]).filter(
+  const kept = listExclusiveMounts(task, service?.spec, [...view.nodes.values()], view.cluster()).filter(
     (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
   );
   return kept
-    .map(({ mount }) => ({ task, node, mount }))
+    .map(({ mount, isDatabase }) => ({ task, node, mount, isDatabase }))
     .filter((writer) => node.status.state !== 'down' || !hasFailedOver(writer, service, view));
 }
 
@@ -132,7 +145,12 @@ export const isUnreachableWriter = ({ node: { status } }: SharedWriter): boolean
 export const describeSharedWriter = ({ task, node, mount }: SharedWriter): string =>
   `${formatTaskName(task)} may still write to the shared ${formatDirectory(mount.named)} on node ${getNodeName(node)}`;
 
-export function adviseOnSharedWriter({ node }: SharedWriter, { nodes }: SharedWriterView): string {
+export function adviseOnSharedWriter(writer: SharedWriter, { nodes }: SharedWriterView): string {
+  const sharing = writer.isDatabase ? [] : [adviseOnSharing(writer.mount)];
+  return [adviseOnWriterNode(writer.node, nodes), ...sharing].join('. ');
+}
+
+function adviseOnWriterNode(node: Node, nodes: SharedWriterView['nodes']): string {
   if (node.status.state !== 'down' || node.status.host_reachable)
     return 'Restart swarmd or the engine on that host, or switch the host off';
   const removal = `swarm node rm ${node.manager_status ? '--force ' : ''}${formatNodeArgument(node, nodes)}`;

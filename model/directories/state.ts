@@ -1,6 +1,7 @@
 /** Defines when a mount has state. The rules differ in how much evidence they need, and `LEVEL_NEEDED` shows how. */
 import type { Mount } from '../../proto/types.js';
 import { mayHaveData } from '../host-paths/binds.js';
+import { cleanPath } from '../host-paths/entries.js';
 import type { MountingTask } from '../volume/names.js';
 import { isTaskCachePath } from '../volume/shadows.js';
 import { isStatePath } from './directory.js';
@@ -43,6 +44,13 @@ export const hasState = (rule: StateRule, mount: Mount): boolean => isEnough(cla
  */
 export const holdsData = (task: MountingTask, target: string, areHostFolders: boolean): boolean =>
   !isTaskCachePath(task, target) && isEnough(classifyTarget(target, areHostFolders), 'older_data');
+
+/** Where web servers and media libraries read their files. Two writers there do each other no harm. */
+const CONTENT_PATH = /(^|[/_.-])(www|html|htdocs|public|static|assets|media|uploads?)(\/|$)/;
+
+/** Whether a second writer could destroy the mount's files, whatever the program. */
+export const mayHaveExclusiveData = (task: MountingTask, { target, type }: Mount): boolean =>
+  holdsData(task, cleanPath(target), type === 'bind') && (isStatePath(cleanPath(target)) || !CONTENT_PATH.test(target));
 
 const isEnough = (level: StateLevel, rule: StateRule): boolean =>
   LEVELS.indexOf(level) >= LEVELS.indexOf(LEVEL_NEEDED[rule]);

@@ -1,13 +1,14 @@
-/** Warns about databases on shared storage that would fail over while their old server may still run. */
+/** Warns about services with data on shared storage that would fail over while their old task may still run. */
 import { collectItems } from '../../lib/listing.js';
-import type { ServiceSpec } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
+import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import { LATEST_DEFAULTS } from '../defaults.js';
 import { formatDirectory, listDirectoryMounts } from '../directories/directory.js';
 import {
   formatOnLossSetting,
   listExclusiveMounts,
   mayBeShared,
   waitsForLostHost,
+  type ExclusiveMount,
 } from '../directories/shared-writers.js';
 import { ON_LOSS_LABEL } from '../labels.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
@@ -20,20 +21,27 @@ export async function listSharedFailoverWarnings(
   const specs = services.map(({ spec }) => spec).filter(mayWriteToSharedStorage);
   if (specs.length === 0) return [];
   const cluster = await api.getCluster({}, call);
-  const flags = [
-    ...(hasDefault(cluster, 'shared_databases_wait') ? [] : ['--defaults latest']),
-    ...(cluster.spec.on_loss === 'inherit' ? ['--on-loss wait'] : []),
-  ];
-  if (flags.length === 0 || cluster.spec.on_loss === 'empty') return [];
+  const { defaults, on_loss } = cluster.spec;
+  if (on_loss === 'empty' || (on_loss === 'wait' && defaults === LATEST_DEFAULTS)) return [];
+  const safest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS, on_loss: 'wait' } } as const;
   const nodes = await collectItems((await api.listNodes({ filters: {} }, call)).nodes);
   return specs.flatMap((spec) =>
-    listExclusiveMounts(buildFirstSlotTask(spec), spec, nodes)
-      .filter((each) => each.isDatabase && each.onLoss === 'inherit' && !waitsForLostHost(each, cluster))
-      .map(
-        ({ mount }) =>
-          `${spec.name}: if its host is cut off, a second server starts on the shared ${formatDirectory(mount.named)} while the first may still run, which can destroy the database. ` +
-          `To wait instead, ${formatOnLossSetting(mount, 'wait')}, or use "swarm update ${flags.join(' ')}"`,
-      ),
+    listExclusiveMounts(buildFirstSlotTask(spec), spec, nodes, safest)
+      .filter((each) => waitsForLostHost(each, safest) && !waitsForLostHost(each, cluster))
+      .map((each) => `${spec.name}: ${describeFailover(each, cluster)}`),
+  );
+}
+
+function describeFailover(exclusive: ExclusiveMount, { spec }: Cluster): string {
+  const { mount, isDatabase } = exclusive;
+  const flags = [
+    ...(waitsForLostHost(exclusive, { spec: { ...spec, on_loss: 'wait' } }) ? [] : ['--defaults latest']),
+    ...(spec.on_loss === 'inherit' ? ['--on-loss wait'] : []),
+  ];
+  const [writer, data] = isDatabase ? ['server', 'the database'] : ['task', 'its data'];
+  return (
+    `if its host is cut off, a second ${writer} starts on the shared ${formatDirectory(mount.named)} while the first may still run, which can destroy ${data}. ` +
+    `To wait instead, ${formatOnLossSetting(mount, 'wait')}, or use "swarm update ${flags.join(' ')}"`
   );
 }
 

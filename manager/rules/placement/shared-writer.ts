@@ -38,7 +38,7 @@ function needsExclusiveAccess(task: Task, { mounts }: Workload, view: StoreView)
   const nodes = [...view.nodes.values()];
   return (
     mounts.some((mount) => mount.mayConflict && mount.isSoleTask && isOnSharedStorage(mount, nodes)) ||
-    listExclusiveMounts(task, view.services.get(task.service_id)?.spec, nodes).length > 0
+    listExclusiveMounts(task, view.services.get(task.service_id)?.spec, nodes, view.cluster()).length > 0
   );
 }
 
