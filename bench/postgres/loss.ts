@@ -75,7 +75,7 @@ async function restore(shop: Shop): Promise<number> {
   const began = performance.now();
   const seconds = (): number => (performance.now() - began) / 1000;
   const note = (text: string): void => console.log(`${seconds().toFixed(1).padStart(7)} s  ${text}`);
-  const command = shop.lab.start(MANAGER, ['swarm', 'volume', 'restore', 'shop_ours']);
+  const command = shop.lab.start(MANAGER, ['swarm', 'volume', 'restore', '--yes', 'shop_ours']);
   let step = '';
   const onLine = (line: string): void => {
     const next = line.replace(/ \([^(]*\)$/, ''); // without its progress

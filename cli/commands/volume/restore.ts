@@ -57,7 +57,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
     .addOption(
-      createYesOption('Do not ask before replacing the data of a volume whose host is up').implies({ replace: true }),
+      createYesOption('Do not ask before replacing data that a task may still write to').implies({ replace: true }),
     )
     .option('--replace', 'An earlier name of --yes')
     .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')

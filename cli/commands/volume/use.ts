@@ -41,7 +41,7 @@ export const addVolumeUse: AddCommand = (command, app) => {
       `
 All other copies become stale, and tasks that run on them stop. No data is copied or deleted, so the command can be
 run again for another node. It also accepts a volume that you have filled by hand, and ends the wait for nodes after a
-restore of the managers.
+restore of the managers. It asks first if a task may still write to the true copy on a host that cannot be reached.
 
 When a node is lost, "swarm status" lists the standby, the backup and the copies, with the age of their data.
 

@@ -123,7 +123,7 @@ test('replicas that share a volume', async (t) => {
     await lab.powerOff('h2');
     await cluster.until('h2 is down', () => cluster.node('h2').status.state === 'down');
     assert.deepEqual(await replicasOn('h3'), []);
-    await cluster.swarm('volume', 'restore', 'blog_site');
+    await cluster.swarm('volume', 'restore', '--yes', 'blog_site');
     await runsOn('h3', ['h1', 'h3']);
     await allGet('third');
   });

@@ -150,7 +150,7 @@ test('WordPress with MariaDB keeps its uploads', async (t) => {
     await checkUploads();
     await type('swarm volume backup blog_project.db; swarm volume backup blog_project.html');
     await lose('h3');
-    await type('swarm volume restore blog_project.db; swarm volume restore blog_project.html');
+    await type('swarm volume restore --yes blog_project.db; swarm volume restore --yes blog_project.html');
     await runOn('h2');
     await checkUploads();
   });

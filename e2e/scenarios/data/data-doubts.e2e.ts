@@ -121,7 +121,10 @@ const cutOff: Story = async (db, cluster) => {
   await cluster.swarm('volume', 'backup', db.name);
   await cluster.lab.cut('h3');
   await isDown(cluster, 'h3');
-  await cluster.swarm('volume', 'restore', '--node', 'h2', db.name);
+  const unconfirmed = await cluster.trySwarm('volume', 'restore', '--node', 'h2', db.name);
+  assert.equal(unconfirmed.code, 1);
+  assert.match(unconfirmed.stdout + unconfirmed.stderr, /may still write to the volume cut_db on h3/);
+  await cluster.swarm('volume', 'restore', '--yes', '--node', 'h2', db.name);
   await db.runsOn('h2');
   await cluster.lab.heal('h3');
   await until('the old task has stopped', async () =>

@@ -100,7 +100,7 @@ export async function losses(t: TestContext, version: PostgresVersion): Promise<
       await shop.isDown(home);
       await moreOrders(confirmed);
       const third = ['h2', 'h3', 'h4'].find((host) => host !== home && host !== receiver) ?? '';
-      assert.match(await shop.restore('--node', third, 'shop_db'), /so the volume is split/);
+      assert.match(await shop.restore('--yes', '--node', third, 'shop_db'), /so the volume is split/);
       const orders = await confirmed();
       const lost = await lostOrders(shop, orders, received);
       assert.ok(lost.length >= 20);
@@ -134,7 +134,10 @@ export async function losses(t: TestContext, version: PostgresVersion): Promise<
     const hosts = [await shop.hostOf(), await shop.receiverHost()];
     await Promise.all(hosts.map((host) => lab.powerOff(host)));
     for (const host of hosts) await shop.isDown(host);
-    assert.match(await shop.restore('shop_db'), /The receiver on h\d may have later commits, but its node is down/);
+    assert.match(
+      await shop.restore('--yes', 'shop_db'),
+      /The receiver on h\d may have later commits, but its node is down/,
+    );
     assert.equal(await shop.sql(NOTES), 'stored');
   });
 }

@@ -91,7 +91,7 @@ async function lostHost(shop: Shop): Promise<string> {
   await shop.isReceived();
   await shop.cluster.lab.powerOff(home);
   await shop.isDown(home);
-  const said = await shop.restore('shop_db');
+  const said = await shop.restore('--yes', 'shop_db');
   assert.match(said, /restored on h\d from the backup \w+ and its WAL, up to \S+Z .* Its last commit is from \S+Z/);
   const orders = await confirmed();
   const lost = await lostOrders(shop, orders, received);

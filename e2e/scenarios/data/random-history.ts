@@ -170,7 +170,7 @@ export class RandomHistory {
     await shop.isDown(lost);
     await until('no backup runs', async () => !(await shop.volume()).operation);
     meanwhile?.();
-    this.#check(await shop.restore('shop_db'), await shop.sql(ROWS), this.#ledger.rows);
+    this.#check(await shop.restore('--yes', 'shop_db'), await shop.sql(ROWS), this.#ledger.rows);
     await cluster.lab.boot(lost);
     await cluster.lab.startSwarmd(lost);
     await cluster.until(`${lost} is back`, () => cluster.node(lost).status.state === 'ready');

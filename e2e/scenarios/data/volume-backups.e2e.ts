@@ -229,7 +229,10 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
     await lab.powerOff(HOME);
     await cluster.until('the node is down', () => cluster.node(HOME).status.state === 'down');
     for (const method of METHODS) {
-      assert.match(await cluster.swarm('volume', 'restore', `shop_${method}`), /The old data stays in h4:shop_/);
+      assert.match(
+        await cluster.swarm('volume', 'restore', '--yes', `shop_${method}`),
+        /The old data stays in h4:shop_/,
+      );
       assert.ok((await shop.rows(method)) >= confirmed[method]);
     }
   });

@@ -152,7 +152,8 @@ export class BackupApi {
         kind,
         node_id,
         backup,
-        replace,
+        // Consent while the node is lost does not make its copy stale, should it return with later writes.
+        replace: replace && !isNodeGone(view, volume.node_id),
         alone,
       });
     });

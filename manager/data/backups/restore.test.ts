@@ -41,12 +41,14 @@ test('restore: for a lost node it goes to one that fits, and the task does not g
 });
 
 test('restore: the copy of a lost node is split also if that returns before the end', async () => {
-  const world = await backedUp();
-  await world.cluster.setNode('h1', 'down');
-  await world.request({ node: 'h2' });
-  await world.cluster.setNode('h1', 'ready');
-  await world.pass(10_000);
-  assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h2 for db; split on h1'], 'h2']);
+  for (const replace of [false, true]) {
+    const world = await backedUp();
+    await world.cluster.setNode('h1', 'down');
+    await world.request({ node: 'h2', replace });
+    await world.cluster.setNode('h1', 'ready');
+    await world.pass(10_000);
+    assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h2 for db; split on h1'], 'h2']);
+  }
 });
 
 test('restore: a test stops no task, and leaves nothing behind', async () => {

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { REPLACEMENTS_LEVEL } from '../../../model/features/table.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
+import { makeService, makeTask } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeApi } from './requests.js';
@@ -62,6 +63,25 @@ test('use: choosing the true copy ends a split, even while no node answers', asy
   nodes.fails = swarmError('NODE_AWAY', { node: 'h1', why: 'it is down' });
   assert.equal((await use('h1')).generation, 1);
   assert.deepEqual(store.records(), ['data on h1 for db; stale on h2']);
+});
+
+test('use: leaving a running task needs consent if its node counts as ready, but does not answer', async () => {
+  const { store, nodes, api, use } = await setUp();
+  const cluster = store.view.cluster()!;
+  const task = makeTask({
+    ...{ id: 't1', service_id: 's1', service_name: 'db', slot: 1, node_id: 'h1', desired_state: 'running' },
+    spec: { container_spec: { mounts: [{ type: 'volume', source: 'data', target: '/data' }] } },
+    status: { state: 'running' },
+  });
+  await store.write(
+    { action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults: '0.24' } } },
+    { action: 'create', kind: 'service', object: makeService({ id: 's1', spec: { name: 'db' } }) },
+    { action: 'create', kind: 'task', object: task },
+  );
+  nodes.fails = swarmError('NODE_AWAY', { node: 'h1', why: 'it is cut off' });
+  await assert.rejects(use(''), { code: 'TASK_MAY_WRITE', message: /db\.1 may still write .* does not answer/ });
+  assert.equal(store.volume().generation, 1);
+  assert.equal((await api.use({ ref: 'data', node: '', force: true }, signal)).generation, 2);
 });
 
 test('use: a backup goes on while the true copy is confirmed, and holds up any other choice', async () => {

@@ -1,7 +1,8 @@
-import { formatRfc3339, type Clock } from '../../../lib/clock.js';
+import { formatRfc3339, SECOND, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import { REPLACEMENTS_LEVEL } from '../../../model/features/table.js';
 import { volumeAllows, ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
@@ -32,7 +33,7 @@ import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
-import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
+import { checkNoDownWriters, describeSilentWriters } from '../../rules/volumes/down-writers.js';
 import { formatStoredVolumeRef, resolveVolume, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { withPreemption, listOperationVolumes, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
@@ -54,6 +55,8 @@ interface VolumeApiOptions {
 }
 
 const MAY_HAVE_MORE_DATA = 'may have data that the true copy lacks';
+/** A node that is slower only causes a question. */
+const NODE_ANSWER_TIMEOUT: Millis = 5 * SECOND;
 
 /**
  * Serves the users' requests about local volumes, of which several nodes may each have a copy.
@@ -102,6 +105,7 @@ export class VolumeApi {
       if (!force && !confirmsTrueCopy(volume, nodeId)) checkNoDownWriters(view, volume);
     };
     checkConsent(this.#store.view, initial);
+    if (!force && nodeId !== initial.node_id) await this.#checkWritersCanStop(initial, signal);
     const needsVerification = nodeId !== '' && !confirmsTrueCopy(initial, nodeId);
     const mark = needsVerification ? await this.#verifyAndMarkCopy(initial, nodeId, signal) : initial.mark;
     await this.#store.update((view) => {
@@ -139,6 +143,22 @@ export class VolumeApi {
       return [buildVolumeUpdate(volume)];
     });
     return volume;
+  }
+
+  /** A node that was just cut off still counts as ready, and would not get the order to stop. Throws TASK_MAY_WRITE. */
+  async #checkWritersCanStop(volume: Volume, callerSignal: AbortSignal): Promise<void> {
+    const why = describeSilentWriters(this.#store.view, volume);
+    if (why === undefined || !this.#store.view.nodes.get(volume.node_id)) return;
+    const createError = (): Error => swarmError('TASK_MAY_WRITE', { why });
+    const limit = { ms: NODE_ANSWER_TIMEOUT, createTimeoutError: createError, signal: callerSignal };
+    try {
+      await runWithTimeout(this.#clock, limit, (signal) =>
+        surveyNode(this.#options, volume.node_id, { names: [] }, signal),
+      );
+    } catch (error) {
+      callerSignal.throwIfAborted();
+      if (!hasCode(error, 'NODE_TOO_OLD')) throw createError();
+    }
   }
 
   /**

@@ -229,6 +229,32 @@ test('actions: a restore brings back the volume of a lost node, and replaces no 
   assert.equal(world.runsOn, 'h2');
 });
 
+test('actions: a restore names the risk of a host that is cut off, and is refused while the host answers', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const { cluster } = world;
+  const tab = await pageOn(t, cluster)();
+  await world.backUp();
+  const stored = cluster.view.cluster()!;
+  const [task] = cluster.view.tasks.byService('db');
+  await cluster.write(
+    { action: 'update', kind: 'cluster', object: { ...stored, spec: { ...stored.spec, defaults: '0.24' } } },
+    { action: 'create', kind: 'task', object: { ...task!, id: 'old', desired_state: 'shutdown' } },
+  );
+  const setDown = (host_reachable: boolean) => {
+    const object = makeNode({ ...cluster.view.nodes.get('h1'), status: { state: 'down', host_reachable } });
+    return cluster.write({ action: 'update', kind: 'node', object });
+  };
+  const action = { kind: 'restore-volume', volume: 'data', node: 'h2' } as const;
+  const { basis, losses } = await tab.ask('action.plan', action);
+  assert.match(losses.join('\n'), /only cut off/);
+  await setDown(true);
+  await assert.rejects(tab.ask('action.run', { action, basis }), { code: 'TASK_MAY_WRITE' });
+  await setDown(false);
+  await tab.ask('action.run', { action, basis });
+  await world.pass(10_000);
+  assert.deepEqual(cluster.records(), ['data on h2 for db; split on h1']);
+});
+
 const start = (): Promise<AlertWorld> => AlertWorld.start();
 
 test('actions: a silence is set, replaced and ended', async (t) => {

@@ -105,7 +105,10 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
           {
             changes: [createChange('update', 'volume', volume.name, { effects })],
             notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
-            losses: [`Data written after ${time} is not restored`],
+            losses: [
+              `Data written after ${time} is not restored`,
+              'If the lost host is only cut off, what it goes on writing stays behind. Make sure that it is off',
+            ],
             nameToConfirm: volume.name,
           },
         ),
@@ -121,7 +124,13 @@ export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
             alone: false,
             before_revision: 0,
           };
-          await cluster.restoreVolume(request, call);
+          await cluster.restoreVolume(request, call).catch(async (error: unknown) => {
+            if (!hasCode(error, 'TASK_MAY_WRITE')) throw error;
+            // The user has confirmed the risk of a host that may be cut off, and not that of one that is known to run.
+            const { status: nodeStatus } = await cluster.getNode({ ref: volume.node_id }, call);
+            if (nodeStatus.state !== 'down' || nodeStatus.host_reachable || nodeStatus.has_left) throw error;
+            await cluster.restoreVolume({ ...request, replace: true }, call);
+          });
           return { text: `volume ${volume.name} is being restored` };
         },
       };
