@@ -53,6 +53,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
     (volume) => `it writes to ${volume.startsWith('/') ? 'a volume without a name' : nameVolume(volume)}`,
   ),
   folder: explainStop((folder) => `it writes to ${folder || 'a host folder'}`),
+  unchecked_server: explainStop(() => 'it is a database server without a health check'),
   host_port: explainStop((port) => `it has ${port ? `port ${port}` : 'a port'} of its host`),
   member: explainStop((store) => `it is a member of ${store || 'a store'}`),
   not_ready: explainStop(() => 'it is not ready'),

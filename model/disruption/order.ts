@@ -13,6 +13,7 @@ export interface DisruptionReason {
     | 'pod' // the task shares a network namespace with other tasks
     | 'volume' // two tasks must not write to the volume `subject`
     | 'folder' // two tasks must not write to the host folder `subject`
+    | 'unchecked_server' // nothing shows when the new database server accepts connections
     | 'host_port' // the port `subject` is published in host mode
     | 'member' // the task is a member of the clustered data store `subject`
     | 'not_ready' // the old task is not ready, and its replacement may never be

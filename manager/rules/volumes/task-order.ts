@@ -2,12 +2,16 @@
  * Decides whether a task's replacement starts before the task stops (Docker's update order `start-first`), or after it
  * (`stop-first`). Gathers from the cluster store what model/disruption/order.ts needs for that. Pure.
  */
+import { hasDatabase } from '../../../model/directories/shared-writers.js';
+import { toWorkload } from '../../../model/directories/sharing.js';
 import {
   decideTaskOrder,
   type DisruptionReason,
   type TaskOrderContext,
   type ReplacingAction,
 } from '../../../model/disruption/order.js';
+import { leadsToTasks } from '../../../model/route/ports.js';
+import { hasHealthOrReadyCheck } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import { isRunningButNotReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -39,10 +43,26 @@ export function gatherOrderInput(
 
 /**
  * Returns why `old` must terminate before the next task of its slot starts, whatever order the service asks for: it
- * shares a network namespace with other services (a pod), or both tasks would write to the same data.
+ * shares a network namespace with other services (a pod), both tasks would write to the same data, or it is a database
+ * server without a check.
  */
-export const findStopFirstReason = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
-  isInPod(service, view) ? { code: 'pod' } : findWriteConflict(old, service, view);
+export function findStopFirstReason(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
+  if (isInPod(service, view)) return { code: 'pod' };
+  const conflict = findWriteConflict(old, service, view);
+  return conflict ?? (isUncheckedServer(old, service, view) ? { code: 'unchecked_server' } : undefined);
+}
+
+/**
+ * Such a server is `running` long before it accepts connections, so start-first would fail its clients without notice.
+ * A stop is announced, and routes hold their requests until the successor listens.
+ */
+function isUncheckedServer(old: Task, { spec }: Service, view: StoreView): boolean {
+  if (old.spec.container_spec.mounts.length === 0) return false;
+  if (hasHealthOrReadyCheck(spec.task_template) || spec.routes.some(leadsToTasks)) return false;
+  const workload = toWorkload(old, spec);
+  const node = view.nodes.get(old.node_id);
+  return workload.mounts.some((mount) => mount.mayConflict && hasDatabase(workload, mount, node ? [node] : []));
+}
 
 export const movesStartFirst = (old: Task, service: Service, view: StoreView): boolean =>
   decideTaskOrder(service.spec, 'move', gatherOrderInput(old, service, view, 'move')).isStartFirst;

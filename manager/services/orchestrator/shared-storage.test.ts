@@ -12,7 +12,7 @@ import type { NodeStatusInput } from '../../../proto/gen/swarm/v1/NodeStatus.js'
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
-import { VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const PGDATA = '/var/lib/postgresql/data';
 const onNfs = (target: string): MountInput => ({
@@ -84,7 +84,7 @@ test('shared storage: tasks without state, or made for sharing, fail over at onc
     { ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } },
   ];
   for (const service of services) {
-    const cluster = await start(service);
+    const cluster = await start(service, '0.24');
     await stall(cluster);
     assert.equal(cluster.shown('db'), 'running on h2');
   }
@@ -99,11 +99,50 @@ test('shared storage: if its host does not answer, x-on-loss and the defaults de
     [{ ...POSTGRES, labels: { [ON_LOSS_LABEL]: 'empty' } }, '0.23', 'running on h2'],
     [SQLITE, '0.23', 'running on h2'],
     [{ ...SQLITE, labels: { [ON_LOSS_LABEL]: 'wait' } }, '0.23', WAITS],
+    [SQLITE, '0.24', WAITS],
+    [run('flows:1', onNfs('/home/node/.flows')), '0.24', WAITS],
+    [run('flows:1', onNfs('/home/node/.flows')), '0.23', 'running on h2'],
+    [{ ...SQLITE, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.24', 'running on h2'],
+    [{ ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } }, '0.24', 'running on h2'],
+    [run('notes:1', { ...onNfs('/data'), read_only: true }), '0.24', 'running on h2'],
+    [run('notes:1', onNfs('/var/cache/notes')), '0.24', 'running on h2'],
+    [run('nginx', onNfs('/usr/share/nginx/html')), '0.24', 'running on h2'],
   ];
   for (const [index, [service, defaults, expected]] of cases.entries()) {
     const cluster = await start(service, defaults);
     await setDown(cluster, 'h1');
     assert.equal(cluster.shown('db'), expected, `case ${index}`);
+  }
+});
+
+test('shared storage: the wait of an unknown program names the setting that ends it', async () => {
+  const cluster = await start(SQLITE, '0.24');
+  await setDown(cluster, 'h1');
+  assert.match(cluster.task('db').status.err, /"swarm node rm h1"\. If the program can share .*x-multi-writer/);
+  await cluster.deploy('db', { ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } });
+  assert.equal(cluster.shown('db'), 'running on h2');
+});
+
+test('start-first: a database server that changes its directory stops first, unless it has a check', async () => {
+  for (const [healthcheck, expected] of [
+    [null, 'ready'],
+    [{ test: ['CMD', 'pg_isready'] }, 'running'],
+  ] as const) {
+    const define = (source: string): SpecOverrides => ({
+      ...START_FIRST,
+      task_template: {
+        container_spec: {
+          image: 'postgres:15',
+          healthcheck: healthcheck && { test: [...healthcheck.test] },
+          mounts: [{ type: 'volume', source, target: PGDATA }],
+        },
+        placement: { constraints: ['node.id==h1'] },
+      },
+    });
+    const cluster = await start(define('first'));
+    cluster.stops = () => false;
+    await cluster.deploy('db', define('second'));
+    assert.equal(cluster.task('db').status.state, expected);
   }
 });
 
@@ -259,5 +298,15 @@ test('local volume: replacing its data needs consent while the host of its task 
   await stall(cluster);
   assert.throws(check, { code: 'TASK_MAY_WRITE', message: /db\.1 may still write to the volume data on h1/ });
   await setDown(cluster, 'h1');
+  assert.doesNotThrow(check);
+});
+
+test('local volume: under the new defaults, that also holds for a host that may only be cut off', async () => {
+  const cluster = await start({}, '0.24');
+  const check = () => checkNoDownWriters(cluster.view, cluster.volume('data'));
+  assert.doesNotThrow(check);
+  await setDown(cluster, 'h1');
+  assert.throws(check, { code: 'TASK_MAY_WRITE', message: /db\.1 may still write .* on h1, which does not answer/ });
+  await removeNode(cluster, 'h1');
   assert.doesNotThrow(check);
 });
