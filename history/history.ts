@@ -77,9 +77,27 @@ export interface Absence extends Interval {
   readonly host: string;
 }
 
+/** What `status` says that the loss of a volume's host would cost. */
+export interface VolumeRisk {
+  readonly volume: string;
+  readonly protection: 'none' | 'backup' | 'wal' | 'standby' | 'synchronous' | 'peers';
+  /** Only later writes would be lost. */
+  readonly savedUntil?: Millis | undefined;
+}
+
+export interface StatusReport {
+  readonly at: Millis;
+  readonly problems: readonly { readonly rule: string; readonly labels: Readonly<Record<string, string>> }[];
+  /** Planned work is under way, such as a deploy or a drain. */
+  readonly isBusy: boolean;
+  readonly risks: readonly VolumeRisk[];
+}
+
 export interface History {
   readonly start: Millis;
   readonly hosts: readonly string[];
+  /** The hosts that were managers at the start. */
+  readonly managers: readonly string[];
   readonly sites: readonly Site[];
   /** In the order of their starts, like the calls. */
   readonly commands: readonly CommandRecord[];
@@ -87,6 +105,8 @@ export interface History {
   readonly calls: readonly CallRecord[];
   readonly faults: readonly FaultRecord[];
   readonly absences: readonly Absence[];
+  /** Oldest first. */
+  readonly reports: readonly StatusReport[];
   readonly runs: readonly ContainerRun[];
   /** From the end of the last fault until the last calls, which are a read and a check at each node. */
   readonly recovery: Interval;

@@ -2,8 +2,10 @@
 import { MINUTE, SECOND, sleep } from '../lib/clock.js';
 import type { Backend } from './backend.js';
 import type { FaultRecord, History } from './history.js';
+import { Monitor } from './monitor.js';
+import { resumeBackups } from './operator/backups.js';
 import { backUpManagers } from './operator/hosts.js';
-import { Operator } from './operator/operator.js';
+import { HOME, Operator } from './operator/operator.js';
 import { recover } from './operator/recovery.js';
 import { takeStep } from './operator/step.js';
 import type { FaultStep, Plan, Step } from './plan.js';
@@ -53,7 +55,8 @@ export async function playPlan(
     if (errors.length > 0) throw errors[0];
   };
 
-  const visits = clients.run();
+  const monitor = new Monitor(backend, HOME);
+  const observers = Promise.all([clients.run(), monitor.run()]);
   try {
     await operator.deploy(MAIN_STACK, '', { timeout: START_TIMEOUT });
     const hasStarted = await operator.waitUntilServing(START_TIMEOUT);
@@ -64,9 +67,10 @@ export async function playPlan(
     }
     trace('recovery');
     const recoveryStart = clock.now();
-    if (hasStarted) await recover(operator);
+    if (hasStarted && (await recover(operator))) await resumeBackups(operator, monitor);
     clients.stop();
-    await visits;
+    monitor.stop();
+    await observers;
     const recovery = { start: recoveryStart, end: clock.now() };
     await clients.audit();
     const { commands, edits, absences } = operator;
@@ -75,16 +79,19 @@ export async function playPlan(
     return {
       start,
       hosts: plan.topology.hosts,
+      managers: plan.topology.hosts.slice(0, plan.topology.managers),
       sites: clients.sites,
       commands,
       edits,
       calls,
       faults: [...faults, ...losses.map((loss) => ({ ...loss, end: clock.now() }))],
       absences,
+      reports: monitor.reports.toSorted((a, b) => a.at - b.at),
       runs,
       recovery,
     };
   } finally {
     clients.stop();
+    monitor.stop();
   }
 }

@@ -1,9 +1,18 @@
 /** Without a fault, a request fails only if the operator was told so, or has asked for it. */
 import { SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
-import { getOutput, type CallRecord, type CommandRecord, type History, type Interval, type Site } from '../history.js';
+import {
+  getOutput,
+  type CallRecord,
+  type CommandRecord,
+  type History,
+  type Interval,
+  type Site,
+  type StatusReport,
+} from '../history.js';
 import {
   AFTERMATH,
+  changesSwarm,
   isRefused,
   formatCommand,
   formatTime,
@@ -13,6 +22,7 @@ import {
   isUnfinished,
   listSiteRuns,
   overlaps,
+  RESTART_TIME,
 } from './facts.js';
 import type { Violation } from './violation.js';
 
@@ -26,11 +36,14 @@ const SITES_LINE =
   /^\s*(?:Warning: )?Downtime: requests to (.+?) (?:wait for up to (\d+) s|fail)(?: during a backup)?, since they need (.+?)(?:\. |\.?$)/;
 /** The action waits for a node, so that its outage may come long after the command. */
 const DEFERRED = /once a paused or drained node is active again/;
-/** These take a host's containers away, or put a page in their place. */
-const REQUESTED_OUTAGE = /^(leave|init|restore|node rm|route maintenance on)( |$)/;
 /** The outages of these end only by another command. */
 const LASTING_OUTAGE = /^node update /;
 const LASTING_LINE = / is down until /;
+
+/** The problems in `status` that wait for a person, since each way out may give up data. */
+const DECISIONS = ['awaits_data', 'older_data', 'volume_missing', 'volume_replaced'];
+
+const limit = ({ start, end }: Interval, deadline: Millis): Interval => ({ start, end: Math.min(end, deadline) });
 
 /** A `Downtime:` line that names a site. It counts until the site serves again after its command. */
 interface Announcement extends Interval {
@@ -64,30 +77,78 @@ export class SiteTimeline {
     );
   }
 
-  /** Returns the times in which a request may fail. */
+  /** Returns the times in which a request may fail. Each ends when the site serves again, or else at its deadline. */
   listExcuses(): Interval[] {
     const { commands, faults, start } = this.#history;
     const services = [...this.#listServices('SITE'), ...this.#listServices('NEEDED_BY')];
-    const isRequested = (command: CommandRecord): boolean =>
-      (REQUESTED_OUTAGE.test(formatCommand(command)) && command.outcome !== 'failed') ||
-      services.some((service) => isStopRequested(command, service));
     const broken = listSiteRuns(this.#history, this.#site, 'SITE').filter((run) => this.#isBroken(run));
+    const isMaintenance = (command: CommandRecord, state: 'on' | 'off'): boolean =>
+      formatCommand(command) === `route maintenance ${state} ${this.#site.name}` && command.outcome !== 'failed';
+    const excuseCommand = (command: CommandRecord, deadline: Millis): Interval => limit(this.extend(command), deadline);
     return [
-      { start, end: this.#findRecovery(start) },
-      ...faults.map((fault) => ({ start: fault.start, end: this.#findRecovery(fault.end + AFTERMATH) })),
-      ...broken.map(getLife).map((life) => ({ start: life.start, end: this.#findRecovery(life.end) })),
+      limit({ start, end: this.#findRecovery(start) }, this.#findRepairDeadline(start)),
+      ...faults.map((fault) =>
+        limit({ start: fault.start, end: this.#findRecovery(fault.end + AFTERMATH) }, this.#findFaultDeadline(fault)),
+      ),
+      ...broken
+        .map(getLife)
+        .map(({ start, end }) => limit({ start, end: this.#findRecovery(end) }, this.#findRepairDeadline(start))),
       ...commands
         .filter(({ args }) => args[0] === 'join')
         .map((join) => ({ start: join.start, end: this.#findAnnouncedEnd(join) })),
-      ...commands.filter(isRequested).map((command) => this.extend(command)),
+      ...commands.filter(changesSwarm).map((command) => excuseCommand(command, this.#findRepairDeadline(command.end))),
+      ...commands
+        .filter((command) => isMaintenance(command, 'on'))
+        .map((command) => {
+          const off = commands.find(
+            (each) => each.start >= command.end && isMaintenance(each, 'off') && each.outcome === 'ok',
+          );
+          return excuseCommand(command, (off?.end ?? Infinity) + RESTART_TIME);
+        }),
+      ...services.flatMap((service) =>
+        commands
+          .filter((command) => isStopRequested(command, service))
+          .map((command) => excuseCommand(command, this.#findStartDeadline(service, command))),
+      ),
       ...this.#listAnnouncements().map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
   }
 
   /** Returns the time from the start of a command until the site serves again after it. */
   extend(command: CommandRecord): Interval {
-    const isPending = isUnfinished(command) || REQUESTED_OUTAGE.test(formatCommand(command));
+    const isPending = isUnfinished(command) || changesSwarm(command) || command.args[1] === 'maintenance';
     return { start: command.start, end: this.#findRecovery(command.end + (isPending ? AFTERMATH : 0)) };
+  }
+
+  /** An outage that only a person can end is over soon after the next deploy that succeeds, of a release that works. */
+  #findRepairDeadline(after: Millis): Millis {
+    const broken = listSiteRuns(this.#history, this.#site, 'SITE').filter((run) => this.#isBroken(run));
+    const deploy = this.#history.commands.find(
+      (command) =>
+        command.start >= after &&
+        formatCommand(command).startsWith('stack deploy ') &&
+        command.args.includes(this.#site.stack) &&
+        !isUnfinished(command) &&
+        !broken.some((run) => overlaps(getLife(run), { start: command.end, end: command.end + RESTART_TIME })),
+    );
+    return (deploy?.end ?? Infinity) + RESTART_TIME;
+  }
+
+  /** A stop is over soon after the service has a container again. */
+  #findStartDeadline(service: string, stop: CommandRecord): Millis {
+    const next = this.#history.runs.find((run) => run.service === service && run.start > stop.end);
+    return (next?.start ?? Infinity) + RESTART_TIME;
+  }
+
+  /** The swarm recovers from a fault by itself, unless `status` asks a person to decide about data. */
+  #findFaultDeadline({ end }: Interval): Millis {
+    const deadline = end + RESTART_TIME;
+    const { reports } = this.#history;
+    const needsDecision = ({ problems }: StatusReport): boolean =>
+      problems.some(({ rule }) => DECISIONS.includes(rule));
+    const report = reports.findLast(({ at }) => at <= deadline);
+    if (!report || !needsDecision(report)) return deadline;
+    return (reports.find((each) => each.at > report.at && !needsDecision(each))?.at ?? Infinity) + RESTART_TIME;
   }
 
   /** Returns what a line says about the site. Without routes, a service's own line stands for its published ports. */
@@ -108,7 +169,8 @@ export class SiteTimeline {
   #findAnnouncedEnd(command: CommandRecord): Millis {
     const isLasting = LASTING_OUTAGE.test(formatCommand(command)) || LASTING_LINE.test(getOutput(command));
     const isBounded = !isUnfinished(command) && !isLasting;
-    return Math.min(this.extend(command).end, isBounded ? command.end + 2 * AFTERMATH : Infinity);
+    const deadline = isBounded ? command.end + RESTART_TIME : this.#findRepairDeadline(command.end);
+    return Math.min(this.extend(command).end, deadline);
   }
 
   /** Returns the time around the next replacement of the service's task. The managers may get to that much later. */
@@ -116,7 +178,8 @@ export class SiteTimeline {
     const runs = this.#history.runs.filter((run) => run.service === service);
     const next = runs.find(({ start }) => start > after);
     const stop = Math.min(...runs.map((run) => getLife(run).end).filter((end) => end > after));
-    return next && stop <= next.start ? [{ start: stop - TOLERANCE, end: this.#findRecovery(next.start) }] : [];
+    if (!next || stop > next.start) return [];
+    return [limit({ start: stop - TOLERANCE, end: this.#findRecovery(next.start) }, next.start + RESTART_TIME)];
   }
 
   /** It has a defect, or a rollback of its service alone has made it call a service that the operator has removed. */
@@ -154,7 +217,9 @@ export function checkAvailability(history: History, site: Site): Violation[] {
   // A host that reboots takes no requests, as the manual says.
   const isRebooting = (call: CallRecord): boolean =>
     history.commands.some(
-      (each) => formatCommand(each) === `node reboot --yes ${call.host}` && overlaps(timeline.extend(each), call),
+      (each) =>
+        formatCommand(each) === `node reboot --yes ${call.host}` &&
+        overlaps(limit(timeline.extend(each), each.end + RESTART_TIME), call),
     );
   const failures = timeline.calls.filter(
     (call) => call.outcome !== 'ok' && !excuses.some((excuse) => overlaps(excuse, call)) && !isRebooting(call),

@@ -2,60 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import type { ContainerRun, Fault, SiteResponse } from '../backend.js';
-import { decodeHistory, encodeHistory, type CallRecord, type CommandRecord, type History } from '../history.js';
-import { checkHistory } from './check.js';
-
-const SITE = { name: 'blog.shop.test', stack: 'shop', key: 'blog', address: { hostname: 'blog.shop.test' } };
-const SECONDS = 300;
-const FAILURE: SiteResponse = { outcome: 'failed', status: 500 };
-
-/** All times are in seconds. */
-const command = (at: number, line: string, output = '', more: Partial<CommandRecord> = {}): CommandRecord => ({
-  ...{ host: 'h1', args: line.split(' '), answer: 'y', outcome: 'ok', start: at * 1000, end: (at + 5) * 1000 },
-  lines: output.split('\n').map((text) => ({ at: at * 1000, text })),
-  ...more,
-});
-const database = (id: string, directory: string, from: number, to?: number, host = 'h1'): ContainerRun => ({
-  ...{ id, host, service: 'shop_db', image: 'postgres', command: [], start: from * 1000 },
-  ...(to !== undefined && { end: to * 1000 }),
-  env: { POSTGRES_PASSWORD: '', PGDATA: '/data', NEEDED_BY: 'blog' },
-  mounts: [{ source: directory.replace(/.*\//, ''), target: '/data', isReadOnly: false, directory }],
-});
-const fault = (type: Fault['type'], from: number, to: number) =>
-  ({ type, host: 'h1', choice: 0, start: from * 1000, end: to * 1000 }) as const;
-
-/** Each second, the newest server adds a number and reads those of its directory. `answer` may replace that. */
-function record(parts: Partial<History>, answer = (_second: number): SiteResponse | undefined => undefined): History {
-  const servers = parts.runs ?? [database('a', 'h1:volume/db1', 0)];
-  const directories = new Map<string | undefined, bigint>();
-  const calls = Array.from({ length: SECONDS + 1 }, (_, second): CallRecord[] => {
-    const at = second * 1000;
-    const server = servers.findLast(({ start, end = Infinity }) => start <= at && at < end);
-    const [directory, other] = [server?.mounts[0]?.directory, answer(second)];
-    const response = other ?? { outcome: 'ok', status: 200, server: server?.id ?? '' };
-    const numbers = (directories.get(directory) ?? 0n) | (other ? 0n : 1n << BigInt(second));
-    directories.set(directory, numbers);
-    const call = { ...response, site: SITE.name, host: 'h1' };
-    return [
-      { ...call, request: { type: 'add', number: second }, start: at, end: at + 10 },
-      { ...call, request: { type: 'read' }, start: at + 500, end: at + 510, ...(!other && { numbers }) },
-    ];
-  }).flat();
-  const front = { ...database('web', '', 0), service: 'shop_blog', env: { SITE: 'blog' }, mounts: [] };
-  return {
-    ...{ start: 0, hosts: ['h1', 'h2'], sites: [SITE], edits: [], faults: [], absences: [], calls },
-    recovery: { start: (SECONDS - 10) * 1000, end: SECONDS * 1000 },
-    ...parts,
-    runs: [front, ...servers],
-    commands: [command(0, 'stack deploy shop'), ...(parts.commands ?? [])],
-  };
-}
-const judge = (...parameters: Parameters<typeof record>): string[] => [
-  ...new Set(checkHistory(decodeHistory(encodeHistory(record(...parameters)))).map(({ rule }) => rule)),
-];
-const failBetween = (from: number, to: number) => (second: number) =>
-  second >= from && second < to ? FAILURE : undefined;
+import type { CommandRecord, History } from '../history.js';
+import { command, database, failBetween, fault, judge, SECONDS, SITE } from './testing/histories.js';
 
 const SWITCH = [database('a', 'h1:volume/db2', 0, 102), database('b', 'h1:volume/db1', 102)];
 const NOTICE = 'shop_db would get older data from the volume db1 on h1';
@@ -107,8 +55,9 @@ test('history checker: a deploy with a new volume must say that it starts empty'
 });
 
 test('history checker: a database must pass its own check', () => {
-  const check = (damage: string) => (second: number) =>
-    second === SECONDS ? { outcome: 'ok' as const, status: 200, damage } : undefined;
+  const check = (damage: string) => ({
+    answer: (second: number) => (second === SECONDS ? { outcome: 'ok' as const, status: 200, damage } : undefined),
+  });
   assert.deepEqual(judge({}, check('')), []);
   assert.deepEqual(judge({}, check('a row lacks its file')), ['damaged database']);
 });
@@ -170,12 +119,15 @@ test('history checker: an automatic rollback and the advice must bring the site 
   ];
   assert.deepEqual(judge({ commands }, failBetween(101, 120)), []);
   assert.deepEqual(judge({ commands }, failBetween(101, 202)), ['failed rollback']);
-  assert.deepEqual(judge({ faults: [fault('cut', 100, 110)] }, failBetween(101, Infinity)), ['no recovery']);
+  assert.deepEqual(judge({ faults: [fault('cut', 100, 110)] }, failBetween(101, Infinity)), [
+    'unannounced failures',
+    'no recovery',
+  ]);
 });
 
 test('history checker: it shares no code with the product but general utilities', () => {
   const folder = join(import.meta.dirname, '../../../history/check');
-  const sources = readdirSync(folder).filter((name) => !name.endsWith('.test.ts'));
+  const sources = readdirSync(folder).filter((name) => /(?<!\.test)\.ts$/.test(name));
   const imports = sources.flatMap(
     (name) => readFileSync(join(folder, name), 'utf8').match(/(?<=from '\.\.\/\.\.\/)\w+/g) ?? [],
   );

@@ -1,13 +1,21 @@
 /** The checker. It reads only a history, and imports nothing of the product but general utilities. */
 import type { History } from '../history.js';
 import { checkAvailability } from './availability.js';
-import { checkDurability } from './durability.js';
-import { checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
+import { checkBackups } from './backups.js';
+import { checkDurability, checkReads } from './durability.js';
+import { checkHarmlessCommands } from './effects.js';
+import { checkFailovers, checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
 import { checkDisplacements, checkSharedVolumes, checkSingleServers } from './servers.js';
 import type { Violation } from './violation.js';
 
-const HISTORY_CHECKS = [checkSingleServers, checkDisplacements, checkSharedVolumes];
-const SITE_CHECKS = [checkDurability, checkAvailability, checkRollbacks, checkRecovery];
+const HISTORY_CHECKS = [
+  checkSingleServers,
+  checkDisplacements,
+  checkSharedVolumes,
+  checkHarmlessCommands,
+  checkBackups,
+];
+const SITE_CHECKS = [checkDurability, checkReads, checkAvailability, checkRollbacks, checkFailovers, checkRecovery];
 
 /** Returns the violations, earliest first. */
 export function checkHistory(history: History): Violation[] {

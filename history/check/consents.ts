@@ -1,11 +1,26 @@
 /** Finds the losses that the operator has accepted. A warning alone is no consent. */
+import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
-import { findData, formatCommand, getLife, isRefused, isUnfinished, listSiteRuns, overlaps } from './facts.js';
+import {
+  AFTERMATH,
+  findData,
+  formatCommand,
+  getLife,
+  isRefused,
+  isUnfinished,
+  listData,
+  listSeparations,
+  listSiteRuns,
+  overlaps,
+} from './facts.js';
+import { findVolumePolicy } from './policies.js';
 
-/** Lets a site go on with other data, once. The interval is that of the command. */
+/** Lets a site go on with other data, once. The interval is that of the command, or of the loss of a host. */
 export interface Consent extends Interval, Scope {
-  /** The work may begin long after the command has ended. */
+  /** Unset if the stack file has given the consent. */
+  readonly command?: CommandRecord;
+  /** The work may begin after the interval has ended. */
   readonly isUnfinished: boolean;
 }
 
@@ -14,6 +29,17 @@ interface Scope {
   readonly allows: (server: ContainerRun) => boolean;
   /** By a flag, an answer or an edit. Otherwise it is only the verb, which says nothing about a server that runs on. */
   readonly isExplicit: boolean;
+  readonly fallback?: Fallback;
+}
+
+/** The saved data that a consent asks for. It gives up only later writes. */
+export interface Fallback {
+  readonly source: 'backup' | 'standby' | 'the newer one';
+  readonly stack: string;
+  /** Unset for a backup set. */
+  readonly volume?: string;
+  /** By `max_age`, the data is not from before this time. */
+  readonly oldest?: Millis;
 }
 
 const OLDER_DATA = /would get older data from the (?:volume|folder) (\S+)/g;
@@ -28,14 +54,21 @@ const isWithoutEffect = (command: CommandRecord): boolean =>
 
 const hasName = (text: string, name: string): boolean => new RegExp(`(?<![a-z0-9])${name}(?![a-z0-9])`).test(text);
 
+const listSources = (server: ContainerRun): string[] => listData(server).map(({ source }) => source);
+
 export function listConsents(history: History, site: Site): Consent[] {
   const runs = [...listSiteRuns(history, site, 'SITE'), ...listSiteRuns(history, site, 'NEEDED_BY')];
   const servers = runs.filter(findData).sort((a, b) => a.start - b.start);
   const fromCommands = history.commands.flatMap((command) => {
     const scope = isWithoutEffect(command) ? undefined : findScope(history, command, site, servers);
-    return scope ? { start: command.start, end: command.end, isUnfinished: isUnfinished(command), ...scope } : [];
+    const { start, end } = command;
+    return scope ? { start, end, command, isUnfinished: isUnfinished(command), ...scope } : [];
   });
-  return [...fromCommands, ...listStorageEdits(history, site, servers)];
+  return [
+    ...fromCommands,
+    ...listStorageEdits(history, site, servers),
+    ...listAutomaticRestores(history, site, servers),
+  ];
 }
 
 function findScope(
@@ -46,20 +79,24 @@ function findScope(
 ): Scope | undefined {
   const { args } = command;
   const line = formatCommand(command);
-  const getSource = (server: ContainerRun): string => findData(server)?.source ?? '';
   const allowSources = (sources: readonly string[], isExplicit: boolean): Scope | undefined => {
-    const allows = (server: ContainerRun): boolean => sources.includes(getSource(server));
+    const allows = (server: ContainerRun): boolean => listSources(server).some((source) => sources.includes(source));
     return servers.some(allows) ? { allows, isExplicit } : undefined;
   };
 
   if (line.startsWith('stack restore ') && args.includes(stack))
-    return { allows: () => true, isExplicit: hasAgreed(command) };
+    return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
   if (/^stack rm .*--volumes/.test(line) && args.includes(stack))
-    return { allows: (server) => !getSource(server).startsWith('/'), isExplicit: true };
-  if (/^volume (restore|use) /.test(line)) return allowSources(args, hasAgreed(command));
+    return { allows: (server) => listSources(server).some((source) => !source.startsWith('/')), isExplicit: true };
+  if (/^volume (restore|use) /.test(line)) {
+    const scope = allowSources(args, hasAgreed(command));
+    const volume = servers.flatMap(listSources).find((source) => args.includes(source));
+    const source = args[1] === 'restore' ? 'backup' : args.includes('--standby') ? 'standby' : undefined;
+    return scope && volume && source ? { ...scope, fallback: { source, stack, volume } } : scope;
+  }
   if (/^volume rm .*--force/.test(line)) {
     const [host, volume = ''] = args.at(-1)?.split(':') ?? [];
-    const last = servers.findLast((server) => server.start < command.start && getSource(server) === volume);
+    const last = servers.findLast((server) => server.start < command.start && listSources(server).includes(volume));
     const hasMovedSince = commands.some(
       (each) =>
         each.start > (last?.start ?? 0) &&
@@ -72,7 +109,9 @@ function findScope(
     const [, host, folders = ''] = ONLY_COPY.exec(getOutput(command)) ?? [];
     const allows = (server: ContainerRun): boolean =>
       server.host !== host &&
-      folders.split(', ').some((path) => `${findData(server)?.directory}/`.includes(`:${path}/`));
+      folders
+        .split(', ')
+        .some((path) => listData(server).some(({ directory }) => `${directory}/`.includes(`:${path}/`)));
     return wasAsked(command) && servers.some(allows) ? { allows, isExplicit: true } : undefined;
   }
   const previous = commands[commands.indexOf(command) - 1];
@@ -88,7 +127,8 @@ function findScope(
 function listStorageEdits({ edits, commands }: History, site: Site, servers: readonly ContainerRun[]): Consent[] {
   return edits.flatMap(({ at, newStorage }) => {
     if (newStorage?.site !== site.key) return [];
-    const allows = (server: ContainerRun): boolean => hasName(findData(server)?.directory ?? '', newStorage.name);
+    const allows = (server: ContainerRun): boolean =>
+      listData(server).some(({ directory }) => hasName(directory, newStorage.name));
     const first = servers.find(allows);
     const deploys = commands.filter(
       (command) =>
@@ -104,4 +144,24 @@ function listStorageEdits({ edits, commands }: History, site: Site, servers: rea
       ? []
       : { start: last.start, end: last.start, allows, isUnfinished: true, isExplicit: true };
   });
+}
+
+/** `x-on-loss: restore` lets a server start on another host, while the host of its volume has been lost for `after`. */
+function listAutomaticRestores(history: History, { stack }: Site, servers: readonly ContainerRun[]): Consent[] {
+  return history.hosts.flatMap((host) =>
+    listSeparations(history, host).flatMap((loss) => {
+      const own = servers.filter((server) => server.host === host && server.start < loss.end);
+      const commands = history.commands.filter(({ start }) => start < loss.end);
+      return [...new Set(own.flatMap(listSources))].flatMap((volume) => {
+        const policy = findVolumePolicy(commands, volume);
+        // The managers notice the return of a host a little later.
+        const end = loss.end + AFTERMATH;
+        if (policy?.onLoss !== 'restore' || loss.start + policy.after > end) return [];
+        const allows = (server: ContainerRun): boolean =>
+          server.host !== host && server.start <= end + AFTERMATH && listSources(server).includes(volume);
+        const fallback = { source: 'the newer one', stack, volume, oldest: loss.start - policy.maxAge } as const;
+        return { start: loss.start + policy.after, end, allows, fallback, isExplicit: true, isUnfinished: false };
+      });
+    }),
+  );
 }

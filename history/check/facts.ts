@@ -1,12 +1,17 @@
 /** What the rules read from the containers, the faults and the commands of a history. */
 import { posix } from 'node:path';
-import { SECOND, type Millis } from '../../lib/clock.js';
+import { MINUTE, SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun, RunMount } from '../backend.js';
 import { POSTGRES_TARGET } from '../project/project.js';
-import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
+import { getOutput, type CommandRecord, type FaultRecord, type History, type Interval, type Site } from '../history.js';
 
 /** For the work that follows a fault, such as a failover, and for that of a command which has not waited. */
 export const AFTERMATH: Millis = 30 * SECOND;
+
+/** For a server to stop or to start once nothing prevents that, and for the proxies to learn of it. */
+export const RESTART_TIME: Millis = 60 * SECOND;
+/** The managers give up a deploy after ten minutes without progress. */
+export const UNFINISHED_WORK_TIME: Millis = 10 * MINUTE;
 
 /** What commands print once they have begun: a step of a deploy, or the progress of a service or a volume. */
 const WORK = /^(Creating|Updating|Removing|Rolling back|Copying) |^(?!Error|Warning|Downtime|Note|Target)\S+: /;
@@ -22,13 +27,25 @@ export const getLife = ({ start, end = Infinity }: ContainerRun): Interval => ({
 export const isPostgres = ({ env, command }: ContainerRun): boolean =>
   'POSTGRES_PASSWORD' in env && command.length === 0;
 
-/** Returns the mount in which the container's program keeps its data, with the real directory of that data. */
-export function findData(run: ContainerRun): RunMount | undefined {
-  const path = isPostgres(run) ? (run.env['PGDATA'] ?? POSTGRES_TARGET) : run.env['DATA_DIR'];
-  const mount = run.mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`));
+/** Returns the innermost mount that has the path, with the real directory of that path. */
+function findWritableMount({ mounts }: ContainerRun, path: string | undefined): RunMount | undefined {
+  const [mount] = mounts
+    .filter(({ target }) => `${path}/`.startsWith(`${target}/`))
+    .sort((a, b) => b.target.length - a.target.length);
   if (path === undefined || !mount || mount.isReadOnly) return undefined;
   return { ...mount, directory: posix.join(mount.directory, posix.relative(mount.target, path)) };
 }
+
+/** Returns the mount in which the container's program keeps its database. */
+export const findData = (run: ContainerRun): RunMount | undefined =>
+  findWritableMount(run, isPostgres(run) ? (run.env['PGDATA'] ?? POSTGRES_TARGET) : run.env['DATA_DIR']);
+
+/** Returns the mounts that a confirmed number needs: that of the database, and that of the uploads. */
+export const listData = (run: ContainerRun): RunMount[] =>
+  [findData(run), findWritableMount(run, run.env['UPLOAD_DIR'])].filter((mount) => mount !== undefined);
+
+export const listRunning = ({ runs }: History, at: Millis): ContainerRun[] =>
+  runs.filter(({ start, end = Infinity }) => start <= at && at < end);
 
 /** Returns the containers that visitors of the site reach (`SITE`), or those that these need (`NEEDED_BY`). */
 export const listSiteRuns = ({ runs }: History, { stack, key }: Site, role: 'SITE' | 'NEEDED_BY'): ContainerRun[] =>
@@ -40,8 +57,38 @@ export const hasFault = ({ faults }: History, host: string, during: Interval, ty
 export const isAbsent = ({ absences }: History, host: string, during: Interval): boolean =>
   absences.some((absence) => absence.host === host && overlaps(absence, during));
 
+/**
+ * Returns the times in which the managers may have heard nothing of a host. Those that follow each other closely are one.
+ * With few managers, the cut of another host may be that of the leader.
+ */
+export function listSeparations({ faults, absences, managers }: History, host: string): Interval[] {
+  const separates = (fault: FaultRecord): boolean =>
+    fault.host === host
+      ? fault.type !== 'kill-container'
+      : fault.type === 'cut' && managers.length < 3 && managers.includes(fault.host);
+  const times = [...faults.filter(separates), ...absences.filter((absence) => absence.host === host)];
+  const merged: Interval[] = [];
+  for (const { start, end } of times.sort((a, b) => a.start - b.start)) {
+    const last = merged.at(-1);
+    if (last && start <= last.end + AFTERMATH)
+      merged.splice(-1, 1, { start: last.start, end: Math.max(last.end, end) });
+    else merged.push({ start, end });
+  }
+  return merged;
+}
+
 export const isReadOnly = (command: CommandRecord): boolean =>
   /^(status|node ls|join-token)/.test(formatCommand(command));
+
+export const isBackup = (command: CommandRecord): boolean => /^(stack|volume) backup /.test(formatCommand(command));
+
+/** Whether the command begins a swarm, or goes back to an earlier state of one. */
+export const foundsSwarm = (command: CommandRecord): boolean =>
+  command.outcome !== 'failed' && /^(init|manager restore)( |$)/.test(formatCommand(command));
+
+/** Whether the command takes a host out of the swarm, or replaces the swarm. */
+export const changesSwarm = (command: CommandRecord): boolean =>
+  foundsSwarm(command) || (command.outcome !== 'failed' && /^(leave|node rm)( |$)/.test(formatCommand(command)));
 
 /** Whether the managers may have gone on with the command's work after it had ended. */
 export function isUnfinished(command: CommandRecord): boolean {

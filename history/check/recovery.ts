@@ -1,14 +1,27 @@
 /** The rules on getting back to a site that serves. */
 import { SECOND, type Millis } from '../../lib/clock.js';
-import type { ContainerRun } from '../backend.js';
+import type { ContainerRun, RunMount } from '../backend.js';
 import { getOutput, type History, type Site } from '../history.js';
-import { AFTERMATH, findData, formatCommand, getLife, isPostgres, listSiteRuns, overlaps } from './facts.js';
+import {
+  AFTERMATH,
+  changesSwarm,
+  findData,
+  formatCommand,
+  getLife,
+  isPostgres,
+  isReadOnly,
+  listSiteRuns,
+  overlaps,
+  RESTART_TIME,
+} from './facts.js';
 import type { Violation } from './violation.js';
 
 /** An automatic rollback has so long. The rule applies only if the operator has waited for it. */
 export const ROLLBACK_TIME: Millis = 70 * SECOND;
 /** A site counts as well if all its requests of this time have succeeded. */
 const STEADY_TIME: Millis = 4 * SECOND;
+
+const NODE_CHANGE = /^node (update|promote|demote) /;
 
 export const AUTOMATIC_ROLLBACK = /^Rolling back stack |service rolled back|update rolled back/m;
 
@@ -28,14 +41,17 @@ function wouldLoseData({ calls, runs }: History, output: string): boolean {
   return runs.some((run) => newer.includes(findData(run)?.source) && hasWritten(run));
 }
 
+function isWellAt(history: History, site: Site, end: Millis): boolean {
+  const start = end - STEADY_TIME;
+  const last = history.calls.filter((call) => call.site === site.name && call.end > start && call.end <= end);
+  const isBroken = listSiteRuns(history, site, 'SITE').some(
+    (run) => 'DEFECT' in run.env && overlaps(getLife(run), { start, end }),
+  );
+  return !isBroken && last.length > 0 && last.every(({ outcome }) => outcome === 'ok');
+}
+
 export function checkRollbacks(history: History, site: Site): Violation[] {
-  const { commands, calls, faults } = history;
-  const broken = listSiteRuns(history, site, 'SITE').filter(({ env }) => 'DEFECT' in env);
-  const isWellAt = (end: Millis): boolean => {
-    const last = calls.filter((call) => call.site === site.name && call.end > end - STEADY_TIME && call.end <= end);
-    const isBroken = broken.some((run) => overlaps(getLife(run), { start: end - STEADY_TIME, end }));
-    return !isBroken && last.length > 0 && last.every(({ outcome }) => outcome === 'ok');
-  };
+  const { commands, faults } = history;
   return commands.flatMap((command, index) => {
     const { start, end, outcome, args } = command;
     const [output, deadline] = [getOutput(command), end + ROLLBACK_TIME];
@@ -47,8 +63,45 @@ export function checkRollbacks(history: History, site: Site): Violation[] {
       .slice(0, index)
       .findLast((each) => each.args[1] === 'maintenance' && each.args.includes(site.name));
     if (maintenance?.args.includes('on')) return [];
-    if (!hasWaited || hasFault || !isWellAt(start) || isWellAt(deadline) || wouldLoseData(history, output)) return [];
+    if (!hasWaited || hasFault || wouldLoseData(history, output)) return [];
+    if (!isWellAt(history, site, start) || isWellAt(history, site, deadline)) return [];
     return { rule: 'failed rollback', site, at: deadline, output, message: `${site.name} stays down:\n${output}` };
+  });
+}
+
+/** A site that keeps nothing on a lost host, or only what `status` has called safe, serves again through the others. */
+export function checkFailovers(history: History, site: Site): Violation[] {
+  const { commands, calls, faults, managers, reports } = history;
+  const runs = [...listSiteRuns(history, site, 'SITE'), ...listSiteRuns(history, site, 'NEEDED_BY')];
+  return faults.flatMap((fault): Violation[] => {
+    const { type, host, start, end } = fault;
+    const due = { start: start + RESTART_TIME, end: start + RESTART_TIME + STEADY_TIME };
+    const report = reports.findLast(({ at }) => at < start);
+    if (!['cut', 'power-loss'].includes(type) || end < due.end || !report) return [];
+    const around = { start: report.at - STEADY_TIME, end: due.end };
+    const isAlone =
+      !faults.some((other) => other !== fault && overlaps(other, around)) &&
+      !commands.some((each) => !isReadOnly(each) && overlaps(each, around));
+    const hasOtherNodes =
+      (managers.length >= 3 || !managers.includes(host)) &&
+      !commands.some((each) => each.start < start && (changesSwarm(each) || NODE_CHANGE.test(formatCommand(each))));
+    const isSafe = ({ source }: RunMount): boolean =>
+      report.risks.some(({ volume, protection }) => volume === source && ['synchronous', 'peers'].includes(protection));
+    const needsHost = runs.some(
+      (run) => run.host === host && overlaps(getLife(run), around) && !run.mounts.every(isSafe),
+    );
+    const wasWell = report.problems.length === 0 && !report.isBusy && isWellAt(history, site, start);
+    if (!isAlone || !hasOtherNodes || needsHost || !wasWell) return [];
+    const failed = calls.find(
+      (call) =>
+        call.site === site.name &&
+        call.host !== host &&
+        call.outcome !== 'ok' &&
+        call.start >= due.start &&
+        call.start <= due.end,
+    );
+    const message = `${site.name} still fails through ${failed?.host}, though it needs nothing of the lost ${host}`;
+    return failed ? [{ rule: 'no failover', site, at: failed.end, message }] : [];
   });
 }
 

@@ -3,17 +3,18 @@ import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
 import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
 import {
+  changesSwarm,
   describeRun,
   findData,
   formatCommand,
   getLife,
   isUnfinished,
-  hasFault,
   isAbsent,
   isPostgres,
   isRefused,
   isStopRequested,
   overlaps,
+  UNFINISHED_WORK_TIME,
 } from './facts.js';
 import type { Violation } from './violation.js';
 
@@ -37,25 +38,20 @@ function listOverlaps(history: History): Pair[] {
   );
 }
 
-/** No orchestrator could prevent these overlaps. README.md has the reasons. */
-function isUnrecognizable(history: History, [first, second]: Pair): boolean {
-  if (first.host === second.host) return false;
-  const moment = { start: second.start, end: second.start };
-  const isCutOff =
-    hasFault(history, first.host, { ...moment, start: first.start }, ['cut']) ||
-    hasFault(history, second.host, moment, ['cut']);
-  return [first, second].some(({ host }) => isAbsent(history, host, moment)) || (isCutOff && !isPostgres(first));
-}
+/** No swarm can stop the servers of a host that is not its node. */
+const involvesOutsider = (history: History, [first, second]: Pair): boolean =>
+  first.host !== second.host &&
+  [first, second].some(({ host }) => isAbsent(history, host, { start: second.start, end: second.start }));
 
-/** Returns the time from which nothing can be said about the site's data, or Infinity. */
-export function findUnrecognizableSharing(history: History, { key }: Site): number {
-  const pairs = listOverlaps(history).filter((pair) => isUnrecognizable(history, pair));
+/** Returns the times in which two servers have had the site's directory, through no fault of the swarm. */
+export function listUnpreventableSharing(history: History, { key }: Site): Interval[] {
+  const pairs = listOverlaps(history).filter((pair) => involvesOutsider(history, pair));
   const own = pairs.filter((pair) => pair.some(({ env }) => env['SITE'] === key || env['NEEDED_BY'] === key));
-  return Math.min(...own.map(([, second]) => second.start));
+  return own.map((pair) => ({ start: pair[1].start, end: Math.min(...pair.map((run) => getLife(run).end)) }));
 }
 
 export function checkSingleServers(history: History): Violation[] {
-  const pairs = listOverlaps(history).filter((pair) => !isUnrecognizable(history, pair));
+  const pairs = listOverlaps(history).filter((pair) => !involvesOutsider(history, pair));
   const byServices = groupBy(
     pairs,
     ([first, second]) => `${first.service} ${second.service} ${findData(first)?.directory}`,
@@ -72,13 +68,15 @@ export function checkSingleServers(history: History): Violation[] {
 function isGivenUp({ commands }: History, [{ service, start }, second]: Pair): boolean {
   const during: Interval = { start, end: second.start };
   const replacesServices = (command: CommandRecord): boolean =>
-    /^(leave|init|restore|node rm|stack restore)/.test(formatCommand(command)) ||
+    changesSwarm(command) ||
+    (formatCommand(command).startsWith('stack restore ') && !isRefused(command)) ||
     getOutput(command).includes('Rolling back stack');
   const deploy = commands.findLast((each) => each.args[1] === 'deploy' && each.start < during.end && !isRefused(each));
   // A site's own rollback brings back a server that the same deploy has removed.
   const mayRollBack =
     deploy !== undefined &&
     isUnfinished(deploy) &&
+    second.start <= deploy.end + UNFINISHED_WORK_TIME &&
     (deploy.args.includes('--rollback-on-failure') || isStopRequested(deploy, second.service));
   return (
     mayRollBack ||

@@ -1,17 +1,20 @@
 import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
-import type { CallRecord, Site } from '../history.js';
+import type { CallRecord, CommandRecord, Site } from '../history.js';
 
 interface Base {
   readonly at: Millis;
   readonly message: string;
 }
 
+/** The first is a loss without any consent. The others are losses that a consent does not cover. */
+export type LossRule = 'lost numbers' | 'incomplete restore' | 'false promise' | 'harmful advice';
+
 /** A broken rule, with the facts by which known-failures.ts recognizes its cause. README.md states the rules. */
 export type Violation = Base &
   (
     | {
-        readonly rule: 'lost numbers';
+        readonly rule: LossRule;
         readonly site: Site;
         /** The servers that have confirmed the first lost number, and that lacks it. Unset for a clustered store. */
         readonly writer: ContainerRun | undefined;
@@ -20,7 +23,9 @@ export type Violation = Base &
         readonly read: CallRecord;
       }
     | { readonly rule: 'two servers' | 'displaced server'; readonly first: ContainerRun; readonly second: ContainerRun }
-    | { readonly rule: 'damaged database'; readonly site: Site }
+    | { readonly rule: 'damaged database' | 'invented numbers' | 'no failover'; readonly site: Site }
+    | { readonly rule: 'needless refusal' | 'no effect' | 'no backup'; readonly command: CommandRecord }
+    | { readonly rule: 'missed schedule'; readonly volume: string }
     | { readonly rule: 'separated volume'; readonly directories: readonly string[] }
     | { readonly rule: 'unannounced failures'; readonly site: Site; readonly calls: readonly CallRecord[] }
     | { readonly rule: 'failed rollback' | 'no recovery'; readonly site: Site; readonly output: string }

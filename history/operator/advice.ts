@@ -26,6 +26,13 @@ export function listRemedies(status: string): string[] {
 export const readRemedies = async (operator: Operator): Promise<string[]> =>
   listRemedies(getOutput(await operator.run('status')));
 
+/** Later remedies of a problem are alternatives for other cases, and NODE leaves the choice to a person. */
+function isFirstAdvice({ commands }: Operator, line: string): boolean {
+  const status = commands.findLast(({ args }) => args[0] === 'status');
+  const problems = status ? getOutput(status).split('\n\n') : [];
+  return !/\bNODE\b/.test(line) && problems.some((problem) => listRemedies(problem)[0] === line);
+}
+
 /** If the remedy leaves the node open, the operator tries each until one works. */
 export async function applyRemedy(operator: Operator, line: string): Promise<void> {
   if (line.startsWith('join ')) {
@@ -46,6 +53,8 @@ export async function applyRemedy(operator: Operator, line: string): Promise<voi
     return;
   }
   if (/^(stack|service) /.test(line)) operator.isFileDeployed = false;
+  const isAdvised = isFirstAdvice(operator, line);
   const variants = /\bNODE\b/.test(line) ? operator.nodes.map((host) => line.replace(/\bNODE\b/, host)) : [line];
-  for (const variant of variants) if ((await operator.runWithConsent(variant, true)).outcome === 'ok') return;
+  for (const variant of variants)
+    if ((await operator.runWithConsent(variant, true, { isAdvised })).outcome === 'ok') return;
 }

@@ -12,7 +12,8 @@ import { HOME, type NodeRow, type Operator } from './operator.js';
 const TIMEOUT: Millis = 12 * MINUTE;
 const NODE_TIMEOUT: Millis = 90 * SECOND;
 
-export async function recover(operator: Operator): Promise<void> {
+/** Returns whether the sites serve again. */
+export async function recover(operator: Operator): Promise<boolean> {
   const { clock } = operator.backend;
   await restoreNodes(operator);
   const repair = repairRelease(operator.project);
@@ -32,7 +33,7 @@ export async function recover(operator: Operator): Promise<void> {
   };
   for (let wait = 10 * SECOND; !(await isRecovered(wait)); wait = Math.min(1.5 * wait, 2 * MINUTE)) {
     const remedy = (await readRemedies(operator)).find((line) => !applied.has(line));
-    if (clock.now() > deadline) return;
+    if (clock.now() > deadline) return false;
     if (remedy !== undefined) {
       applied.add(remedy);
       await applyRemedy(operator, remedy);
@@ -42,6 +43,7 @@ export async function recover(operator: Operator): Promise<void> {
       await startStack(operator);
     }
   }
+  return true;
 }
 
 /** A node that has left may be listed as ready for a while. */
@@ -52,11 +54,14 @@ async function waitForNodes(operator: Operator): Promise<NodeRow[]> {
   const { clock } = operator.backend;
   for (const deadline = clock.now() + NODE_TIMEOUT; ; await sleep(clock, 3 * SECOND)) {
     const rows = await operator.listNodes();
-    if (operator.nodes.every((host) => countReady(rows, host) === 1) || clock.now() > deadline) return rows;
+    const isSettled =
+      operator.nodes.every((host) => countReady(rows, host) === 1) &&
+      [...operator.lostHosts].every((host) => countReady(rows, host) === 0);
+    if (isSettled || clock.now() > deadline) return rows;
   }
 }
 
-/** Makes each host one active node again. */
+/** Makes each host one active node again, and removes those that are lost. */
 async function restoreNodes(operator: Operator): Promise<void> {
   if (!operator.hasSwarm) {
     await operator.run('leave --force'); // after an `init` or a `restore` that a fault has interrupted
@@ -71,7 +76,9 @@ async function restoreNodes(operator: Operator): Promise<void> {
   const rows = outsiders.length > 0 ? await waitForNodes(operator) : before;
   for (const row of rows) {
     if (row.isReady && !row.isActive) await operator.run(`node update --availability active ${row.id}`);
-    if (!row.isReady && countReady(rows, row.host) > 0) await removeNode(operator, row, rows, '--force');
+    const isGone = operator.lostHosts.has(row.host) || (!row.isReady && countReady(rows, row.host) > 0);
+    if (isGone && row.isManager) await operator.run(`node demote ${row.id}`);
+    if (isGone) await removeNode(operator, row, rows, '--force');
   }
   if (!operator.project.services.some(({ hasStandby }) => hasStandby)) return;
   // A file with a standby is refused without them.

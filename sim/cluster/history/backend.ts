@@ -10,6 +10,7 @@ import { must } from '../../../lib/assert.js';
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { LATEST_DEFAULTS } from '../../../model/defaults.js';
+import { toTemplateValue } from '../../../proto/api-json.js';
 import { Cluster } from '../cluster.js';
 import { deriveKeysAtOnce } from '../data/real-time.js';
 import { Terminal } from '../data/terminal.js';
@@ -141,7 +142,10 @@ class SimulatedBackend implements History.Backend {
 
   /** These commands need the local daemon, or SSH. */
   readonly #standIns: Readonly<Record<string, StandIn>> = {
-    status: async ({ cluster, io }) => io.out(renderStatus(await cluster.getHealth({}), false)),
+    status: async ({ cluster, io }, _host, args) => {
+      const health = await cluster.getHealth({});
+      io.out(args.includes('json') ? `${JSON.stringify(toTemplateValue(health))}\n` : renderStatus(health, false));
+    },
     'node ls': async ({ cluster, io }, { id }, args) => {
       const { nodes } = await cluster.listNodes({});
       io.out(toRawOutput(renderList(nodes, buildNodeColumns(id), { format: args.at(-1) ?? '', quiet: false })));

@@ -1,0 +1,40 @@
+/** After the recovery, a backup succeeds, and scheduled ones go on by themselves. */
+import { MINUTE, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { getOutput, type CommandRecord, type History, type StatusReport } from '../history.js';
+import { formatCommand, isBackup } from './facts.js';
+import { findVolumePolicy } from './policies.js';
+import type { Violation } from './violation.js';
+
+/** A backup that is due every minute has so long, which allows for one retry. */
+export const SCHEDULE_TIME: Millis = 3 * MINUTE;
+
+/** Returns the volumes that are backed up every minute, and have no backup from after `since`. */
+export const listOverdueVolumes = (
+  commands: readonly CommandRecord[],
+  { risks }: StatusReport,
+  since: Millis,
+): string[] =>
+  risks
+    .filter(({ protection, savedUntil = -Infinity }) => ['none', 'backup'].includes(protection) && savedUntil < since)
+    .map(({ volume }) => volume)
+    .filter((volume) => findVolumePolicy(commands, volume)?.isBackedUpEveryMinute);
+
+export function checkBackups({ commands, reports, recovery }: History): Violation[] {
+  const backups = commands.filter((command) => command.start >= recovery.start && isBackup(command));
+  const bySubject = groupBy(backups, ({ args }) => args.filter((word) => !word.startsWith('-')).join(' '));
+  const failures = [...bySubject.values()].flatMap((attempts) =>
+    attempts.slice(-1).flatMap((command): Violation[] => {
+      const message = `"swarm ${formatCommand(command)}" fails after the recovery:\n${getOutput(command)}`;
+      return command.outcome === 'ok' ? [] : [{ rule: 'no backup', at: command.end, message, command }];
+    }),
+  );
+  const [last, report] = [backups.at(-1), reports.at(-1)];
+  if (failures.length > 0 || !last || !report || report.at < last.end + SCHEDULE_TIME) return failures;
+  return listOverdueVolumes(commands, report, last.end).map((volume) => ({
+    rule: 'missed schedule',
+    at: report.at,
+    message: `the scheduled backups of ${volume} do not go on`,
+    volume,
+  }));
+}

@@ -1,0 +1,191 @@
+/** For each excuse of the checker: a history that it accepts, and one beyond its limit that it still rejects. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { CommandRecord, History } from '../history.js';
+import {
+  command,
+  database,
+  failBetween,
+  fault,
+  judge,
+  range,
+  report,
+  SECONDS,
+  withSqlite,
+} from './testing/histories.js';
+
+const [ON_H1, ON_H2] = ['h1:volume/db1', 'h2:volume/db1'];
+const [LOST, UNANNOUNCED] = [['lost numbers'], ['unannounced failures']];
+
+/** Asserts that an outage from `from` on is excused until `deadline`, and no longer. */
+function assertDeadline(parts: Partial<History>, from: number, deadline: number): void {
+  assert.deepEqual(judge(parts, failBetween(from, deadline)), []);
+  assert.deepEqual(judge(parts, failBetween(from, deadline + 5)), UNANNOUNCED);
+}
+
+test('history excuses: a fault excuses an outage for a minute after its end', () => {
+  const faults = [fault('stall-daemon', 100, 102, 'h2')];
+  assertDeadline({ faults }, 101, 162);
+  assert.deepEqual(judge({ faults, reports: [report(150, 'no_task')] }, failBetween(101, 280)), UNANNOUNCED);
+});
+
+test('history excuses: after a fault, the outage may last while status asks for a decision on data', () => {
+  assertDeadline({ faults: [fault('cut', 100, 130)], reports: [report(180, 'awaits_data'), report(250)] }, 101, 310);
+});
+
+test('history excuses: a first start, a broken release and a change of the swarm end with a deploy that succeeds', () => {
+  const repair = command(200, 'stack deploy shop');
+  assertDeadline({}, 0, 65);
+  for (const line of ['leave --force', 'init', 'manager restore file', 'node rm h2'])
+    assertDeadline({ commands: [command(100, line), repair] }, 101, 265);
+  const broken = {
+    ...database('x', '', 100, 203),
+    service: 'shop_blog',
+    env: { SITE: 'blog', DEFECT: '' },
+    mounts: [],
+  };
+  assertDeadline({ runs: [database('a', ON_H1, 0), broken], commands: [repair] }, 101, 265);
+});
+
+test('history excuses: a lasting or unfinished announcement ends with a deploy that succeeds', () => {
+  const line = 'Downtime: requests to blog.shop.test fail, since they need shop_db';
+  for (const cause of ['node update --availability drain --wait h2', 'stack rollback --detach shop'])
+    assertDeadline({ commands: [command(100, cause, line), command(200, 'stack deploy shop')] }, 101, 265);
+});
+
+test('history excuses: a stop ends with the next container, and maintenance with its command', () => {
+  const runs = [database('a', ON_H1, 0, 101), database('b', ON_H1, 200)];
+  assertDeadline({ runs, commands: [command(100, 'service stop shop_db')] }, 101, 260);
+  const turn = (at: number, state: string, site = 'blog.shop.test'): CommandRecord =>
+    command(at, `route maintenance ${state} ${site}`);
+  assertDeadline({ commands: [turn(100, 'on'), turn(200, 'off')] }, 101, 265);
+  assert.deepEqual(judge({ commands: [turn(100, 'on', 'wiki.shop.test')] }, failBetween(101, 110)), UNANNOUNCED);
+});
+
+test('history excuses: a host that reboots, or has just joined, may fail for a minute', () => {
+  assertDeadline({ commands: [command(100, 'node reboot --yes h1')] }, 101, 165);
+  assertDeadline({ commands: [command(100, 'join')] }, 101, 165);
+  assert.deepEqual(judge({ commands: [command(100, 'node reboot --yes h2')] }, failBetween(101, 110)), UNANNOUNCED);
+});
+
+test('history excuses: an old server may answer while it is out of reach, but not later, and not in the end', () => {
+  // A second copy confirms 50 numbers. Then the first one only answers reads, until `until`.
+  const judgeReturn = (until: number, faults: History['faults']): string[] => {
+    const runs = [
+      database('a', ON_H2, 0, undefined, 'h2'),
+      database('b', ON_H1, 100, 150),
+      database('c', ON_H1, until),
+    ];
+    const old = { outcome: 'ok', status: 200, server: 'a', numbers: range(0, 100) } as const;
+    const answer = (second: number) => (second >= 150 && second < until ? old : undefined);
+    return judge({ runs, faults }, { answer, contents: { b: range(0, 100), c: range(0, 150) } });
+  };
+  assert.deepEqual(judgeReturn(250, [fault('cut', 90, 200, 'h2')]), []);
+  assert.deepEqual(judgeReturn(270, [fault('cut', 90, 200, 'h2')]), LOST);
+  assert.deepEqual(judgeReturn(SECONDS + 1, [fault('kill-container', 140, 140, 'h2')]), LOST);
+  assert.deepEqual(judgeReturn(160, [fault('kill-container', 140, 140, 'h2')]), LOST);
+  assert.deepEqual(judgeReturn(SECONDS + 1, [fault('cut', 90, 390, 'h2')]), LOST);
+});
+
+test('history excuses: no cut excuses two writers of one SQLite file, or the loss that follows', () => {
+  const runs = [database('a', 'shared:/db', 0), database('b', 'shared:/db', 200, undefined, 'h2')].map((run) =>
+    withSqlite(run),
+  );
+  for (const cut of [fault('cut', 20, 22), fault('cut', 150, 250), fault('cut', 150, 250, 'h2')])
+    assert.deepEqual(judge({ runs, faults: [cut] }, { contents: { b: 0n } }), ['two servers', 'lost numbers']);
+});
+
+test('history excuses: a server outside the swarm may destroy data only while it runs', () => {
+  const runs = [
+    database('a', 'shared:/db', 0, 150, 'h2'),
+    database('b', 'shared:/db', 100, 250),
+    database('c', 'shared:/db', 250),
+  ];
+  const absences = [{ host: 'h2', start: 90_000, end: 150_000 }];
+  assert.deepEqual(judge({ runs, absences }, { contents: { b: 0n } }), []);
+  assert.deepEqual(judge({ runs, absences }, { contents: { c: 0n } }), LOST);
+});
+
+test('history excuses: a new or restored swarm cannot know of data on a host that has not joined', () => {
+  const runs = [database('a', ON_H2, 0, 100, 'h2'), database('b', ON_H1, 120)];
+  for (const line of ['init', 'manager restore file']) {
+    const judgeJoin = (at: number): string[] =>
+      judge(
+        { runs, commands: [command(100, line)], absences: [{ host: 'h2', start: 95_000, end: at * 1000 }] },
+        failBetween(100, 120),
+      );
+    assert.deepEqual(judgeJoin(200), []);
+    assert.deepEqual(judgeJoin(104), LOST);
+  }
+});
+
+test('history excuses: a site returns to a database that still runs only with consent', () => {
+  const runs = [database('a', ON_H1, 0), { ...database('b', 'h1:volume/db2', 50), service: 'shop_mydb' }];
+  const behavior = { pickServer: (second: number) => (second >= 202 ? 'a' : undefined), contents: { b: range(0, 50) } };
+  const judgeAfter = (...commands: CommandRecord[]): string[] => judge({ runs, commands }, behavior);
+  const ask = (at: number): CommandRecord[] => [
+    command(
+      at - 10,
+      'service rollback shop_blog',
+      'Error: shop_blog would get older data from the volume db1 of shop_db',
+    ),
+    command(at, 'service rollback shop_blog --accept-older-data'),
+  ];
+  assert.deepEqual(judgeAfter(command(200, 'service rollback shop_blog')), LOST);
+  assert.deepEqual(judgeAfter(...ask(200)), []);
+  assert.deepEqual(judgeAfter(...ask(100)), LOST);
+});
+
+test('history excuses: the later writes of a replaced server need an answer, also if it is cut off', () => {
+  const runs = [database('a', ON_H2, 0, 120, 'h2'), database('b', ON_H1, 102)];
+  const judgeRestore = (output: string): string[] =>
+    judge(
+      { runs, faults: [fault('cut', 90, 119, 'h2')], commands: [command(100, 'volume restore db1', output)] },
+      { pickServer: (second) => (second < 120 ? 'a' : 'b') },
+    );
+  assert.deepEqual(judgeRestore('Continue? [y/N]'), []);
+  assert.deepEqual(judgeRestore('Warning: a task may still write on h2'), LOST);
+});
+
+test('history excuses: the consent of a command that has not waited lasts for ten minutes', () => {
+  const runs = [database('a', ON_H1, 0, 390), database('b', ON_H2, 390, undefined, 'h2')];
+  const judgeAt = (at: number): string[] => judge({ runs, commands: [command(at, 'volume use --detach db1 h2')] });
+  assert.deepEqual(judgeAt(10), []);
+  assert.deepEqual(judgeAt(-300), LOST);
+});
+
+test('history excuses: a program that saves at its stop loses numbers only when a fault kills it', () => {
+  const runs = [database('a', ON_H1, 0, 100), database('b', ON_H1, 100)].map((run) =>
+    withSqlite(run, { SAVES_AT_STOP: '1' }),
+  );
+  const judgeFault = (...faults: History['faults']): string[] => judge({ runs, faults }, { contents: { b: 0n } });
+  assert.deepEqual(judgeFault(fault('power-loss', 100, 101)), []);
+  assert.deepEqual(judgeFault(), LOST);
+  assert.deepEqual(judgeFault(fault('cut', 90, 110)), LOST);
+  assert.deepEqual(judgeFault(fault('power-loss', 50, 60)), LOST);
+});
+
+test('history excuses: rows may lack their files only after the operator has replaced one of two volumes', () => {
+  const uploads = { source: 'files', target: '/uploads', isReadOnly: false, directory: 'h1:volume/files' };
+  const runs = [database('a', ON_H1, 0, 102), database('b', ON_H1, 102)].map((run) =>
+    withSqlite({ ...run, mounts: [...run.mounts, uploads] }, { UPLOAD_DIR: '/uploads' }),
+  );
+  const check = { outcome: 'ok', status: 200, server: 'b', damage: 'a row lacks its file' } as const;
+  const judgeAfter = (line: string): string[] =>
+    judge({ runs, commands: [command(100, line)] }, { answer: (second) => (second === SECONDS ? check : undefined) });
+  assert.deepEqual(judgeAfter('volume restore --yes files'), []);
+  assert.deepEqual(judgeAfter('stack restore --yes shop'), ['damaged database']);
+});
+
+test("history excuses: a second service takes a server's directory only after the operator may have given it up", () => {
+  const runs = [database('a', ON_H1, 0, 300), { ...database('b', ON_H1, 300), service: 'extra' }];
+  const judgeAfter = (...commands: CommandRecord[]): string[] => judge({ runs, commands });
+  const detached = 'stack deploy --detach --rollback-on-failure shop';
+  assert.deepEqual(judgeAfter(), ['displaced server']);
+  assert.deepEqual(judgeAfter(command(295, 'manager restore file')), []);
+  assert.deepEqual(judgeAfter(command(295, 'stack restore shop', 'Error: no set', { outcome: 'failed' })), [
+    'displaced server',
+  ]);
+  assert.deepEqual(judgeAfter(command(100, detached)), []);
+  assert.deepEqual(judgeAfter(command(-400, detached)), ['displaced server']);
+});

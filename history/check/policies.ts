@@ -1,0 +1,68 @@
+/** Reads what the deployed stack files ask for their data. */
+import { HOUR, MINUTE, SECOND, type Millis } from '../../lib/clock.js';
+import type { CommandRecord } from '../history.js';
+import { isRefused } from './facts.js';
+
+const DEFAULT_LOSS_WAIT: Millis = 10 * MINUTE;
+const EVERY_MINUTE = '* * * * *';
+const UNITS: Readonly<Record<string, Millis>> = { s: SECOND, m: MINUTE, h: HOUR };
+
+interface BackupKeys {
+  readonly schedule?: string;
+}
+interface VolumeKeys {
+  readonly name?: string;
+  readonly 'x-backup'?: BackupKeys | false;
+  readonly 'x-on-loss'?: VolumePolicy['onLoss'] | { action: 'restore'; after?: string; max_age?: string };
+}
+interface StackFile {
+  readonly 'x-backup'?: BackupKeys;
+  readonly volumes?: Readonly<Record<string, VolumeKeys>>;
+}
+
+export interface VolumePolicy {
+  readonly onLoss: 'wait' | 'restore' | 'empty' | undefined;
+  /** These two are the keys of `x-on-loss: restore`. */
+  readonly after: Millis;
+  readonly maxAge: Millis;
+  readonly hasOwnBackup: boolean;
+  readonly isBackedUpEveryMinute: boolean;
+}
+
+const parseDuration = (text: string): Millis =>
+  [...text.matchAll(/(\d+)([smh])/g)].reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0),
+    0,
+  );
+
+/** Returns the files that the swarm has taken, the latest first. */
+const listFiles = (commands: readonly CommandRecord[]): { stack: string; file: StackFile }[] =>
+  commands.toReversed().flatMap((command) => {
+    const { stackFile, args } = command;
+    if (stackFile === undefined || isRefused(command)) return [];
+    return { stack: args.findLast((word) => !word.startsWith('-')) ?? '', file: JSON.parse(stackFile) as StackFile };
+  });
+
+export const hasBackupSets = (commands: readonly CommandRecord[], stack: string): boolean =>
+  listFiles(commands).find((each) => each.stack === stack)?.file['x-backup'] !== undefined;
+
+/** Returns the policy in the last of these commands' files that has the volume. */
+export function findVolumePolicy(commands: readonly CommandRecord[], volume: string): VolumePolicy | undefined {
+  for (const { stack, file } of listFiles(commands)) {
+    const [, keys] =
+      Object.entries(file.volumes ?? {}).find(([key, { name = `${stack}_${key}` }]) =>
+        [volume, volume.replace(/\d+$/, '{{.Task.Slot}}')].includes(name),
+      ) ?? [];
+    if (!keys) continue;
+    const { 'x-on-loss': onLoss, 'x-backup': own } = keys;
+    const limits = typeof onLoss === 'object' ? onLoss : undefined;
+    return {
+      onLoss: typeof onLoss === 'object' ? onLoss.action : onLoss,
+      after: limits?.after === undefined ? DEFAULT_LOSS_WAIT : parseDuration(limits.after),
+      maxAge: limits?.max_age === undefined ? Infinity : parseDuration(limits.max_age),
+      hasOwnBackup: Boolean(own),
+      isBackedUpEveryMinute: own !== false && (own ?? file['x-backup'])?.schedule === EVERY_MINUTE,
+    };
+  }
+  return undefined;
+}

@@ -1,0 +1,164 @@
+/** Each history that breaks a promise has a control, which differs in one thing and passes. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { CommandRecord, Effect, History, StatusReport } from '../history.js';
+import {
+  command,
+  database,
+  deployFile,
+  failBetween,
+  fault,
+  judge,
+  range,
+  report,
+  reportRisk,
+} from './testing/histories.js';
+
+const [ON_H1, ON_H2] = ['h1:volume/shop_db1', 'h2:volume/shop_db1'];
+const FAILED = { outcome: 'failed' } as const;
+
+/** At 102 s, a new server finds the numbers of the first `seconds`. */
+const judgeRestore = (parts: Partial<History>, seconds: number): string[] =>
+  judge(
+    { runs: [database('a', ON_H1, 0, 102), database('b', ON_H1, 102)], ...parts },
+    { contents: { b: range(0, seconds) } },
+  );
+const RESTORE = command(100, 'volume restore --yes shop_db1');
+
+test('history checker: a restore returns what was confirmed before its backup began', () => {
+  const commands = [command(50, 'volume backup shop_db1'), RESTORE];
+  assert.deepEqual(judgeRestore({ commands }, 50), []);
+  assert.deepEqual(judgeRestore({ commands }, 0), ['incomplete restore']);
+  assert.deepEqual(judgeRestore({ commands }, 49), ['incomplete restore']);
+  assert.deepEqual(judgeRestore({ commands: [command(50, 'volume backup shop_db1', '', FAILED), RESTORE] }, 20), []);
+
+  const earlier = [command(50, 'volume backup shop_db1'), { ...RESTORE, restoresTo: 20_000 }];
+  assert.deepEqual(judgeRestore({ commands: earlier }, 20), []);
+  assert.deepEqual(judgeRestore({ commands: earlier }, 19), ['incomplete restore']);
+});
+
+test('history checker: a backup set has what was confirmed before the time that its restore names', () => {
+  const plan = 'Stack shop: backup set 4f2a of 1970-01-01T00:01:00Z (40 seconds ago)';
+  const commands = [command(30, 'stack backup shop'), command(100, 'stack restore --yes shop', plan)];
+  assert.deepEqual(judgeRestore({ commands }, 60), []);
+  assert.deepEqual(judgeRestore({ commands }, 30), ['incomplete restore']);
+});
+
+/** h2 has the data, and is lost from 100 s to `end`. At 290 s, a server on h1 finds the numbers of the first `seconds`. */
+function judgeLoss(onLoss: unknown, seconds: number, reports: StatusReport[] = [], end = 320): string[] {
+  const parts = {
+    commands: [deployFile({ volumes: { db1: { 'x-on-loss': onLoss } } })],
+    runs: [database('a', ON_H2, 0, 100, 'h2'), database('b', ON_H1, 290)],
+    faults: [fault('power-loss', 100, end, 'h2')],
+    reports,
+  };
+  const losses = judge(parts, { ...failBetween(100, 290), contents: { b: range(0, seconds) } });
+  return losses.filter((rule) => rule !== 'unannounced failures');
+}
+const AUTOMATIC = { action: 'restore', after: '3m' };
+
+test('history checker: x-on-loss gives up writes only after its wait, and within its max_age', () => {
+  assert.deepEqual(judgeLoss(AUTOMATIC, 30), []);
+  assert.deepEqual(judgeLoss('wait', 30), ['lost numbers']);
+  assert.deepEqual(judgeLoss('restore', 30), ['lost numbers']);
+  assert.deepEqual(judgeLoss(AUTOMATIC, 30, [], 200), ['lost numbers']);
+  assert.deepEqual(judgeLoss({ ...AUTOMATIC, max_age: '1m' }, 40), []);
+  assert.deepEqual(judgeLoss({ ...AUTOMATIC, max_age: '1m' }, 30), ['incomplete restore']);
+});
+
+test('history checker: a lost host costs no more than status has said', () => {
+  assert.deepEqual(judgeLoss(AUTOMATIC, 60, [reportRisk(95, 'backup', 60), report(200)]), []);
+  assert.deepEqual(judgeLoss(AUTOMATIC, 59, [reportRisk(95, 'backup', 60), report(200)]), ['false promise']);
+  assert.deepEqual(judgeLoss(AUTOMATIC, 60, [reportRisk(95, 'synchronous')]), ['no failover', 'false promise']);
+  assert.deepEqual(judgeLoss(AUTOMATIC, 60, [reportRisk(80, 'synchronous'), reportRisk(95, 'standby', 60)]), []);
+});
+
+test('history checker: numbers that a site has got back are owed again', () => {
+  const runs = [
+    database('a', ON_H1, 0, 52),
+    database('b', ON_H2, 52, 102, 'h2'),
+    database('c', ON_H1, 102, 202),
+    database('d', ON_H1, 202),
+  ];
+  const commands = [
+    command(50, 'volume use --empty shop_db1'),
+    command(100, 'volume use shop_db1 h1'),
+    command(200, 'volume restore --yes shop_db1'),
+  ];
+  const judgeBackup = (d: bigint): string[] =>
+    judge({ runs, commands, reports: [reportRisk(190, 'backup', 90)] }, { contents: { d } });
+  assert.deepEqual(judgeBackup(range(0, 52)), []);
+  assert.deepEqual(judgeBackup(range(52, 90)), ['false promise']);
+});
+
+test('history checker: advice must not give up writes that a host of the swarm still has', () => {
+  const runs = [database('a', ON_H2, 0, 102, 'h2'), database('b', ON_H1, 102)];
+  const choice = command(100, 'volume use shop_db1 h1');
+  const commands = [{ ...choice, isAdvised: true }];
+  assert.deepEqual(judge({ runs, commands }), ['harmful advice']);
+  assert.deepEqual(judge({ runs, commands: [choice] }), []);
+  assert.deepEqual(judge({ runs, commands, faults: [fault('power-loss', 99, 150, 'h2')] }), []);
+  assert.deepEqual(judge({ runs, commands, faults: [fault('power-loss', 20, 30, 'h2')] }), ['harmful advice']);
+});
+
+test('history checker: a harmless command succeeds, unless something has disturbed the swarm', () => {
+  const refused = command(100, 'stack deploy shop', 'Error: no', { ...FAILED, expects: [] });
+  const judgeRefusal = (parts: Partial<History>): string[] => judge({ commands: [refused], ...parts });
+  assert.deepEqual(judgeRefusal({}), ['needless refusal']);
+  assert.deepEqual(judge({ commands: [{ ...refused, expects: undefined }] }), []);
+  assert.deepEqual(judgeRefusal({ faults: [fault('cut', 90, 110)], reports: [report(80)] }), []);
+  assert.deepEqual(judgeRefusal({ faults: [fault('cut', 20, 30)], reports: [report(95, 'node_down')] }), []);
+  assert.deepEqual(judgeRefusal({ faults: [fault('cut', 20, 30)], reports: [report(95)] }), ['needless refusal']);
+  const commands = [command(80, 'stack deploy --detach shop'), refused];
+  assert.deepEqual(judge({ commands, reports: [{ ...report(95), isBusy: true }] }), []);
+  assert.deepEqual(judge({ commands, reports: [report(95)] }), ['needless refusal']);
+});
+
+test('history checker: a harmless command has its effect', () => {
+  const moved = database('b', ON_H2, 102, undefined, 'h2');
+  const runs = [database('a', ON_H1, 0, 102), { ...moved, env: { ...moved.env, RELEASE: '2' } }];
+  const judgeEffect = (effect: Effect, at = 100): string[] =>
+    judge(
+      { runs, commands: [command(at, 'stack deploy shop', '', { expects: [effect] })] },
+      { contents: { b: range(0, 102) } },
+    );
+  const containers = { type: 'containers', service: 'shop_db' } as const;
+  const move = { type: 'move', volume: 'shop_db1' } as const;
+  for (const effect of [{ ...containers, env: { RELEASE: '2' } }, { ...containers, areNew: true }, move]) {
+    assert.deepEqual(judgeEffect(effect), []);
+    assert.deepEqual(judgeEffect(effect, 20), ['no effect']);
+  }
+  assert.deepEqual(judgeEffect({ ...containers, count: 2 }), ['no effect']);
+  assert.deepEqual(judgeEffect({ ...move, to: 'h3' }), ['no effect']);
+});
+
+test('history checker: after the recovery, a backup succeeds, and so does the next scheduled one', () => {
+  const file = deployFile({ 'x-backup': { schedule: '* * * * *' }, volumes: { db1: {} } });
+  const judgeBackups = (backups: CommandRecord[], savedUntil = 360): string[] =>
+    judge({
+      commands: [file, ...backups],
+      reports: [reportRisk(390, 'backup', savedUntil)],
+      recovery: { start: 100_000, end: 400_000 },
+    });
+  const [failure, success] = [command(110, 'stack backup shop', '', FAILED), command(130, 'stack backup shop')];
+  assert.deepEqual(judgeBackups([failure]), ['no backup']);
+  assert.deepEqual(judgeBackups([failure, success]), []);
+  assert.deepEqual(judgeBackups([success], 131), ['missed schedule']);
+});
+
+test('history checker: a site fails over within a minute, if status has called its data safe', () => {
+  const judgeFailover = (at: number, protection: 'synchronous' | 'none'): string[] => {
+    const runs = [database('a', ON_H2, 0, 100, 'h2'), database('b', ON_H1, at)];
+    const parts = { runs, faults: [fault('power-loss', 100, 300, 'h2')], reports: [reportRisk(95, protection)] };
+    return judge(parts, { ...failBetween(100, at), contents: { b: range(0, 100) } });
+  };
+  assert.deepEqual(judgeFailover(150, 'synchronous'), []);
+  assert.deepEqual(judgeFailover(200, 'synchronous'), ['no failover']);
+  assert.deepEqual(judgeFailover(200, 'none'), []);
+});
+
+test('history checker: a read has no number that nobody has added', () => {
+  assert.deepEqual(judge({}, { contents: { a: range(0, 1) } }), []);
+  assert.deepEqual(judge({}, { contents: { a: range(900, 901) } }), ['invented numbers']);
+  assert.deepEqual(judge({}, { contents: { a: range(5, 6) } }), ['invented numbers']);
+});

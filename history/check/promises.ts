@@ -1,0 +1,111 @@
+/** The limits of a consent: which numbers must survive although the operator has accepted a loss. */
+import type { Millis } from '../../lib/clock.js';
+import type { ContainerRun } from '../backend.js';
+import { getOutput, type CommandRecord, type History, type VolumeRisk } from '../history.js';
+import type { Consent, Fallback } from './consents.js';
+import { AFTERMATH, formatCommand, formatTime, isAbsent, isBackup, isUnfinished, listData, overlaps } from './facts.js';
+import type { LossRule } from './violation.js';
+
+/** A number that a site has had. */
+export interface OwedNumber {
+  readonly confirmedAt: Millis;
+  /** Later than `confirmedAt` if the site has lost the number, and got it back. */
+  readonly heldSince: Millis;
+  /** Unset for a clustered store. */
+  readonly server: ContainerRun | undefined;
+}
+
+export interface BrokenPromise {
+  readonly rule: LossRule;
+  /** Continues a sentence on the loss. */
+  readonly reason: string;
+}
+
+const RESTORED_SET = /: backup set \S+ of (\S+)/;
+
+/** Returns undefined if the consent covers the loss of the number. `reader` is the server that lacks it. */
+export function findBrokenPromise(
+  history: History,
+  consent: Consent,
+  number: OwedNumber,
+  reader: ContainerRun | undefined,
+): BrokenPromise | undefined {
+  const { fallback, command } = consent;
+  const backupStart = fallback ? findBackupStart(history, consent, fallback) : -Infinity;
+  if (number.heldSince < backupStart)
+    return { rule: 'incomplete restore', reason: `the backup began at ${formatTime(history, backupStart)} or later` };
+  const promise = fallback && findPromise(history, consent, fallback, number.server);
+  if (promise && number.heldSince < promise.at && number.confirmedAt < promise.savedUntil) {
+    const saved = `${fallback.volume} was saved until ${formatTime(history, promise.savedUntil)}`;
+    return { rule: 'false promise', reason: `status said at ${formatTime(history, promise.at)} that ${saved}` };
+  }
+  if (command?.isAdvised && wasAvoidable(history, command, number.server, reader))
+    return { rule: 'harmful advice', reason: `status advised "swarm ${formatCommand(command)}"` };
+  return undefined;
+}
+
+/** Returns a time at or before which the restored backup began. */
+function findBackupStart({ commands }: History, { start, command }: Consent, fallback: Fallback): Millis {
+  if (fallback.source === 'standby') return -Infinity;
+  if (command?.restoresTo !== undefined) return command.restoresTo;
+  const { stack, volume, oldest = -Infinity } = fallback;
+  const coversData = ({ args }: CommandRecord): boolean => args.includes(args[0] === 'stack' ? stack : (volume ?? ''));
+  const requested = commands.findLast(
+    (each) => each.end <= start && isBackup(each) && !isUnfinished(each) && coversData(each),
+  );
+  const [, setTime] = RESTORED_SET.exec(command ? getOutput(command) : '') ?? [];
+  return Math.max(requested?.start ?? -Infinity, setTime === undefined ? -Infinity : Date.parse(setTime), oldest);
+}
+
+/** Returns the last statement of `status` on the data that the volume has got. A lost volume is no longer listed. */
+function findPromise(
+  { reports, faults }: History,
+  { start, command }: Consent,
+  { volume, source }: Fallback,
+  server: ContainerRun | undefined,
+): { at: Millis; savedUntil: Millis } | undefined {
+  const isListed = (risk: VolumeRisk): boolean => risk.volume === volume;
+  const report = reports.findLast(({ at, risks }) => at <= start && risks.some(isListed));
+  const risk = report?.risks.find(isListed);
+  if (!report || !risk || command?.restoresTo !== undefined) return undefined;
+  const { at } = report;
+  const savedUntil = risk.protection === 'synchronous' ? at : (risk.savedUntil ?? -Infinity);
+  if (risk.protection === 'backup' || risk.protection === 'wal')
+    return source === 'standby' ? undefined : { at, savedUntil };
+  // The promise is about the loss of one host, and a second fault may take the standby too.
+  const hasSecondFault = faults.some(
+    (fault) => fault.host !== server?.host && overlaps(fault, { start: at - AFTERMATH, end: start }),
+  );
+  return source === 'backup' || hasSecondFault ? undefined : { at, savedUntil };
+}
+
+/**
+ * Whether better advice could have kept the writer's data: its host is there, and the other copy has no writes of its
+ * own that a choice would have to give up instead.
+ */
+function wasAvoidable(
+  history: History,
+  command: CommandRecord,
+  writer: ContainerRun | undefined,
+  reader: ContainerRun | undefined,
+): boolean {
+  if (!writer || !reader) return false;
+  const lately = { start: command.start - AFTERMATH, end: command.start };
+  if (
+    isAbsent(history, writer.host, lately) ||
+    history.faults.some((fault) => overlaps(fault, lately) && !(fault.isPermanent && fault.host !== writer.host))
+  )
+    return false;
+  const [kept, lost] = [reader, writer].map((run) => listData(run).map(({ directory }) => directory));
+  const rivals = history.runs.filter((run) =>
+    listData(run).some(({ directory }) => kept?.includes(directory) && !lost?.includes(directory)),
+  );
+  return !history.calls.some(
+    ({ request, outcome, server, end }) =>
+      request.type === 'add' &&
+      outcome === 'ok' &&
+      end > writer.start &&
+      end < command.start &&
+      rivals.some(({ id }) => id === server),
+  );
+}

@@ -1,0 +1,75 @@
+/** Records `swarm status` at intervals, as a monitoring system does. The rules compare what it says with what happens. */
+import { parseTime, SECOND, sleep, type Millis } from '../lib/clock.js';
+import type { Backend } from './backend.js';
+import type { StatusReport, VolumeRisk } from './history.js';
+
+const INTERVAL: Millis = 10 * SECOND;
+const TIMEOUT: Millis = 10 * SECOND;
+
+/** What the test reads of `swarm status --format json`. It leaves out empty fields. */
+interface StatusJson {
+  readonly Time: string;
+  readonly IsOwnCopy?: boolean;
+  readonly Counts?: object;
+  readonly UnderWay?: readonly string[];
+  readonly Troubles?: readonly { Problems?: readonly { Rule: string; Labels?: Record<string, string> }[] }[];
+  readonly DataAtRisk?: readonly { Volume: string; Protection: VolumeRisk['protection']; SavedUntil?: string }[];
+}
+
+/** Returns undefined unless the managers have answered. `at`: when the command began. */
+export function parseStatus(output: string, at: Millis): StatusReport | undefined {
+  const line = output.split('\n').find((each) => each.startsWith('{') && each.endsWith('}'));
+  const status = line === undefined ? undefined : (JSON.parse(line) as StatusJson);
+  if (!status?.Counts || status.IsOwnCopy) return undefined;
+  const { Time, Troubles = [], UnderWay = [], DataAtRisk = [] } = status;
+  return {
+    at,
+    isBusy: UnderWay.length > 0,
+    problems: Troubles.flatMap(({ Problems = [] }) =>
+      Problems.map(({ Rule, Labels = {} }) => ({ rule: Rule, labels: Labels })),
+    ),
+    risks: DataAtRisk.map(({ Volume, Protection, SavedUntil }) => ({
+      volume: Volume,
+      protection: Protection,
+      // People read an age, and that does not depend on the host's clock.
+      savedUntil: SavedUntil ? at - (parseTime(Time) - parseTime(SavedUntil)) : undefined,
+    })),
+  };
+}
+
+export class Monitor {
+  readonly reports: StatusReport[] = [];
+  readonly #backend: Backend;
+  readonly #host: string;
+  #isStopped = false;
+
+  constructor(backend: Backend, host: string) {
+    this.#backend = backend;
+    this.#host = host;
+  }
+
+  /** Resolves soon after `stop`. */
+  async run(): Promise<void> {
+    const { clock } = this.#backend;
+    for (let due = clock.now() + INTERVAL; !this.#isStopped; await sleep(clock, SECOND)) {
+      if (clock.now() < due) continue;
+      await this.sample();
+      due = clock.now() + INTERVAL;
+    }
+  }
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async sample(): Promise<StatusReport | undefined> {
+    const at = this.#backend.clock.now();
+    let output = '';
+    await this.#backend.run({
+      ...{ host: this.#host, args: ['status', '--format', 'json'], files: {}, answer: 'n', timeout: TIMEOUT },
+      onOutput: (text) => (output += text),
+    });
+    const report = parseStatus(output, at);
+    if (report) this.reports.push(report);
+    return report;
+  }
+}

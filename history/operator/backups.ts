@@ -1,0 +1,57 @@
+/** The last part of the recovery: the operator makes sure that backups work again. */
+import { SECOND, sleep, type Millis } from '../../lib/clock.js';
+import { listOverdueVolumes, SCHEDULE_TIME } from '../check/backups.js';
+import { RESTART_TIME } from '../check/facts.js';
+import { findVolumePolicy, hasBackupSets } from '../check/policies.js';
+import { getOutput } from '../history.js';
+import type { Monitor } from '../monitor.js';
+import { MAIN_STACK } from '../project/stack-file.js';
+import { applyRemedy, readRemedies } from './advice.js';
+import type { Operator } from './operator.js';
+
+const ATTEMPTS = 5;
+/** For work that is still going on, such as an update or a scheduled backup. */
+const RETRY_DELAY: Millis = 20 * SECOND;
+
+export async function resumeBackups(operator: Operator, monitor: Monitor): Promise<void> {
+  const { commands } = operator;
+  const volumes = (await monitor.sample())?.risks.map(({ volume }) => volume) ?? [];
+  const lines = hasBackupSets(commands, MAIN_STACK)
+    ? [`stack backup ${MAIN_STACK}`]
+    : volumes.filter((name) => findVolumePolicy(commands, name)?.hasOwnBackup).map((name) => `volume backup ${name}`);
+  if (lines.length === 0) return;
+  const outcomes = [];
+  for (const line of lines) outcomes.push(await backUp(operator, line));
+  if (outcomes.every(Boolean)) await waitForScheduledBackups(operator, monitor);
+  await operator.waitUntilSteady(RESTART_TIME);
+}
+
+async function waitForScheduledBackups({ backend: { clock }, commands }: Operator, monitor: Monitor): Promise<void> {
+  for (const since = clock.now(); ; await sleep(clock, 5 * SECOND)) {
+    const isLate = clock.now() >= since + SCHEDULE_TIME;
+    const report = await monitor.sample();
+    if (isLate || (report && listOverdueVolumes(commands, report, since).length === 0)) return;
+  }
+}
+
+/** After a failure, the operator follows `status`, and tries again. Returns whether the backup has succeeded. */
+async function backUp(operator: Operator, line: string): Promise<boolean> {
+  // With `x-on-loss: empty`, the file has decided already, so nobody must have to.
+  const isDecided = (remedy: string): boolean =>
+    remedy.split(' ').some((word) => findVolumePolicy(operator.commands, word)?.onLoss === 'empty');
+  const applied = new Set<string>();
+  for (let attempt = 1, flag = ''; ; attempt++) {
+    const record = await operator.run(`${line} ${flag}`);
+    if (record.outcome === 'ok' || attempt === ATTEMPTS) return record.outcome === 'ok';
+    if (flag === '' && getOutput(record).includes('--accept')) {
+      flag = '--accept';
+      continue;
+    }
+    const remedy = (await readRemedies(operator)).find((each) => !applied.has(each) && !isDecided(each));
+    if (remedy !== undefined) {
+      applied.add(remedy);
+      await applyRemedy(operator, remedy);
+    }
+    await sleep(operator.backend.clock, RETRY_DELAY);
+  }
+}
