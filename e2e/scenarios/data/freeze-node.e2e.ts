@@ -155,8 +155,11 @@ test('the method freeze on a node', async (t) => {
     const script = `cd /v; mkdir real; for n in $(seq 200); do echo inside >real/$n; done; ln -s ${outside} link
       while :; do mv real d; usleep 3000; mv d real; mv link d; usleep 3000; mv d link; done`;
     await startWriter('links', script);
-    for (let round = 0; round < 30; round++) {
+    // A pass may fail in this race. Its copy is then removed, so only the others show what was copied.
+    for (let round = 0, copies = 0; copies < 15; round++) {
+      assert.ok(round < 150, `only ${copies} of ${round} rounds have left a copy with files`);
       await refresh('links').catch((error: unknown) => assert.ok(hasCode(error, 'FREEZE_COPY_FAILED'), String(error)));
+      if (await node.shell(`grep -rlm1 inside ${VOLUMES}/links/swarm-freeze 2>/dev/null || true`)) copies++;
       assert.equal(await node.shell(`grep -rl outside ${VOLUMES}/links --include '[0-9]*' 2>/dev/null || true`), '');
     }
     assert.equal(await node.shell(`cat ${outside}/* | uniq -c`), '200 outside');
