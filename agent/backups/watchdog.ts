@@ -90,9 +90,10 @@ export class StallWatchdog {
     const isBusy = this.#hasProgress || this.#pauseCount > 0;
     this.#hasProgress = false;
     if (isBusy) return 'progressing';
-    const activity = await readActivity().catch(() => undefined);
+    const [reading] = await Promise.allSettled([readActivity()]);
     // If the system does not report the bytes read, assume progress. Then only the timeout of the whole backup applies.
-    if (!activity || Number.isNaN(activity.bytesRead)) return 'progressing';
+    if (reading.status === 'rejected' || Number.isNaN(reading.value.bytesRead)) return 'progressing';
+    const activity = reading.value;
     this.#sample = { ...activity, at: clock.monotonic() };
     if (!previous) return 'idle';
     if (activity.bytesRead - previous.bytesRead >= limits.restic_idle_bytes) return 'progressing';
