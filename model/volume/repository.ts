@@ -2,7 +2,10 @@
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 
-/** restic's own image. It includes `ssh`. Versions before 0.18 do not report their errors as JSON. */
+/**
+ * restic's own image. It includes `ssh`. Versions before 0.18 do not report their errors as JSON. The tag names one
+ * release, since we parse restic's messages, and `latest` could change them under an installed swarm.
+ */
 export const DEFAULT_RESTIC_IMAGE = 'restic/restic:0.18.1';
 
 /** Takes the place of a volume id for the repository of the managers' backups. No volume name begins with "_". */
