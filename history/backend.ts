@@ -12,6 +12,8 @@ export interface Images {
   readonly app: string;
   /** The program of `app`, under the name of a clustered store. */
   readonly store: string;
+  /** The program of `app`, under a name that the product takes for Redis. */
+  readonly memoryStore: string;
   readonly postgres: string;
   /** The same as `postgres`, under a name that the product does not know. */
   readonly customPostgres: string;
@@ -23,6 +25,8 @@ export interface Topology {
   readonly hosts: readonly string[];
   /** The first hosts are managers. */
   readonly managers: number;
+  /** The hosts begin with the previous release and its defaults. The command `upgrade` gives one host this release. */
+  readonly isOutdated?: boolean;
 }
 
 export interface Invocation {
@@ -96,7 +100,7 @@ export interface RunMount {
   readonly isReadOnly: boolean;
   /**
    * Where the files really are, without symbolic links, and after the options of a volume: "h1:volume/NAME",
-   * "h1:tmpfs/NAME", "h1:/srv/db", or "shared:/db" for /mnt/shared/db of any host.
+   * "h1:volume/NAME/SUBPATH", "h1:tmpfs/NAME", "h1:/srv/db", or "shared:/db" for /mnt/shared/db of any host.
    */
   readonly directory: string;
 }
@@ -119,12 +123,14 @@ export interface ContainerRun {
   readonly end?: number;
 }
 
-/** It begins with a swarm of all hosts that has the latest defaults, and the images on every host. */
+/** It begins with a swarm of all hosts that has the defaults of its release, and the images on every host. */
 export interface Backend {
   readonly clock: Clock;
   readonly images: Images;
   /** Whether a volume can have `type: nfs`, whose device ":/db" is /mnt/shared/db. */
   readonly hasNfs: boolean;
+  /** Whether its engines can mount the `subpath` of a volume. */
+  readonly hasSubpaths: boolean;
   /** Whether `swarm node reboot` works. */
   readonly canReboot: boolean;
 

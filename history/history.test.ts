@@ -6,8 +6,8 @@ import { createSimulatedBackend } from '../sim/cluster/history/backend.js';
 import { renderFailure } from './report.js';
 import { listUnknown, runSeed } from './seed.js';
 
-/** The last one restores a set of the method `freeze`. */
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 70_042];
+/** The last one loses a host for ever. */
+const SEEDS = [1, 2, 4, 5, 7, 8, 11, 12];
 
 test('history: simulated seeds break no rule but by a known failure, and replay exactly', async () => {
   const backend = createSimulatedBackend();

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../lib/clock.js';
+import { assertEvery } from '../lib/testing/every.js';
 import { FAULT_TYPES } from './backend.js';
 import { drawPlan } from './plan.js';
 
@@ -10,6 +12,27 @@ test('history plan: a third of the seeds have no fault, and the others have all 
   const without = faults.filter(({ length }) => length === 0).length;
   assert.ok(without > 290 && without < 380, `${without} of 1000`);
   assert.deepEqual(new Set(faults.flat()), new Set(FAULT_TYPES));
+});
+
+test('history plan: half of the seeds have three managers, and a fifth a fault of minutes', () => {
+  const withThree = plans.filter(({ topology }) => topology.managers === 3).length;
+  assert.ok(withThree > 450 && withThree < 550, `${withThree} of 1000`);
+  const withOutage = plans.filter(({ steps }) =>
+    steps.some((step) => 'fault' in step && step.duration > MINUTE),
+  ).length;
+  assert.ok(withOutage > 200, `${withOutage} of 1000`);
+});
+
+test('history plan: a host that never returns is one without which the swarm can go on', () => {
+  const losses = plans.flatMap((plan) => {
+    const steps = plan.steps.flatMap((step) => ('fault' in step && step.duration === Infinity ? step : []));
+    return steps.length === 0 ? [] : { plan, steps };
+  });
+  assertEvery(losses, ({ plan: { project, weights }, steps }) => {
+    const hosts = steps.flatMap(({ fault, targets = [] }) => [fault.host, ...targets]);
+    const needed = ['h1', ...project.services.map(({ host }) => host)];
+    return steps.length === 1 && !hosts.some((host) => needed.includes(host)) && !weights['node promote'];
+  });
 });
 
 test('history plan: the steps that are kept stay the same', () => {

@@ -1,11 +1,11 @@
 /** What a seed does, as data. It is the same for both back ends. */
-import { SECOND, type Millis } from '../lib/clock.js';
+import { MINUTE, SECOND, type Millis } from '../lib/clock.js';
 import { Dice } from '../sim/dice.js';
 import { FAULT_TYPES, type Fault, type Topology } from './backend.js';
 import { COMMANDS } from './operator/commands.js';
-import type { OperatorPlan } from './operator/operator.js';
+import { HOME, type OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
-import { drawBackupMethod, drawNamingTraits, drawProject } from './project/project.js';
+import { drawNamingTraits, drawProject, STORE_MEMBERS, type Project } from './project/project.js';
 
 /**
  * The operator draws a command when its turn has come, since that depends on what earlier commands have done. Each step
@@ -14,6 +14,8 @@ import { drawBackupMethod, drawNamingTraits, drawProject } from './project/proje
 export interface CommandStep {
   readonly number: number;
   readonly seed: number;
+  /** Instead of a drawn command, these hosts get this release. */
+  readonly upgrades?: readonly string[];
 }
 
 /** It begins after `delay`, while the operator goes on with the next step. */
@@ -21,7 +23,10 @@ export interface FaultStep {
   readonly number: number;
   readonly fault: Fault;
   readonly delay: Millis;
+  /** Infinity: the host never returns. */
   readonly duration: Millis;
+  /** If one of these hosts has the data of a site by then, the fault strikes there. */
+  readonly targets?: readonly string[];
 }
 
 export type Step = CommandStep | FaultStep;
@@ -39,16 +44,30 @@ export interface PlanOptions {
 }
 
 const COMMAND_STEPS = 8;
-/** Tests rely on the plans of lower seeds. */
-const FIRST_FREEZING_SEED = 10_000;
 /** Some faults end before a node counts as down, and some after. */
 const DURATIONS = [2, 10, 25, 50, 50].map((seconds) => seconds * SECOND);
+/** A volume with `x-on-loss: empty` waits for a minute, and one with `restore` for three. */
+const [SHORT_OUTAGE, LONG_OUTAGE] = [1.5 * MINUTE, 4.5 * MINUTE];
+const OUTAGE_TYPES: readonly Fault['type'][] = [
+  ...FAULT_TYPES.filter((type) => type !== 'kill-container'),
+  ...Array.from({ length: 10 }, (_, index) => (index < 7 ? 'power-loss' : 'cut')),
+];
+/** After the loss of a host, these could leave the swarm without a quorum for ever. */
+const MANAGER_COMMANDS = ['node promote', 'leave'];
+
+type UnnumberedStep = Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>;
 
 /** Returns the names that `only` accepts. */
-export const listVocabulary = (): string[] => [...Object.keys(COMMANDS), ...FAULT_TYPES];
+export const listVocabulary = (): string[] => [
+  ...Object.keys(COMMANDS),
+  ...FAULT_TYPES,
+  'outage',
+  'lost-host',
+  'upgrade',
+];
 
 function drawTopology(dice: Dice): Topology {
-  const managers = dice.chance(200) ? 3 : 1;
+  const managers = dice.chance(500) ? 3 : 1;
   const length = managers === 1 ? dice.pick([2, 2, 3]) : dice.pick([3, 3, 4]);
   return { managers, hosts: Array.from({ length }, (_, index) => `h${index + 1}`) };
 }
@@ -68,36 +87,81 @@ export function drawFault(
   return { fault, delay: dice.pick([0, 300, 1_500, 4_000, 8_000]), duration: dice.pick(DURATIONS) };
 }
 
+/** Returns the hosts without which the swarm can run the project again. */
+function listDispensableHosts({ hosts, managers }: Topology, { services }: Project): string[] {
+  if (services.some(({ program }) => program === 'store') && hosts.length <= STORE_MEMBERS) return [];
+  // A file with a standby needs three managers.
+  const candidates = hosts.slice(services.some(({ hasStandby }) => hasStandby) ? managers : 0);
+  return candidates.filter((host) => host !== HOME && !services.some((service) => service.host === host));
+}
+
+/** Returns a fault that lasts for minutes, or for ever. Nothing happens while the only manager is away. */
+function drawOutage(
+  dice: Dice,
+  topology: Topology,
+  project: Project,
+  isPermanent: boolean,
+): Omit<FaultStep, 'number'> | undefined {
+  const { hosts, managers } = topology;
+  const targets = isPermanent ? listDispensableHosts(topology, project) : hosts.slice(managers === 1 ? 1 : 0);
+  if (targets.length === 0) return undefined;
+  const step = drawFault(dice, isPermanent ? ['power-loss'] : OUTAGE_TYPES, targets);
+  const isLong = dice.chance(project.restoresOnLoss ? 900 : 300);
+  const duration = isPermanent ? Infinity : isLong ? LONG_OUTAGE : SHORT_OUTAGE;
+  return { ...step, duration, ...(dice.chance(800) && { targets }) };
+}
+
+/** Returns two steps, so that the hosts have different releases for a while. The managers come first. */
+function drawUpgrades(dice: Dice, { hosts }: Topology): Omit<CommandStep, 'number'>[] {
+  const count = dice.between(1, hosts.length - 1);
+  return [hosts.slice(0, count), hosts.slice(count)].map((upgrades) => ({ seed: dice.int(2 ** 31), upgrades }));
+}
+
 /**
  * Each seed uses only some of the commands, edits and faults (swarm testing, Groce et al., 2012). A sequence of a few
  * particular commands is then far more likely than with one distribution for all seeds.
  */
 export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}): Plan {
   const dice = new Dice(seed);
-  const topology = drawTopology(dice);
-  const project = drawProject(dice, topology);
-  const weights = Object.entries(COMMANDS).map(([name, { share, weight = 1 }]) => {
-    const isDrawn = dice.chance(share);
-    return [name, (only?.includes(name) ?? isDrawn) ? weight : 0] as const;
-  });
+  const isDrawn = (name: string, share: number): boolean => {
+    // It is thrown in any case, so that `only` changes no other draw.
+    const isThrown = dice.chance(share);
+    return only?.includes(name) ?? isThrown;
+  };
+  const topology = { ...drawTopology(dice), isOutdated: isDrawn('upgrade', 150) };
   const edits = (Object.keys(EDITS) as EditName[]).filter((name) => dice.chance(EDITS[name].share));
-  const drawnTypes = dice.chance(667) ? drawSubset(dice, FAULT_TYPES, 350) : [];
+  const project = drawNamingTraits(dice, drawProject(dice, topology), edits.includes('renameService'));
+  const commands = Object.entries(COMMANDS).filter(([name, { share }]) => isDrawn(name, share));
+
+  // An automatic restore needs a long fault, so most projects that ask for one get that.
+  const hasFaults = dice.chance(project.restoresOnLoss ? 850 : 600);
+  const outageShare = hasFaults ? (project.restoresOnLoss ? 900 : 200) : 0;
+  const [isLost, isAway] = [isDrawn('lost-host', outageShare / 4), isDrawn('outage', outageShare)];
+  const outage = isLost || isAway ? drawOutage(dice, topology, project, isLost) : undefined;
+  const drawnTypes = hasFaults ? drawSubset(dice, FAULT_TYPES, 350) : [];
   const faultTypes = only ? FAULT_TYPES.filter((type) => only.includes(type)) : drawnTypes;
 
-  const steps: (Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>)[] = [];
-  for (let count = 0; count < COMMAND_STEPS; count++) steps.push({ seed: dice.int(2 ** 31) });
-  for (let count = faultTypes.length > 0 ? dice.between(1, 4) : 0; count > 0; count--) {
-    const step = drawFault(dice, faultTypes, topology.hosts);
-    steps.splice(dice.int(steps.length + 1), 0, step);
-  }
+  const steps: UnnumberedStep[] = Array.from({ length: COMMAND_STEPS }, () => ({ seed: dice.int(2 ** 31) }));
+  const insert = (step: UnnumberedStep, first = 0, last = steps.length): number => {
+    const index = dice.between(first, last);
+    steps.splice(index, 0, step);
+    return index;
+  };
+  let position = 0;
+  for (const step of topology.isOutdated ? drawUpgrades(dice, topology) : [])
+    position = insert(step, position + 1, position + 3);
+  if (outage) insert(outage, 2);
+  const faultCount = faultTypes.length === 0 ? 0 : outage ? dice.between(0, 2) : dice.between(1, 4);
+  for (let count = 0; count < faultCount; count++) insert(drawFault(dice, faultTypes, topology.hosts));
+
+  const weights = commands
+    .filter(([name]) => outage?.duration !== Infinity || !MANAGER_COMMANDS.includes(name))
+    .map(([name, { weight = 1 }]) => [name, weight] as const);
   const numbered = steps.map((step, index) => ({ ...step, number: index + 1 }));
-  // The traits have their own dice, so that they change no other draw of a seed.
-  const traitDice = new Dice(~seed >>> 0);
-  const named = drawNamingTraits(traitDice, project, edits.includes('renameService'));
   return {
     seed,
     topology,
-    project: seed < FIRST_FREEZING_SEED ? named : drawBackupMethod(traitDice, named),
+    project,
     edits,
     weights: Object.fromEntries(weights),
     steps: numbered.filter(({ number }) => kept?.includes(number) ?? true),

@@ -1,6 +1,6 @@
 /** Plays a plan on a back end, and records its history. It judges nothing. */
 import { MINUTE, SECOND, sleep } from '../lib/clock.js';
-import type { Backend } from './backend.js';
+import type { Backend, Fault } from './backend.js';
 import type { FaultRecord, History } from './history.js';
 import { Monitor } from './monitor.js';
 import { resumeBackups } from './operator/backups.js';
@@ -13,6 +13,14 @@ import { MAIN_STACK } from './project/stack-file.js';
 
 /** Generous, since the first deploy must succeed, also on a busy machine. */
 const START_TIMEOUT = 4 * MINUTE;
+
+async function aimFault(backend: Backend, { fault, targets }: FaultStep): Promise<Fault> {
+  const server = (targets ? await backend.listRuns() : []).find(
+    ({ host, env, end }) =>
+      end === undefined && targets?.includes(host) && ('DATA_DIR' in env || 'POSTGRES_PASSWORD' in env),
+  );
+  return { ...fault, host: server?.host ?? fault.host };
+}
 
 /** `steps`: in the place of the plan's. Each is taken from it only when its turn has come. */
 export async function playPlan(
@@ -27,8 +35,9 @@ export async function playPlan(
   const { clients } = operator;
   const faults: FaultRecord[] = [];
   const losses: Omit<FaultRecord, 'end'>[] = [];
-  const inject = async ({ fault, delay, duration }: FaultStep): Promise<void> => {
-    await sleep(clock, delay);
+  const inject = async (step: FaultStep): Promise<void> => {
+    await sleep(clock, step.delay);
+    const [fault, { duration }] = [await aimFault(backend, step), step];
     const begin = clock.now();
     trace(`fault: ${fault.type} on ${fault.host} for ${duration / SECOND} s`);
     const end = await backend.inject(fault);

@@ -14,6 +14,7 @@ import { must } from '../../lib/assert.js';
 import { SystemClock } from '../../lib/clock.js';
 import type { Image } from '../images/image.js';
 import type { Lab } from '../lab/lab.js';
+import { PREVIOUS_RELEASE, releaseOf } from '../lab/release.js';
 import { until } from '../lab/run.js';
 import { hostDir } from '../lab/state.js';
 import { withLab } from '../lab/with-lab.js';
@@ -61,7 +62,9 @@ export function createRealBackend({
     const options = { name: `history-${process.pid}-${++labs}`, hosts: topology.hosts.length, engines };
     const scratch = mkdtempSync(join(tmpdir(), 'swarm-history-'));
     try {
-      const release = mistake && plantMistake(mistake, scratch);
+      const release = topology.isOutdated
+        ? await releaseOf(PREVIOUS_RELEASE.commit)
+        : mistake && plantMistake(mistake, scratch);
       return await withLab({ ...options, disks: { imageStore } }, async (lab) => {
         const { backend, close } = openBackend(lab, images);
         try {
@@ -95,20 +98,27 @@ function openBackend(lab: Lab, images: readonly Image[]): { backend: RealBackend
   const changeFiles = async (host: string, script: string, ...args: string[]): Promise<void> => {
     await lab.must(host, ['sh', '-ec', `umask 0; ${script}; sync --file-system /srv`, 'sh', ...args]);
   };
+  const getInjector = (host: string): FaultInjector => must(hosts.get(host), `the host ${host}`).injector;
   const backend: RealBackend = {
     lab,
     clock: new SystemClock(),
     images: IMAGE_NAMES,
     hasNfs: false,
+    hasSubpaths: false,
     canReboot: false,
     getAddress: (host) => lab.address(host),
     createFolder: (host, path) => changeFiles(host, 'mkdir -p "$1"', path),
     createLink: (host, target, path) =>
       changeFiles(host, 'mkdir -p "$(dirname "$2")"; ln -sfT "$1" "$2"', target, path),
     addBackupTarget: () => addBackupTarget(lab),
-    run: (invocation) => runSwarm(lab, invocation),
+    async run(invocation) {
+      if (invocation.args[0] !== 'upgrade') return runSwarm(lab, invocation);
+      // The real command needs SSH and packages. It does the same to each host.
+      await getInjector(invocation.host).upgrade();
+      return 'ok';
+    },
     send: (host, site, request) => visitor.send(host, site, request),
-    inject: (fault) => must(hosts.get(fault.host), `the host ${fault.host}`).injector.inject(fault),
+    inject: (fault) => getInjector(fault.host).inject(fault),
     listRuns: () =>
       Promise.resolve(watchers.flatMap((watcher) => watcher.listRuns()).sort((a, b) => a.start - b.start)),
   };

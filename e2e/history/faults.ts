@@ -45,6 +45,19 @@ export class FaultInjector {
     return () => change(() => this.#active.delete(fault));
   }
 
+  /** Installs this checkout. A daemon that a fault holds gets it with its next start. */
+  upgrade(): Promise<void> {
+    return this.#enqueue(async () => {
+      const [lab, host] = [this.#lab, this.#host];
+      lab.install(host);
+      if (!lab.isRunning(host, 'swarmd')) return;
+      await lab.kill(host, 'swarmd', this.#active.size === 0 ? 'SIGTERM' : 'SIGKILL');
+      this.#stalled.delete('swarmd');
+      this.#ended.add('swarmd');
+      await this.#reconcile();
+    });
+  }
+
   /** Waits for the current change and drops later ones, since a host must not boot while its lab is removed. */
   async close(): Promise<void> {
     const current = this.#queue;

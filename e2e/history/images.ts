@@ -21,6 +21,7 @@ import { withLab } from '../lab/with-lab.js';
 export const IMAGE_NAMES: Images = {
   app: 'acme/app:1',
   store: 'acme/store:1',
+  memoryStore: 'acme/redis:1',
   postgres: 'postgres:15',
   customPostgres: 'acme/database:1',
   redis: 'redis:7',
@@ -64,7 +65,11 @@ async function buildPostgresImage(): Promise<Image> {
 
 async function buildImageStore(): Promise<PreparedImages> {
   const [app, postgres] = [await buildAppImage(), await buildPostgresImage()];
-  const copies = [copyImage(app, IMAGE_NAMES.store), copyImage(postgres, IMAGE_NAMES.customPostgres)];
+  const copies = [
+    copyImage(app, IMAGE_NAMES.store),
+    copyImage(app, IMAGE_NAMES.memoryStore),
+    copyImage(postgres, IMAGE_NAMES.customPostgres),
+  ];
   const images = [app, postgres, ...copies, await redisImage(), await haproxyImage(), await resticImage()];
   const contents = [usualSoftware().engine, ...images.map((image) => [image.name, configFile(image).digest])];
   const key = createHash('sha256').update(JSON.stringify(contents)).digest('hex').slice(0, 16);

@@ -1,11 +1,14 @@
 /** The commands that the operator draws. Any of them may be refused. exclusions.ts lists the others. */
 import type { Dice } from '../../sim/dice.js';
 import { AUTOMATIC_ROLLBACK, ROLLBACK_TIME } from '../check/recovery.js';
-import { getOutput, type CommandRecord } from '../history.js';
-import { applyEdit, repairRelease } from '../project/edits.js';
+import { getOutput, type CommandRecord, type Effect } from '../history.js';
+import { applyEdit, EDITS, repairRelease } from '../project/edits.js';
 import type { Service } from '../project/project.js';
-import { findFolder, getImage, listSites, listVolumeNames, MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
+import { findFolder, getImage, listSites, listVolumeNames } from '../project/stack-file.js';
+import { MAIN_STACK, SECOND_STACK, VARIABLE } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
+import { describeContainers, expectEffects, formatService, isInOrder } from './expectations.js';
+import { listMoveEffects, listReleaseEffects, listRollbackEffects } from './expectations.js';
 import { backUpManagers, init, join, leave, removeNode, restoreManagers } from './hosts.js';
 import { HOME, type Operator } from './operator.js';
 
@@ -34,20 +37,26 @@ const drawAnswer = (dice: Dice): { answer: 'y' | 'n' } => ({ answer: dice.chance
 const listVolumes = ({ project }: Operator): string[] =>
   project.services.flatMap((service) => listVolumeNames(service, MAIN_STACK));
 const pickVolume = (operator: Operator, dice: Dice): string => dice.pick(listVolumes(operator));
-const formatService = ({ name }: Service): string => `${MAIN_STACK}_${name}`;
-const pickService = ({ project }: Operator, dice: Dice): string => formatService(dice.pick(project.services));
+const pickService = ({ project }: Operator, dice: Dice): Service => dice.pick(project.services);
+
+/** `effects`: set if the command is harmless in a swarm that is in order. */
+const runExpecting = (operator: Operator, line: string, effects: readonly Effect[] | undefined) =>
+  operator.run(line, expectEffects(operator, effects));
 
 /** Runs a command after which the stack is no longer what its file says. */
-function changeStack(operator: Operator, dice: Dice, line: string): Promise<CommandRecord> {
+function changeStack(operator: Operator, dice: Dice, line: string, effects?: Effect[]): Promise<CommandRecord> {
+  const options = { ...drawAnswer(dice), ...expectEffects(operator, effects) };
   operator.isFileDeployed = false;
-  return operator.runWithConsent(line, dice.chance(500), drawAnswer(dice));
+  return operator.runWithConsent(line, dice.chance(500), options);
 }
 
-async function runWithUndo(operator: Operator, line: string, undoing: string): Promise<void> {
-  if ((await operator.run(line)).outcome !== 'failed') operator.undoings.add(undoing);
+async function runWithUndo(operator: Operator, line: string, undoing: string, effects?: Effect[]): Promise<void> {
+  if ((await runExpecting(operator, line, effects)).outcome !== 'failed') operator.undoings.add(undoing);
 }
 
 async function deploy(operator: Operator, dice: Dice): Promise<void> {
+  const [before, wasInOrder] = [operator.project, isInOrder(operator)];
+  const risks = new Set<string>();
   const repair = dice.chance(800) && repairRelease(operator.project);
   if (repair) operator.edit(repair);
   const isFirst = !operator.stacks.has(MAIN_STACK);
@@ -56,6 +65,7 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
     const { project, versions: earlier } = operator;
     const [name, edit] = applyEdit([...names, 'releaseOne'], { dice, project, earlier }) ?? [];
     if (edit) operator.edit(edit);
+    if (name) risks.add(EDITS[name].risk);
     names = names.filter((each) => each !== name);
   }
   const { services } = operator.project;
@@ -66,7 +76,14 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
     flag(dice, 100, '--detach'),
     flag(dice, canConvert ? 400 : 0, '--convert-folders'),
   ];
-  const record = await operator.deploy(MAIN_STACK, flags.join(' '), { accepts: dice.chance(500) });
+  risks.delete('none');
+  if (flags.includes('--prune')) risks.delete('orphan');
+  // No rollback undoes a conversion, so it is refused together with --rollback-on-failure.
+  const isHarmless =
+    wasInOrder && risks.size === 0 && !flags.includes('--detach') && !flags.includes('--convert-folders');
+  const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
+  const record = await operator.deploy(MAIN_STACK, flags.join(' '), { accepts: dice.chance(500), expects });
+  if (isHarmless) operator.harmlessDeploy = { record, before };
   if (record.outcome === 'failed' && AUTOMATIC_ROLLBACK.test(getOutput(record)))
     await operator.waitUntilSteady(ROLLBACK_TIME);
 }
@@ -89,12 +106,39 @@ function createService(operator: Operator, dice: Dice): Promise<unknown> {
 
 /** Only a service without data can have more replicas, unless the swarm knows that it is a database. */
 async function scale(operator: Operator, dice: Dice): Promise<void> {
-  const service = dice.pick(operator.project.services.filter(({ program }) => program !== 'store'));
+  const service = dice.pick(
+    operator.project.services.filter(({ program }) => program !== 'store' && program !== 'job'),
+  );
   const isGuarded = service.program === 'postgres' && !service.hasCustomImage && service.host !== undefined;
   const replicas = dice.pick((service.storage ?? service.sharesWith) && !isGuarded ? [0] : [0, 2, 3]);
   const name = formatService(service);
   const line = `service scale ${isGuarded ? '--detach' : ''} ${name}=${replicas}`;
-  await runWithUndo(operator, line, `service scale ${name}=${service.replicas}`);
+  const effects = isGuarded ? undefined : describeContainers(service, { count: replicas });
+  await runWithUndo(operator, line, `service scale ${name}=${service.replicas}`, effects);
+}
+
+/** Each value is new, so the sites must restart with it. */
+function changeVariable(operator: Operator, dice: Dice): Promise<unknown> {
+  if (hasRun(operator, /^stack env /) && dice.chance(300))
+    return operator.run(`stack env rm ${MAIN_STACK} ${VARIABLE}`);
+  const value = `hello${operator.commands.length}`;
+  const sites = operator.project.services.filter(({ site }) => site);
+  const intent = expectEffects(
+    operator,
+    sites.flatMap((site) => describeContainers(site, { env: { [VARIABLE]: value } })),
+  );
+  const assignment = `${VARIABLE}=${value}`;
+  if (dice.chance(700))
+    return operator.run(`stack env set ${flag(dice, 300, '--plain')} ${MAIN_STACK} ${assignment}`, intent);
+  const files = { 'stored.env': `${assignment}\n` };
+  return operator.run(`stack env import --as .env --replace ${MAIN_STACK} stored.env`, { ...intent, files });
+}
+
+/** What people do first who rely on an automatic restore. */
+async function backUpAll(operator: Operator): Promise<void> {
+  const volumes = listVolumes(operator).map((volume) => `volume backup ${volume}`);
+  for (const line of hasSets(operator) ? [`stack backup ${MAIN_STACK}`] : volumes)
+    await runExpecting(operator, line, []);
 }
 
 function drain(operator: Operator, dice: Dice): Promise<unknown> {
@@ -117,7 +161,7 @@ function backUpOrRestore(
 ): CommandKind['run'] {
   return (operator, dice) => {
     const [backUp, restore] = lines(operator, dice);
-    return hasRun(operator, backup) ? changeStack(operator, dice, restore) : operator.run(backUp);
+    return hasRun(operator, backup) ? changeStack(operator, dice, restore) : runExpecting(operator, backUp, []);
   };
 }
 
@@ -130,7 +174,15 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
   'stack rollback': {
     share: 400,
     weight: 2,
-    run: (operator, dice) => changeStack(operator, dice, `stack rollback ${flag(dice, 100, '--detach')} ${MAIN_STACK}`),
+    run: (operator, dice) =>
+      dice.chance(100)
+        ? changeStack(operator, dice, `stack rollback --detach ${MAIN_STACK}`)
+        : changeStack(operator, dice, `stack rollback ${MAIN_STACK}`, listRollbackEffects(operator)),
+  },
+  'stack env': {
+    share: 800,
+    applies: (operator) => hasStack(operator) && operator.project.hasVariable === true,
+    run: changeVariable,
   },
   'stack rm': {
     share: 200,
@@ -142,9 +194,12 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
   },
   'stack stop': {
     share: 100,
-    run: (operator) => runWithUndo(operator, `stack stop ${MAIN_STACK}`, `stack start ${MAIN_STACK}`),
+    run: (operator) => {
+      const effects = operator.project.services.flatMap((service) => describeContainers(service, { count: 0 }));
+      return runWithUndo(operator, `stack stop ${MAIN_STACK}`, `stack start ${MAIN_STACK}`, effects);
+    },
   },
-  'stack backup': { share: 350, applies: hasSets, run: (operator) => operator.run(`stack backup ${MAIN_STACK}`) },
+  'stack backup': { share: 350, applies: hasSets, run: backUpAll },
   'stack restore': {
     share: 300,
     weight: 2,
@@ -174,19 +229,24 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
 const SERVICE_COMMANDS: Record<string, CommandKind> = {
   'service update': {
     share: 300,
-    run: (operator, dice) =>
-      operator.run(`service update --force ${flag(dice, 200, '--detach')} ${pickService(operator, dice)}`),
+    run: (operator, dice) => {
+      const [service, flags] = [pickService(operator, dice), flag(dice, 200, '--detach')];
+      const effects = flags === '' ? describeContainers(service, { areNew: true }) : undefined;
+      return runExpecting(operator, `service update --force ${flags} ${formatService(service)}`, effects);
+    },
   },
   'service rollback': {
     share: 150,
-    run: (operator, dice) => changeStack(operator, dice, `service rollback ${pickService(operator, dice)}`),
+    run: (operator, dice) =>
+      changeStack(operator, dice, `service rollback ${formatService(pickService(operator, dice))}`),
   },
   'service scale': { share: 100, run: scale },
   'service stop': {
     share: 100,
     run: (operator, dice) => {
-      const name = pickService(operator, dice);
-      return runWithUndo(operator, `service stop ${name}`, `service start ${name}`);
+      const service = pickService(operator, dice);
+      const [name, effects] = [formatService(service), describeContainers(service, { count: 0 })];
+      return runWithUndo(operator, `service stop ${name}`, `service start ${name}`, effects);
     },
   },
   'service create': {
@@ -201,7 +261,7 @@ const SERVICE_COMMANDS: Record<string, CommandKind> = {
   },
   'service rm': {
     share: 50,
-    run: (operator, dice) => changeStack(operator, dice, `service rm ${pickService(operator, dice)}`),
+    run: (operator, dice) => changeStack(operator, dice, `service rm ${formatService(pickService(operator, dice))}`),
   },
   'service rebalance': { share: 100, run: (operator) => operator.run('service rebalance') },
 };
@@ -211,8 +271,10 @@ const VOLUME_COMMANDS: Record<string, CommandKind> = {
     share: 500,
     weight: 2,
     applies: hasVolumes,
-    run: (operator, dice) =>
-      operator.run(`volume move ${pickVolume(operator, dice)} ${flag(dice, 300, dice.pick(operator.nodes))}`),
+    run: (operator, dice) => {
+      const [volume, to] = [pickVolume(operator, dice), dice.chance(300) ? dice.pick(operator.nodes) : undefined];
+      return runExpecting(operator, `volume move ${volume} ${to ?? ''}`, listMoveEffects(operator, volume, to));
+    },
   },
   'volume cancel': {
     share: 50,
@@ -226,7 +288,7 @@ const VOLUME_COMMANDS: Record<string, CommandKind> = {
   'volume backup': {
     share: 200,
     applies: hasBackups,
-    run: (operator, dice) => operator.run(`volume backup ${pickVolume(operator, dice)}`),
+    run: (operator, dice) => runExpecting(operator, `volume backup ${pickVolume(operator, dice)}`, []),
   },
   'volume restore': {
     share: 300,
@@ -314,6 +376,14 @@ export const FOLLOW_UPS: Readonly<Record<string, Omit<CommandKind, 'share'>>> = 
     weight: 9,
     applies: (operator) => operator.hasSwarm && !hasStack(operator),
     run: deploy,
+  },
+  'first backup': {
+    weight: 12,
+    applies: (operator) =>
+      hasBackups(operator) &&
+      operator.project.restoresOnLoss !== undefined &&
+      !hasRun(operator, /^(volume|stack) backup/),
+    run: backUpAll,
   },
   init: { applies: ({ hasSwarm }) => !hasSwarm, run: init },
   restore: { applies: ({ hasSwarm, managersBackup }) => !hasSwarm && !!managersBackup, run: restoreManagers },

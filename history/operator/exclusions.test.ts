@@ -2,11 +2,16 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nouns, swarmVerbs } from '../../cli/registry.js';
 import { isCurrent, type CommandNoun } from '../../cli/verb.js';
+import { METHOD_NAMES } from '../../model/volume/methods/table.js';
 import { IMAGES } from '../../sim/cluster/history/containers.js';
 import { Run } from '../../sim/cluster/run.js';
+import type { ValueForm } from '../../stackfiles/schema/form.js';
+import { stackFileForm } from '../../stackfiles/schema/stack.js';
 import type { Backend } from '../backend.js';
 import { drawPlan } from '../plan.js';
-import { EXCLUSIONS, READ_ONLY_COMMANDS, READ_ONLY_VERBS } from './exclusions.js';
+import { renderFiles, STACK_FILE } from '../project/stack-file.js';
+import { EXCLUSIONS, FEATURE_EXCLUSIONS, READ_ONLY_COMMANDS, READ_ONLY_VERBS } from './exclusions.js';
+import { backUpManagers } from './hosts.js';
 import { Operator } from './operator.js';
 import { takeStep } from './step.js';
 
@@ -27,7 +32,7 @@ async function listTypedLines(seed: number): Promise<string[]> {
   const rows = hosts.map((host, index) => `${host},${host},Ready,Active,${index < managers ? 'Reachable' : ''}\n`);
   const done = () => Promise.resolve();
   const backend: Partial<Backend> = {
-    ...{ clock: run.around.clock, images: IMAGES, hasNfs: true, canReboot: true },
+    ...{ clock: run.around.clock, images: IMAGES, hasNfs: true, hasSubpaths: true, canReboot: true },
     ...{ getAddress: String, createFolder: done, createLink: done, addBackupTarget: done },
     run: ({ args, onOutput }) => {
       if (args[1] === 'ls') onOutput(rows.join(''));
@@ -36,6 +41,7 @@ async function listTypedLines(seed: number): Promise<string[]> {
   };
   const operator = new Operator(backend as Backend, plan, () => undefined);
   const playing = (async () => {
+    await backUpManagers(operator);
     for (const step of plan.steps) if ('seed' in step) await takeStep(operator, step);
   })();
   await run.advance(600_000);
@@ -63,5 +69,34 @@ test('history: each command that changes something is drawn, or else excluded wi
     [...excluded, ...READ_ONLY_COMMANDS].filter((each) => !ALL.some((name) => covers(each, name))),
     [],
     'these are no commands',
+  );
+});
+
+function listKeys(form: ValueForm): string[] {
+  if (form.kind === 'record')
+    return Object.entries(form.fields).flatMap(([key, field]) => [key, ...listKeys(field.form)]);
+  if (form.kind === 'either') return form.forms.flatMap(listKeys);
+  return form.kind === 'list' ? listKeys(form.item) : form.kind === 'map' ? listKeys(form.value) : [];
+}
+
+test('history: each x- key and each backup method is drawn, or else excluded with a reason', () => {
+  const options = { images: IMAGES, hasNfs: true, hasSubpaths: true, stack: 'shop' };
+  const files = Array.from({ length: SEEDS }, (_, index) => renderFiles(drawPlan(index + 1).project, options));
+  const text = files.map((each) => each[STACK_FILE]).join();
+  const keys = new Set(listKeys(stackFileForm).filter((key) => key.startsWith('x-')));
+  const features = [...keys, ...METHOD_NAMES];
+  const excluded = Object.values(FEATURE_EXCLUSIONS).flat();
+  const isDrawn = (name: string): boolean => text.includes(keys.has(name) ? `"${name}":` : `"method": "${name}"`);
+
+  assert.ok(keys.has('x-route') && keys.has('x-on-loss') && isDrawn('x-backup') && isDrawn('freeze'));
+  assert.deepEqual(
+    features.filter((name) => isDrawn(name) === excluded.includes(name)),
+    [],
+    'these are in neither list, or in both',
+  );
+  assert.deepEqual(
+    excluded.filter((name) => !features.includes(name)),
+    [],
+    'these are no keys or methods',
   );
 });

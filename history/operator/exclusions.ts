@@ -1,4 +1,4 @@
-/** The commands of `swarm` that the operator never draws. A test holds this list against the table of commands. */
+/** The commands, keys and backup methods that no seed draws. A test holds these lists against the product's tables. */
 
 /** They change nothing in a swarm. So do all commands that end in one of `READ_ONLY_VERBS`. */
 export const READ_ONLY_COMMANDS = [
@@ -12,21 +12,35 @@ export const READ_ONLY_VERBS = ['ls', 'ps', 'inspect', 'logs', 'history'];
 export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'They change who may do what, and no task or data': ['access', 'api', 'context'],
   'They need a service outside the swarm, and change no task or data': ['alert', 'dns'],
-  'The simulator has no certificates and seals nothing': ['ca', 'unlock', 'unlock-key'],
-  'They need SSH or systemd, and other builds. The faults restart daemons': [
-    ...['node add', 'upgrade', 'start-daemon', 'restart-daemon'],
-  ],
+  'The simulator has no certificates, and does not encrypt what managers store': ['ca', 'unlock', 'unlock-key'],
+  'They need SSH or systemd. The faults restart daemons': [...['node add', 'start-daemon', 'restart-daemon']],
   'They give a person the files of a task, so a loss would not be due to the swarm': [
     ...['attach', 'cp', 'exec', 'run', 'volume cp'],
   ],
-  'It sets older defaults, under which a warning stands for consent, or settings of other parts': ['update'],
   'They delete logs or backups on request, which no visitor sees': [
     ...['node clear-logs', 'stack backups', 'volume backups'],
   ],
   'Every host has all images from the start': ['image'],
   'Each swarm gets one target when it is founded': ['backup-target'],
-  'The projects have no canaries, variables, secrets, configs or networks of their own': [
-    ...['service promote', 'stack promote', 'stack env', 'secret', 'config', 'network'],
-  ],
+  'The projects have no canaries or networks of their own': ['service promote', 'stack promote', 'network'],
+  'The projects declare their secret in the file, and a config takes the same path': ['secret', 'config'],
   'It needs a Docker Swarm': ['migrate load'],
+};
+
+/** The `x-` keys of stack files and the backup methods that no project has, by their reasons. */
+export const FEATURE_EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
+  'They change who is told or allowed what, and no task or data': ['x-alerts', 'x-exec', 'x-keep-logs', 'x-last-lines'],
+  'It needs a registry, and the hosts have none': ['x-auto-update'],
+  'Simulated tasks use no processor time, and the checker would not know how many must run': ['x-autoscale'],
+  'The model of the proxy has no weights and no sessions': ['x-canary', 'x-sticky'],
+  'They waive a guard for data that visitors write to, so a loss would not be due to the swarm': [
+    ...['x-cache-volumes', 'x-folders-on-loss', 'x-multi-writer'],
+  ],
+  'The app has no schema that a release would have to migrate': ['x-pre-deploy'],
+  'It only starts by itself what "service rebalance" does, which is drawn': ['x-rebalance'],
+  'The swarm finds out by itself that the shared folder is shared, and that services share a volume': [
+    ...['x-shared', 'x-shared-paths'],
+  ],
+  "It is Docker's key for CSI volumes, which the product does not have": ['x-cluster-spec'],
+  'It gives a project folder the keys of a volume, which are drawn on volumes': ['x-folder'],
 };

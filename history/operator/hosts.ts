@@ -51,6 +51,12 @@ export async function restoreManagers(operator: Operator): Promise<void> {
   operator.isFileDeployed = false;
 }
 
+/** The swarm takes the new defaults once its last host has the release. */
+export async function upgrade(operator: Operator, hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) await operator.run('upgrade', { host });
+  if (hosts.includes(operator.topology.hosts.at(-1) ?? '')) await operator.run('update --defaults latest');
+}
+
 /** `rows`: all nodes. A host that has joined again has several. */
 export async function removeNode(operator: Operator, row: NodeRow, rows: NodeRow[], flags: string): Promise<void> {
   const { outcome, start } = await operator.run(`node rm ${flags} ${row.id}`);

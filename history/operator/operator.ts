@@ -5,12 +5,11 @@ import { BACKUP_TARGET, type Backend, type Topology } from '../backend.js';
 import { Clients } from '../clients.js';
 import { getOutput, type Absence, type CommandRecord, type EditRecord, type Intent } from '../history.js';
 import type { Edit, EditName } from '../project/edits.js';
-import type { Project } from '../project/project.js';
-import { findFolder, LINK, listSites, MAIN_STACK, renderStackFile } from '../project/stack-file.js';
+import { listStorage, type Project } from '../project/project.js';
+import { findFolder, LINK, listSites, MAIN_STACK, renderFiles, STACK_FILE } from '../project/stack-file.js';
 
 /** The operator's checkout is on this host, so it stays a manager, and founds each new swarm. */
 export const HOME = 'h1';
-const STACK_FILE = 'compose.yaml';
 const COMMAND_TIMEOUT: Millis = 90 * SECOND;
 const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
@@ -19,7 +18,7 @@ const POLL: Millis = 500;
 export interface OperatorPlan {
   readonly topology: Topology;
   readonly project: Project;
-  /** By the names in COMMANDS. 0: it is not drawn. */
+  /** By the names in COMMANDS. Others are not drawn. */
   readonly weights: Readonly<Record<string, number>>;
   readonly edits: readonly EditName[];
 }
@@ -60,6 +59,8 @@ export class Operator {
   readonly undoings = new Set<string>();
   /** Whether the main stack was last changed by a successful deploy of the present file. */
   isFileDeployed = false;
+  /** The last harmless deploy, with the state of the file to which its rollback returns. */
+  harmlessDeploy: { readonly record: CommandRecord; readonly before: Project } | undefined;
   /** The last backup of the managers, with the nodes that it has. */
   managersBackup: { readonly file: string; readonly hosts: Set<string> } | undefined;
   /** The hosts that will never return. */
@@ -174,9 +175,8 @@ export class Operator {
     const { project, backend } = this;
     await this.#prepareFolders();
     await this.#once(BACKUP_TARGET, () => backend.addBackupTarget());
-    const files = {
-      [STACK_FILE]: renderStackFile(project, { images: backend.images, hasNfs: backend.hasNfs, stack, usesLinks }),
-    };
+    const { images, hasNfs, hasSubpaths } = backend;
+    const files = renderFiles(project, { images, hasNfs, hasSubpaths, stack, usesLinks });
     this.stacks.add(stack);
     this.clients.addSites(listSites(project, stack));
     const line = `stack deploy -c ${STACK_FILE} --resolve-image never ${flags} ${stack}`;
@@ -234,7 +234,7 @@ export class Operator {
 
   /** Creates the folders that the file needs, as provisioning does. */
   async #prepareFolders(): Promise<void> {
-    for (const folder of this.project.services.flatMap(({ storage }) => (storage && findFolder(storage)) ?? [])) {
+    for (const folder of this.project.services.flatMap(listStorage).flatMap((storage) => findFolder(storage) ?? [])) {
       const { root, path, isEverywhere } = folder;
       for (const host of isEverywhere ? this.topology.hosts : [HOME]) {
         await this.#once(`${host}:${path}`, () => this.backend.createFolder(host, path));

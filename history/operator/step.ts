@@ -4,6 +4,7 @@ import { Dice } from '../../sim/dice.js';
 import type { CommandStep } from '../plan.js';
 import { MAIN_STACK } from '../project/stack-file.js';
 import { COMMANDS, FOLLOW_UPS, hasStack, type CommandKind } from './commands.js';
+import { upgrade } from './hosts.js';
 import type { Operator } from './operator.js';
 
 /**
@@ -21,12 +22,12 @@ function drawCommand(operator: Operator, dice: Dice): Pick<CommandKind, 'run'> |
     .sort((a, b) => a.time - b.time)[0];
 }
 
-export async function takeStep(operator: Operator, { seed }: CommandStep): Promise<void> {
+export async function takeStep(operator: Operator, { seed, upgrades }: CommandStep): Promise<void> {
   const { clock } = operator.backend;
   const dice = new Dice(seed);
   const [patience, pause] = [dice.pick([0, 15, 15, 15]) * SECOND, dice.pick([1, 3, 3, 6]) * SECOND];
   const [wasServing, undoings] = [operator.clients.isServing(MAIN_STACK, 0), operator.undoings.size];
-  await drawCommand(operator, dice)?.run(operator, dice);
+  await (upgrades ? upgrade(operator, upgrades) : drawCommand(operator, dice)?.run(operator, dice));
   // Nobody waits for a site that was down before, or that they have just stopped.
   if (wasServing && operator.hasSwarm && operator.undoings.size <= undoings) await operator.waitUntilServing(patience);
   await sleep(clock, pause);

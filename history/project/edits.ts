@@ -1,7 +1,7 @@
 /** What people change in a stack file between two deploys. */
 import type { Dice } from '../../sim/dice.js';
 import type { EditRecord } from '../history.js';
-import { listAdditions, type Project, type Service } from './project.js';
+import { createStorage, listAdditions, type Project, type Service } from './project.js';
 
 export interface Edit extends Omit<EditRecord, 'at'> {
   readonly project: Project;
@@ -76,9 +76,12 @@ const removeService: DrawEdit = ({ dice, project }) => {
   return { project: { ...project, services }, description: `remove ${name}` };
 };
 
-/** The members of a store have each other's names in their data. */
+/**
+ * The members of a store have each other's names in their data. Without `--prune`, the old service runs on, and would
+ * overwrite the file of a program that saves at its stop.
+ */
 const renameService = editService(
-  ({ program, sharesWith }) => program !== 'store' && !sharesWith,
+  ({ program, sharesWith, savesAtStop }) => program !== 'store' && !sharesWith && !savesAtStop,
   ({ id, name }) => {
     const next = name === id ? `my${id}` : id;
     return [{ name: next }, `rename it to ${next}`];
@@ -104,13 +107,40 @@ const renameDeviceVolume = editService(
   },
 );
 
-const changeTarget = editService(hasSiteData, (_service, context) => {
-  const target = `/var/lib/state${getSerial(context)}`;
-  return [{ target }, `mount its data at ${target}`];
-});
+/** The product knows Redis's data by its path. */
+const changeTarget = editService(
+  (service) => hasSiteData(service) && !service.savesAtStop,
+  (_service, context) => {
+    const target = `/var/lib/state${getSerial(context)}`;
+    return [{ target }, `mount its data at ${target}`];
+  },
+);
+
+/** The new mount hides the files that the app has written so far. */
+const addNestedMount = editService(
+  ({ id, uploads, savesAtStop }) => id === 'notes' && !uploads && !savesAtStop,
+  (_service, context) => {
+    const storage = { ...createStorage('volume', 'uploads'), name: `uploads${getSerial(context)}` };
+    const description = `mount the volume ${storage.name} at the folder of its uploads`;
+    return [{ uploads: { storage, isNested: true } }, description, storage.name];
+  },
+);
+
+const changeSubpath = editService(
+  ({ subpath }) => subpath,
+  (_service, context) => {
+    const subpath = `part${getSerial(context)}`;
+    return [{ subpath }, `mount the subpath ${subpath} of its volume`, subpath];
+  },
+);
+
+const rotateSecret: DrawEdit = ({ project }) =>
+  project.secretVersion === undefined
+    ? undefined
+    : { project: { ...project, secretVersion: project.secretVersion + 1 }, description: 'change the secret' };
 
 const changeDataFolder = editService(
-  ({ program }) => program === 'postgres',
+  ({ program, hasDumps }) => program === 'postgres' && !hasDumps,
   (_service, context) => {
     const dataFolder = `pgdata${getSerial(context)}`;
     return [{ dataFolder }, `set PGDATA to the folder ${dataFolder} of its mount`, dataFolder];
@@ -122,21 +152,31 @@ const changeReplicas = editService(
   ({ replicas }) => [{ replicas: replicas === 1 ? 2 : 1 }, `replicas: ${replicas === 1 ? 2 : 1}`],
 );
 
-/** `share`: in how many of a thousand seeds the edit is drawn. */
+interface EditKind {
+  /** In how many of a thousand seeds it is drawn. */
+  readonly share: number;
+  readonly draw: DrawEdit;
+  /** `none`: it breaks nothing, and leaves no data behind. `orphan`: that holds only for a deploy with `--prune`. */
+  readonly risk: 'none' | 'orphan' | 'outage' | 'data';
+}
+
 export const EDITS = {
-  releaseOne: { share: 300, draw: releaseOne },
-  releaseAll: { share: 250, draw: releaseAll },
-  breakRelease: { share: 550, draw: breakRelease },
-  addService: { share: 550, draw: addService },
-  removeService: { share: 200, draw: removeService },
-  renameService: { share: 300, draw: renameService },
-  replaceStorage: { share: 250, draw: replaceStorage },
-  returnToStorage: { share: 400, draw: returnToStorage },
-  renameDeviceVolume: { share: 300, draw: renameDeviceVolume },
-  changeTarget: { share: 150, draw: changeTarget },
-  changeDataFolder: { share: 100, draw: changeDataFolder },
-  changeReplicas: { share: 150, draw: changeReplicas },
-} satisfies Record<string, { share: number; draw: DrawEdit }>;
+  releaseOne: { share: 300, draw: releaseOne, risk: 'none' },
+  releaseAll: { share: 250, draw: releaseAll, risk: 'none' },
+  breakRelease: { share: 500, draw: breakRelease, risk: 'outage' },
+  addService: { share: 550, draw: addService, risk: 'none' },
+  removeService: { share: 200, draw: removeService, risk: 'orphan' },
+  renameService: { share: 300, draw: renameService, risk: 'orphan' },
+  replaceStorage: { share: 250, draw: replaceStorage, risk: 'data' },
+  returnToStorage: { share: 400, draw: returnToStorage, risk: 'data' },
+  renameDeviceVolume: { share: 300, draw: renameDeviceVolume, risk: 'none' },
+  changeTarget: { share: 150, draw: changeTarget, risk: 'none' },
+  addNestedMount: { share: 250, draw: addNestedMount, risk: 'data' },
+  changeSubpath: { share: 400, draw: changeSubpath, risk: 'data' },
+  changeDataFolder: { share: 150, draw: changeDataFolder, risk: 'data' },
+  changeReplicas: { share: 150, draw: changeReplicas, risk: 'none' },
+  rotateSecret: { share: 600, draw: rotateSecret, risk: 'none' },
+} satisfies Record<string, EditKind>;
 export type EditName = keyof typeof EDITS;
 
 /** Makes the first of the edits that fits the project. Returns it with its name. */

@@ -29,6 +29,8 @@ export type Program =
   /** The server of the app's image. */
   | 'app'
   | 'worker'
+  /** It runs for a second in each minute. */
+  | 'job'
   | 'store'
   | 'postgres'
   /** PostgreSQL's image with another command, as for dumps. */
@@ -54,6 +56,16 @@ export interface Service {
   readonly target?: string;
   /** A folder below the target that has the data. */
   readonly dataFolder?: string;
+  /** The folder of its volume that it mounts. */
+  readonly subpath?: string;
+  /** A second mount, which has the uploaded files. It is beside the target, or below it. */
+  readonly uploads?: { readonly storage: Storage; readonly isNested: boolean };
+  /** As Redis with its defaults, it keeps its data in memory, and writes it when it stops. */
+  readonly savesAtStop?: boolean;
+  /** Its data includes a log that it truncates now and then, so that a backup may be far smaller than the last. */
+  readonly compactsLog?: boolean;
+  /** Its own `x-backup` has the method `dump`. */
+  readonly hasDumps?: boolean;
   /** It has a second volume, whose name changes with each release, and to which nothing writes. */
   readonly hasStaticVolume?: boolean;
   readonly hasCustomImage?: boolean;
@@ -78,6 +90,12 @@ export interface Project {
   readonly backup: 'none' | 'stack' | 'volumes';
   /** If set, its backups have the method `freeze` in place of `stop`. */
   readonly freezes?: 'on request' | 'every minute';
+  /** If set, the volumes of its sites have `x-on-loss: restore`, with this `max_age`. */
+  readonly restoresOnLoss?: { readonly maxAge?: string };
+  /** If set, its sites need a secret. The number changes with its content. */
+  readonly secretVersion?: number;
+  /** Its sites get a variable that `swarm stack env` may store. */
+  readonly hasVariable?: boolean;
 }
 
 export const POSTGRES_TARGET = '/var/lib/postgresql/data';
@@ -89,7 +107,7 @@ const DATA_STORAGE: readonly StorageType[] = [
   ...(['shared folder', 'bind volume', 'nfs volume'] as const),
 ];
 
-const createStorage = (type: StorageType, id: string): Storage => ({ type, name: `${id}1`, key: id });
+export const createStorage = (type: StorageType, id: string): Storage => ({ type, name: `${id}1`, key: id });
 
 function createService(id: string, program: Program, own: Partial<Service> = {}): Service {
   return { id, name: id, program, release: 1, replicas: 1, check: 'none', ...own };
@@ -118,11 +136,25 @@ function drawPin(dice: Dice, { hosts }: Topology, { type }: Storage): Pick<Servi
 
 type DrawSite = (dice: Dice, topology: Topology) => Service[];
 
-/** An app with SQLite and uploads. */
+/** Returns where an app with SQLite and uploads keeps them. */
+function drawNotesData(dice: Dice): Partial<Service> & { storage: Storage } {
+  const storage = createStorage(dice.chance(250) ? 'volume' : dice.pick(DATA_STORAGE), 'notes');
+  const type = dice.pick(['volume', 'host folder', 'host folder'] as const);
+  return {
+    storage,
+    compactsLog: dice.chance(200),
+    ...(dice.chance(500) && { uploads: { storage: createStorage(type, 'uploads'), isNested: dice.chance(300) } }),
+    ...(storage.type === 'volume' && dice.chance(200) && { subpath: 'part1' }),
+  };
+}
+
+/** An app that keeps its own data. */
 const drawNotes: DrawSite = (dice, topology) => {
-  const storage = createStorage(dice.pick(DATA_STORAGE), 'notes');
-  const own = { site: drawExposure(dice), storage, target: '/data', hasStaticVolume: dice.chance(100) };
-  return [drawServer(dice, 'notes', { ...own, ...drawPin(dice, topology, storage) })];
+  const data = dice.chance(200)
+    ? { storage: createStorage('volume', 'notes'), savesAtStop: true }
+    : drawNotesData(dice);
+  const own = { ...data, site: drawExposure(dice), target: '/data', hasStaticVolume: dice.chance(100) };
+  return [drawServer(dice, 'notes', { ...own, ...drawPin(dice, topology, data.storage) })];
 };
 
 /** A site that needs PostgreSQL. Like WordPress, it may have a volume of its own. */
@@ -142,7 +174,8 @@ const drawBlog: DrawSite = (dice, topology) => {
     hasCustomImage,
     hasClientVariables: dice.chance(300),
     ...(!hasStandby && drawPin(dice, topology, storage)),
-    ...(!hasCustomImage && dice.chance(100) && check !== 'none' && { update: { order: 'start-first' } }),
+    hasDumps: !hasStandby && dice.chance(600),
+    ...(dice.chance(100) && { update: { order: 'start-first' } }),
   });
   return [drawServer(dice, 'blog', { site: drawExposure(dice), ...own }), database];
 };
@@ -179,6 +212,7 @@ export function listAdditions(dice: Dice, services: readonly Service[]): Service
     [createService('queue', 'worker', socket), createService('mailer', 'worker', { sharesWith: 'queue' })],
     has('notes') ? [createService('worker', 'worker', { sharesWith: 'notes' })] : [],
     has('notes') ? [createService('viewer', 'app', { sharesWith: 'notes', isReadOnly: true })] : [],
+    [createService('report', 'job', has('notes') ? { sharesWith: 'notes' } : {})],
     has('db') ? [createService('dumper', 'dumper', { sharesWith: 'db', isReadOnly: dice.chance(500) })] : [],
   ];
   const isStandby = ({ sharesWith }: Service): boolean => services.some((s) => s.id === sharesWith && s.hasStandby);
@@ -187,21 +221,42 @@ export function listAdditions(dice: Dice, services: readonly Service[]): Service
 
 /** Each task costs processor time, so most projects have one site. */
 export function drawProject(dice: Dice, topology: Topology): Project {
-  const kinds = [drawNotes, drawNotes, drawBlog, drawBlog, drawBlog];
+  const kinds = [drawNotes, drawNotes, drawNotes, drawNotes, drawBlog, drawBlog, drawBlog];
   if (topology.hosts.length >= STORE_MEMBERS) kinds.push(drawBoard, drawBoard);
   const drawn = new Set([dice.pick(kinds), ...(dice.chance(100) ? [dice.pick(kinds)] : [])]);
   const sites = [...drawn].flatMap((drawSite) => drawSite(dice, topology));
-  const others = listAdditions(dice, sites).filter(() => dice.chance(150));
-  return { services: [...sites, ...others.flat()], backup: dice.pick(['none', 'stack', 'stack', 'volumes'] as const) };
+  const others = listAdditions(dice, sites).filter(([first]) => dice.chance(first?.program === 'redis' ? 350 : 120));
+  const services = [...sites, ...others.flat()];
+  return {
+    services,
+    ...drawBackups(dice, services),
+    ...(dice.chance(250) && { secretVersion: 1 }),
+    hasVariable: dice.chance(300),
+  };
 }
 
-export function drawBackupMethod(dice: Dice, project: Project): Project {
-  const types: readonly StorageType[] = ['volume', 'fixed volume', 'project folder'];
-  const hasFiles = project.services.some(
-    ({ storage, hasStandby }) => storage && types.includes(storage.type) && !hasStandby,
-  );
-  if (project.backup === 'none' || !hasFiles || !dice.chance(500)) return project;
-  return { ...project, freezes: dice.pick(['on request', 'every minute'] as const) };
+export const listStorage = ({ storage, uploads }: Service): Storage[] =>
+  [storage, uploads?.storage].filter((each) => each !== undefined);
+
+/** Whether visitors' numbers are only in this service. A standby and a clustered store have their own copies. */
+export const hasOnlyCopy = ({ id, program, hasStandby }: Service): boolean =>
+  id === 'notes' || (program === 'postgres' && !hasStandby);
+
+function drawBackups(dice: Dice, services: readonly Service[]): Pick<Project, 'backup' | 'freezes' | 'restoresOnLoss'> {
+  const backup = dice.pick(['none', 'stack', 'stack', 'stack', 'volumes', 'volumes'] as const);
+  const hasStorage = (isFit: (service: Service) => boolean, ...types: StorageType[]): boolean =>
+    services.some((service) => isFit(service) && listStorage(service).some(({ type }) => types.includes(type)));
+  if (backup === 'none' || !hasStorage(({ hasStandby }) => !hasStandby, 'volume', 'fixed volume', 'project folder'))
+    return { backup };
+  // A restore is hardest for a task that needs more than one place.
+  const restoreShare = services.some(({ uploads }) => uploads) ? 800 : 400;
+  const restores = hasStorage(hasOnlyCopy, 'volume', 'fixed volume') && dice.chance(restoreShare);
+  const freezes = restores ? 'every minute' : dice.pick(['on request', 'every minute'] as const);
+  return {
+    backup,
+    ...(dice.chance(restores ? 700 : 500) && { freezes }),
+    ...(restores && { restoresOnLoss: dice.chance(750) ? { maxAge: dice.pick(['1h', '2m', '30s']) } : {} }),
+  };
 }
 
 /** A renamed service gets another host name, as under Compose. So `mayRename` rules out a program that needs it. */
@@ -210,7 +265,7 @@ export function drawNamingTraits(dice: Dice, project: Project, mayRename: boolea
   const meetsBy = dice.chance(667) && dice.pick(['service name', 'hostname'] as const);
   const services = project.services.map((service) => ({
     ...service,
-    ...(service.id === 'notes' && keepsDataUnderHostname && { keepsDataUnderHostname }),
+    ...(service.id === 'notes' && !service.savesAtStop && keepsDataUnderHostname && { keepsDataUnderHostname }),
     ...(service.quorum && meetsBy && { meetsBy }),
   }));
   return { ...project, services };

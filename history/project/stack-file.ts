@@ -1,14 +1,21 @@
 /** Renders a project as a stack file, and says what else it needs on the hosts. */
 import { posix } from 'node:path';
-import { must } from '../../lib/assert.js';
 import { BACKUP_TARGET, HOST_ROOT, PROJECT_ROOT, SHARED_ROOT, type Backend, type Images } from '../backend.js';
 import type { Site } from '../history.js';
-import { POSTGRES_TARGET, STORE_MEMBERS, type Project, type Service, type Storage } from './project.js';
+import { hasOnlyCopy, listStorage, POSTGRES_TARGET, STORE_MEMBERS } from './project.js';
+import type { Project, Service, Storage } from './project.js';
 
 export const [MAIN_STACK, SECOND_STACK] = ['shop', 'staging'];
 /** Each parent of data folders has a symbolic link with this name, which leads to "data". */
 export const LINK = 'current';
 
+export const STACK_FILE = 'compose.yaml';
+/** The variable that `swarm stack env` stores. The sites get it under the same name. */
+export const VARIABLE = 'GREETING';
+
+const SECRET = 'site_key';
+/** The least that `x-on-loss` allows. */
+const RESTORE_AFTER = '3m';
 const APP_PORT = 8080;
 const APP_CHECK = `wget -qO /dev/null http://127.0.0.1:${APP_PORT}/health`;
 const SITE_KEYS = ['notes', 'blog', 'board'];
@@ -17,7 +24,7 @@ const LEAP_DAY = '0 3 29 2 *';
 
 const getSchedule = ({ freezes }: Project): string => (freezes === 'every minute' ? '* * * * *' : LEAP_DAY);
 
-export interface RenderOptions extends Pick<Backend, 'images' | 'hasNfs'> {
+export interface RenderOptions extends Pick<Backend, 'images' | 'hasNfs' | 'hasSubpaths'> {
   readonly stack: string;
   /** Folders are named through their symbolic link. */
   readonly usesLinks?: boolean;
@@ -48,26 +55,52 @@ export function findFolder({ type, name }: Storage): { root: string; path: strin
 }
 
 /** Returns the names by which commands know the local volumes of a service. */
-export function listVolumeNames({ storage, program, replicas }: Service, stack: string): string[] {
-  if (storage?.type === 'fixed volume') return [`fixed_${storage.name}`];
-  if (storage?.type !== 'volume') return [];
-  if (program !== 'store' || replicas === 1) return [`${stack}_${storage.name}`];
-  return Array.from({ length: replicas }, (_, index) => `${stack}_${storage.name}-${index + 1}`);
+export function listVolumeNames(service: Service, stack: string): string[] {
+  const { program, replicas } = service;
+  return listStorage(service).flatMap(({ type, name }) => {
+    if (type === 'fixed volume') return `fixed_${name}`;
+    if (type !== 'volume') return [];
+    if (program !== 'store' || replicas === 1) return `${stack}_${name}`;
+    return Array.from({ length: replicas }, (_, index) => `${stack}_${name}-${index + 1}`);
+  });
+}
+
+const DUMP_COMMANDS = {
+  dump: ['pg_dump', '--username', 'postgres', '--format', 'custom', 'postgres'],
+  load: 'pg_restore -U postgres --dbname template1 --create --clean --if-exists --exit-on-error',
+  ready: 'pg_isready --host 127.0.0.1',
+};
+
+/** Uploaded files never change, so only they may be read while the app runs. */
+function renderBackup(owner: Service, storage: Storage, project: Project): object {
+  const [to, schedule] = [BACKUP_TARGET, getSchedule(project)];
+  if (owner.hasStandby) return { to, method: 'postgres', schedule: LEAP_DAY };
+  if (owner.hasDumps) return { to, method: 'dump', schedule, service: owner.name, ...DUMP_COMMANDS };
+  if (storage !== owner.storage && owner.uploads?.isNested === false) return { to, method: 'live', schedule };
+  return { to, method: project.freezes ? 'freeze' : 'stop', schedule };
+}
+
+function renderLossPolicy(owner: Service, { restoresOnLoss }: Project): string | object | undefined {
+  if (owner.program === 'redis') return 'empty';
+  if (!restoresOnLoss || !hasOnlyCopy(owner)) return undefined;
+  return { action: 'restore', after: RESTORE_AFTER, max_age: restoresOnLoss.maxAge };
 }
 
 /** Returns the source of its mounts, and its entry in `volumes` if it has one. */
-function renderStorage(owner: Service, project: Project, options: RenderOptions): { source: string; volume?: object } {
-  const storage = must(owner.storage, `the storage of ${owner.id}`);
+function renderStorage(
+  owner: Service,
+  storage: Storage,
+  project: Project,
+  options: RenderOptions,
+): { source: string; volume?: object } {
   const { type, name, key } = storage;
   const parent = options.usesLinks ? LINK : 'data';
   const path = `${findFolder(storage)?.root ?? ''}/${parent}/${name}`;
   const bind = { source: key, volume: { driver_opts: { type: 'none', o: 'bind', device: path } } };
-  const method = owner.hasStandby ? 'postgres' : project.freezes ? 'freeze' : 'stop';
-  const schedule = method === 'freeze' ? getSchedule(project) : LEAP_DAY;
   const local = {
-    ...(project.backup === 'volumes' && { 'x-backup': { to: BACKUP_TARGET, method, schedule } }),
+    ...(project.backup === 'volumes' && { 'x-backup': renderBackup(owner, storage, project) }),
     ...(owner.hasStandby && { 'x-standby': true }),
-    ...(owner.program === 'redis' && { 'x-on-loss': 'empty' }),
+    'x-on-loss': renderLossPolicy(owner, project),
   };
   switch (type) {
     case 'volume': {
@@ -94,14 +127,26 @@ function renderStorage(owner: Service, project: Project, options: RenderOptions)
   }
 }
 
-export function getImage({ program, hasCustomImage }: Service, images: Images): string {
+export function getImage({ program, hasCustomImage, savesAtStop }: Service, images: Images): string {
+  if (savesAtStop) return images.memoryStore;
   if (program === 'postgres' || program === 'dumper') return hasCustomImage ? images.customPostgres : images.postgres;
-  return program === 'worker' ? images.app : images[program];
+  return program === 'worker' || program === 'job' ? images.app : images[program];
 }
 
-function renderEnvironment(service: Service, needed: readonly Service[]): Record<string, string | number | undefined> {
-  const { id, name, program, release, site, neededBy, target = '', dataFolder = '', defect, startDelay } = service;
-  const dataPath = posix.join(target, dataFolder);
+/** An engine without subpaths mounts the whole volume, and the program gets the path of the folder in it. */
+const getDataPath = ({ target = '', subpath = '', dataFolder = '' }: Service, { hasSubpaths }: RenderOptions): string =>
+  posix.join(target, hasSubpaths ? '' : subpath, dataFolder);
+
+const getUploadPath = (service: Service, options: RenderOptions): string =>
+  service.uploads?.isNested === false ? '/uploads' : posix.join(getDataPath(service, options), 'uploads');
+
+function renderEnvironment(
+  service: Service,
+  needed: readonly Service[],
+  options: RenderOptions,
+): Record<string, string | number | undefined> {
+  const { id, name, program, release, site, neededBy, defect, startDelay, savesAtStop } = service;
+  const dataPath = getDataPath(service, options);
   const common = { RELEASE: release, SITE: site && id, NEEDED_BY: neededBy };
   if (program === 'postgres')
     return {
@@ -120,6 +165,9 @@ function renderEnvironment(service: Service, needed: readonly Service[]): Record
     DEFECT: defect,
     START_DELAY_MS: startDelay || undefined,
     DATA_DIR: id === 'notes' || program === 'store' ? dataPath : undefined,
+    UPLOAD_DIR: id === 'notes' && !savesAtStop ? getUploadPath(service, options) : undefined,
+    SAVES_AT_STOP: savesAtStop ? 1 : undefined,
+    COMPACTS_LOG: service.compactsLog ? 1 : undefined,
     DATA_BY_HOSTNAME: service.keepsDataUnderHostname ? 1 : undefined,
     DATABASE_HOST: needed.find((each) => each.program === 'postgres')?.name,
     API_HOST: needed.find((each) => each.program === 'app')?.name,
@@ -148,24 +196,36 @@ function renderExposure({ id, site }: Service, stack: string): object {
 
 const COMMANDS: Partial<Record<Service['program'], object>> = {
   worker: { command: ['app', 'worker'] },
+  job: { command: ['app', 'job'], 'x-schedule': '* * * * *' },
   dumper: { command: ['sleep', '1000000'], init: true },
 };
 
 const READ_ONLY_REDIS = { command: ['redis-server', '--appendonly', 'no', '--save', ''] };
 
-export function renderStackFile(project: Project, options: RenderOptions): string {
+function renderStackFile(project: Project, options: RenderOptions): string {
   const volumes: Record<string, object> = {};
-  const renderMounts = (service: Service): string[] => {
+  const hasSecret = project.secretVersion !== undefined;
+  const declareStorage = (owner: Service, storage: Storage): string => {
+    const { source, volume } = renderStorage(owner, storage, project, options);
+    if (volume) volumes[source] = volume;
+    return source;
+  };
+  const renderMounts = (service: Service): (string | object)[] => {
     const owner = project.services.find(({ id }) => id === service.sharesWith) ?? service;
     if (!owner.storage) return [];
-    const { source, volume } = renderStorage(owner, project, options);
-    if (volume) volumes[source] = volume;
-    if (service.hasStaticVolume) volumes['static'] = { name: `${options.stack}_static-${service.release}` };
-    const data = `${source}:${owner.target}${service.isReadOnly ? ':ro' : ''}`;
-    return service.hasStaticVolume ? [data, 'static:/app/public'] : [data];
+    const [{ target, subpath }, { uploads, isReadOnly, hasStaticVolume }] = [owner, service];
+    const source = declareStorage(owner, owner.storage);
+    if (hasStaticVolume) volumes['static'] = { name: `${options.stack}_static-${service.release}` };
+    return [
+      subpath !== undefined && options.hasSubpaths
+        ? { type: 'volume', source, target, read_only: isReadOnly, volume: { subpath } }
+        : `${source}:${target}${isReadOnly ? ':ro' : ''}`,
+      ...(uploads ? [`${declareStorage(service, uploads.storage)}:${getUploadPath(service, options)}`] : []),
+      ...(hasStaticVolume ? ['static:/app/public'] : []),
+    ];
   };
   const renderService = (service: Service): object => {
-    const { id, program, replicas, update, quorum, sharesWith } = service;
+    const { id, program, replicas, update, quorum, sharesWith, site } = service;
     const needed = project.services.filter(({ neededBy }) => neededBy === id);
     const host = (project.services.find((each) => each.id === sharesWith) ?? service).host;
     const placement = {
@@ -179,17 +239,35 @@ export function renderStackFile(project: Project, options: RenderOptions): strin
       image: getImage(service, options.images),
       ...(program === 'redis' && service.isReadOnly ? READ_ONLY_REDIS : COMMANDS[program]),
       hostname: service.meetsBy === 'hostname' ? getPeerName(service) : undefined,
-      environment: { ...renderEnvironment(service, needed), PEER_HOSTS: renderPeers(service, project) },
+      environment: {
+        ...renderEnvironment(service, needed, options),
+        PEER_HOSTS: renderPeers(service, project),
+        ...(site && hasSecret && { KEY_FILE: `/run/secrets/${SECRET}` }),
+        ...(site && project.hasVariable && { [VARIABLE]: `\${${VARIABLE}:-none}` }),
+      },
+      ...(site && hasSecret && { secrets: [SECRET] }),
       volumes: renderMounts(service),
       ...(needed.length > 0 && { depends_on: Object.fromEntries(conditions) }),
       ...renderCheck(service),
       ...renderExposure(service, options.stack),
       'x-quorum': quorum,
-      deploy: { replicas, placement, update_config: update && Object.keys(update).length > 0 ? update : undefined },
+      deploy: {
+        ...(program === 'job' && { mode: 'replicated-job', restart_policy: { max_attempts: 3 } }),
+        replicas,
+        placement,
+        update_config: update && Object.keys(update).length > 0 ? update : undefined,
+      },
     };
   };
   const services = Object.fromEntries(project.services.map((service) => [service.name, renderService(service)]));
   const method = project.freezes && 'freeze';
   const backup = project.backup === 'stack' ? { to: BACKUP_TARGET, method, schedule: getSchedule(project) } : undefined;
-  return JSON.stringify({ 'x-backup': backup, services, volumes }, undefined, 2);
+  const secrets = hasSecret ? { [SECRET]: { file: `./${SECRET}` } } : undefined;
+  return JSON.stringify({ 'x-backup': backup, services, volumes, secrets }, undefined, 2);
 }
+
+/** Returns the files that a deploy reads, by their names. */
+export const renderFiles = (project: Project, options: RenderOptions): Record<string, string> => ({
+  [STACK_FILE]: renderStackFile(project, options),
+  ...(project.secretVersion !== undefined && { [SECRET]: `key ${project.secretVersion}\n` }),
+});

@@ -1,22 +1,29 @@
 /** The program `app` of the history test. ../README.md lists its variables. */
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openMemoryStore } from './memory.js';
 import type { Answer, NumberStore } from './numbers.js';
 import { callPeer, openQuorumStore, PORT } from './peers.js';
 import { SqliteStore } from './sqlite.js';
 
 const EXIT_LATER_MS = 3_000;
+const JOB_MS = 1_000;
 const { START_DELAY_MS, DEFECT, API_HOST, DATABASE_HOST, STORE_HOSTS, DATA_DIR, DATA_BY_HOSTNAME, PEER_HOSTS } =
   process.env;
+const { UPLOAD_DIR, SAVES_AT_STOP, COMPACTS_LOG, KEY_FILE } = process.env;
 let unmetPeers = PEER_HOSTS?.split(',');
 
 async function openStore(): Promise<NumberStore | undefined> {
   // Loading `pg` doubles the processor time of a start.
   if (DATABASE_HOST) return (await import('./postgres.js')).openPostgresStore(DATABASE_HOST);
   if (STORE_HOSTS) return openQuorumStore(STORE_HOSTS.split(','));
-  return DATA_DIR ? new SqliteStore(join(DATA_DIR, DATA_BY_HOSTNAME ? hostname() : '')) : undefined;
+  if (!DATA_DIR) return undefined;
+  const folder = join(DATA_DIR, DATA_BY_HOSTNAME ? hostname() : '');
+  if (SAVES_AT_STOP) return openMemoryStore(folder);
+  return new SqliteStore(folder, UPLOAD_DIR ?? join(folder, 'uploads'), COMPACTS_LOG !== undefined);
 }
 
 async function checkHealth(): Promise<Answer> {
@@ -38,12 +45,14 @@ async function answer(store: NumberStore | undefined, path: string): Promise<Ans
 }
 
 if (DEFECT === 'exit') process.exit(1);
+if (KEY_FILE && !/^key \d+\n$/.test(readFileSync(KEY_FILE, 'utf8'))) throw new Error(`${KEY_FILE} has no key`);
 
 const server = createServer();
 process.on('SIGTERM', () => server.close(() => process.exit(0)));
 await sleep(Number(START_DELAY_MS ?? 0));
 
 if (process.argv[2] === 'worker') setInterval(() => undefined, 2 ** 30);
+else if (process.argv[2] === 'job') await sleep(JOB_MS);
 else {
   const store = await openStore();
   server.on('request', ({ url = '' }, response) => {

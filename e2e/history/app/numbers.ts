@@ -1,3 +1,6 @@
+/** With COMPACTS_LOG, each number adds an entry to a log, which is truncated when it is full. */
+export const [LOG_ENTRY_BYTES, LOG_ENTRIES_MAX] = [64 * 1024, 170];
+
 /** What the app answers, as JSON. */
 export interface Answer {
   /** The full id of the container that has the data. */
@@ -9,7 +12,7 @@ export interface Answer {
 
 /** A place for the numbers of a site. */
 export interface NumberStore {
-  /** Resolves only when the number is durable. */
+  /** Resolves only when the number is durable, except with SAVES_AT_STOP. */
   add(number: number): Promise<Answer>;
   read(): Promise<Answer>;
   check(): Promise<Answer>;

@@ -1,10 +1,10 @@
-/** Numbers in a folder: each has an uploaded file, and a row in SQLite. Nothing is touched before the first request. */
+/** Numbers in two folders: each has an uploaded file, and a row in SQLite. Nothing is touched before the first request. */
 import { execFile } from 'node:child_process';
 import { constants, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdir, open, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, open, stat, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { findContainerId, type Answer, type NumberStore } from './numbers.js';
+import { findContainerId, LOG_ENTRIES_MAX, LOG_ENTRY_BYTES, type Answer, type NumberStore } from './numbers.js';
 
 /** EXTRA also syncs the removal of the journal. Without that, a power loss can roll back the last commit. */
 const PREAMBLE = 'PRAGMA synchronous = EXTRA; CREATE TABLE IF NOT EXISTS numbers (number INTEGER NOT NULL UNIQUE);';
@@ -20,14 +20,16 @@ async function syncFolder(path: string): Promise<void> {
 export class SqliteStore implements NumberStore {
   readonly #folder: string;
   readonly #uploads: string;
+  readonly #hasLog: boolean;
   readonly #container = findContainerId(readFileSync('/proc/self/mountinfo', 'utf8'));
   /** Uploads never change, so a read opens each only once. A check opens them all again. */
   readonly #intact = new Set<number>();
   #areFoldersSynced = false;
 
-  constructor(folder: string) {
+  constructor(folder: string, uploads: string, hasLog: boolean) {
     this.#folder = folder;
-    this.#uploads = join(folder, 'uploads');
+    this.#uploads = uploads;
+    this.#hasLog = hasLog;
   }
 
   async add(number: number): Promise<Answer> {
@@ -37,6 +39,7 @@ export class SqliteStore implements NumberStore {
     await writeFile(join(this.#uploads, String(number)), formatUpload(number), { flag, flush: true });
     await syncFolder(this.#uploads);
     await this.#query(`INSERT OR IGNORE INTO numbers VALUES (${number})`);
+    if (this.#hasLog) await this.#appendToLog();
     return { container: this.#container };
   }
 
@@ -52,6 +55,12 @@ export class SqliteStore implements NumberStore {
     return { container: this.#container, damage };
   }
 
+  async #appendToLog(): Promise<void> {
+    const path = join(this.#folder, 'log');
+    await appendFile(path, Buffer.alloc(LOG_ENTRY_BYTES, 'entry\n'));
+    if ((await stat(path)).size >= LOG_ENTRIES_MAX * LOG_ENTRY_BYTES) await truncate(path);
+  }
+
   async #findDamage(): Promise<string> {
     const rows = await this.#listRows();
     const verdict = (await this.#query('PRAGMA integrity_check')).join('; ');
@@ -63,7 +72,7 @@ export class SqliteStore implements NumberStore {
   }
 
   async #listRows(): Promise<number[]> {
-    if (!existsSync(this.#uploads)) await this.#createFolders();
+    if (!existsSync(this.#folder) || !existsSync(this.#uploads)) await this.#createFolders();
     return (await this.#query('SELECT number FROM numbers')).map(Number);
   }
 
@@ -79,9 +88,11 @@ export class SqliteStore implements NumberStore {
   }
 
   async #createFolders(): Promise<void> {
-    const created = await mkdir(this.#uploads, { recursive: true });
-    if (created === undefined && this.#areFoldersSynced) return;
-    for (let path = this.#folder; path !== dirname(path); path = dirname(path)) await syncFolder(path);
+    const folders = [this.#folder, this.#uploads];
+    const created = await Promise.all(folders.map((folder) => mkdir(folder, { recursive: true })));
+    if (created.every((path) => path === undefined) && this.#areFoldersSynced) return;
+    for (const folder of folders)
+      for (let path = folder; path !== dirname(path); path = dirname(path)) await syncFolder(path);
     this.#areFoldersSynced = true;
   }
 

@@ -20,7 +20,10 @@ const PATIENCE: Millis = 60_000;
 
 const COMMANDS = new Map<string, AddCommand>();
 for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node', 'task', 'route'].includes(name)))
-  for (const verb of noun.verbs) COMMANDS.set(`${noun.name} ${verb.name}`, await verb.load());
+  for (const group of [noun, ...(noun.nouns ?? []).filter(({ name }) => name === 'env')]) {
+    const prefix = group === noun ? noun.name : `${noun.name} ${group.name}`;
+    for (const verb of group.verbs) COMMANDS.set(`${prefix} ${verb.name}`, await verb.load());
+  }
 
 export interface Result {
   answer: Answer;
@@ -70,10 +73,12 @@ export class Terminal {
 
   /** `line`: without "swarm". Rejects if it is no valid command. */
   run(line: string, input: Input = {}): Promise<Result> {
-    const [noun = '', verb = '', ...args] = parseShellWords('the command', line);
+    const words = parseShellWords('the command', line);
+    const name = words.slice(0, COMMANDS.has(words.slice(0, 2).join(' ')) ? 2 : 3);
+    const [verb = '', ...args] = words.slice(name.length - 1);
     const work = async (app: App): Promise<void> => {
       const command = new Command(verb).exitOverride();
-      must(COMMANDS.get(`${noun} ${verb}`), `the command ${line}`)(command, app);
+      must(COMMANDS.get(name.join(' ')), `the command ${line}`)(command, app);
       await command.parseAsync(args, { from: 'user' });
     };
     return this.standIn(line, work, input);

@@ -1,12 +1,7 @@
 /** A model of the app's program, as e2e/history/README.md describes it. Its work takes no time, except for a commit. */
-import { posix } from 'node:path';
 import type { SiteRequest, SiteResponse } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { isWithin } from '../../../model/host-paths/binds.js';
-import { openDirectory } from '../host/directories.js';
-import type { Content } from '../host/disk.js';
-import { listMounts } from '../host/engine.js';
 import type { Freezer } from '../host/freezer.js';
 import { dataOf } from '../postgres/programs.js';
 import type { Servers } from '../postgres/servers.js';
@@ -20,10 +15,18 @@ const POLL: Millis = 100;
 
 const fail = (error: string): SiteResponse => ({ outcome: 'failed', status: 500, error });
 
-/** The model's files cannot be damaged, so every check passes. */
+/** The model's files cannot be damaged, so a check finds only rows that lack their uploads. */
 function answer(request: SiteRequest, numbers: bigint, server?: RunningContainer): SiteResponse {
-  const results = { add: {}, read: { numbers }, check: { damage: '' } };
+  const damage = request.type === 'check' ? server?.store?.check() : undefined;
+  const results = { add: {}, read: { numbers }, check: { damage: damage ?? '' } };
   return { outcome: 'ok', status: 200, ...(server && { server: server.run.id }), ...results[request.type] };
+}
+
+/** Returns the numbers that the program has after the request. */
+function applyRequest(program: RunningContainer, request: SiteRequest): bigint {
+  const store = must(program.store, 'the data of a site');
+  if (request.type === 'add') store.add(request.number);
+  return store.read();
 }
 
 export class App {
@@ -46,7 +49,7 @@ export class App {
     if (API_HOST && !this.#routing.resolve(app, API_HOST)) return fail(`cannot connect to ${API_HOST}`);
     if (DATABASE_HOST) return this.#queryDatabase(app, DATABASE_HOST, request);
     if (STORE_HOSTS) return this.#queryStore(app, STORE_HOSTS.split(','), request);
-    return answer(request, this.#useFiles(app, request).writes, app);
+    return answer(request, applyRequest(app, request), app);
   }
 
   /** Whether the app or a server that it needs is frozen. */
@@ -62,22 +65,9 @@ export class App {
     return app.run.end === undefined ? this.handle(app, request) : fail('the connection has ended');
   }
 
-  #useFiles({ host, container, run }: RunningContainer, request: SiteRequest): Content {
-    const hostname = container.config.Hostname || container.id.slice(0, 12);
-    const folder = must(run.env['DATA_DIR'], 'the data folder of a site');
-    const path = run.env['DATA_BY_HOSTNAME'] ? posix.join(folder, hostname) : folder;
-    const mount = listMounts(container.config).find(({ target }) => isWithin(path, target));
-    const content = openDirectory(host, must(mount, 'the mount of a data folder'), path);
-    if (request.type === 'add') {
-      content.writes |= 1n << BigInt(request.number);
-      content.modified = this.#around.clock.now();
-    }
-    return content;
-  }
-
   #queryStore(app: RunningContainer, names: readonly string[], request: SiteRequest): SiteResponse {
     const members = names.flatMap((name) => this.#routing.resolve(app, name) ?? []);
-    const numbers = members.reduce((all, member) => all | this.#useFiles(member, request).writes, 0n);
+    const numbers = members.reduce((all, member) => all | applyRequest(member, request), 0n);
     return members.length > names.length / 2 ? answer(request, numbers) : fail(`only ${members.length} members answer`);
   }
 

@@ -39,6 +39,7 @@ type StandIn = (app: CommandApp, host: Host, args: readonly string[]) => Promise
 class SimulatedBackend implements History.Backend {
   readonly images = IMAGES;
   readonly hasNfs = true;
+  readonly hasSubpaths = true;
   readonly canReboot = true;
   readonly clock: Clock;
   readonly cluster: Cluster;
@@ -66,6 +67,7 @@ class SimulatedBackend implements History.Backend {
     this.cluster = new Cluster(around, observer, { managers, hosts: hosts.length });
     this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
     this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
+    this.calls.freezer.mayBeSlow = false; // or a harmless backup would fail without a fault
     this.#containers = new Containers(around, (client, name) => this.#routing.resolve(client, name) !== undefined);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls, around);
@@ -155,6 +157,13 @@ class SimulatedBackend implements History.Backend {
       const fault = { type: 'power-loss', host: host.hostname, choice: 0 } as const;
       return rebootHost(app, host, () => void this.clock.after(BOOT_TIME, this.#faults.inject(host, fault)));
     },
+    // All simulated hosts run this release with its defaults, so an upgrade only restarts the daemon.
+    upgrade: (_app, host) => {
+      this.#requireResponsive(host).stop();
+      host.start();
+      return sleep(this.clock, BOOT_TIME);
+    },
+    update: ({ cluster }) => cluster.getCluster({}),
     'join-token': ({ cluster, io }) => cluster.getCluster({}).then(() => io.out('token\n')),
     init: (_app, host) => this.#membership.init(this.#requireResponsive(host)),
     join: (_app, host) => this.#membership.join(this.#requireResponsive(host)),

@@ -9,10 +9,12 @@ import type { Host } from '../host/host.js';
 import { CUSTOM_POSTGRES_IMAGE, POSTGRES_IMAGE } from '../postgres/files.js';
 import { runsPostgres, type Container } from '../postgres/programs.js';
 import type { Surroundings } from '../surroundings.js';
+import { openStore, type NumberStore } from './files.js';
 
 export const IMAGES: Images = {
   app: 'acme/app:1',
   store: 'acme/store:1',
+  memoryStore: 'acme/redis:1',
   postgres: POSTGRES_IMAGE,
   customPostgres: CUSTOM_POSTGRES_IMAGE,
   redis: 'redis:7',
@@ -22,6 +24,10 @@ const APP_START: Millis = 100;
 const POSTGRES_STARTS: readonly Millis[] = [800, 3_000, 8_000];
 /** The defect `exit-later` strikes so long after the program began to listen. */
 const LATE_EXIT: Millis = 3_000;
+const JOB_TIME: Millis = 1_000;
+const KILLED = 137;
+/** The first that can mount the subpath of a volume. */
+const ENGINE_API = '1.45';
 
 export interface RunningContainer {
   readonly host: Host;
@@ -29,6 +35,7 @@ export interface RunningContainer {
   readonly run: ContainerRun;
   readonly taskId: string;
   readonly addresses: readonly string[];
+  readonly store: NumberStore | undefined;
   isListening: boolean;
   /** It must reach one of them before its check passes. */
   unmetPeers: readonly string[];
@@ -54,6 +61,7 @@ export class Containers {
   /** Call it for each new engine. */
   install(host: Host): void {
     const { engine, checks } = host;
+    engine.facts.apiVersion = ENGINE_API;
     for (const image of Object.values({ ...IMAGES })) engine.images.set(image, {});
     const listListening = (): RunningContainer[] =>
       this.running.filter((each) => each.host === host && each.isListening);
@@ -100,14 +108,18 @@ export class Containers {
     };
     const addresses = host.engine.listAddresses(container.id).map(stripPrefixLength);
     const [taskId, unmetPeers] = [labels[TASK_LABEL] ?? '', run.env['PEER_HOSTS']?.split(',') ?? []];
-    const running = { host, container, run, addresses, taskId, isListening: false, unmetPeers };
+    const store = openStore({ host, container, run }, clock);
+    const running = { host, container, run, addresses, taskId, store, isListening: false, unmetPeers };
     this.runs.push(run);
     this.#running.set(container, running);
 
     const after = (ms: Millis, effect: () => void): void =>
       void clock.after(ms, () => this.#running.get(container) === running && effect());
     const crash = (): void => host.engine.exit(container.id, 1);
-    if (run.env['DEFECT'] === 'exit') return after(APP_START, crash);
+    const { KEY_FILE } = run.env;
+    const hasKey = !KEY_FILE || (host.filesOfTasks.has(taskId) && run.mounts.some(({ target }) => target === KEY_FILE));
+    if (run.env['DEFECT'] === 'exit' || !hasKey) return after(APP_START, crash);
+    if (run.command.includes('job')) return after(JOB_TIME, () => host.engine.exit(container.id, 0));
     const delay = runsPostgres(container) ? this.#postgresStart : APP_START + Number(run.env['START_DELAY_MS'] ?? 0);
     after(delay, () => {
       running.isListening = true;
@@ -120,8 +132,9 @@ export class Containers {
   }
 
   #noteExits(): void {
-    for (const [container, { run }] of this.#running) {
+    for (const [container, { run, store }] of this.#running) {
       if (container.state === 'running') continue;
+      if (container.exitCode !== KILLED) store?.close?.();
       Object.assign(run, { end: this.#around.clock.now() });
       this.#running.delete(container);
     }

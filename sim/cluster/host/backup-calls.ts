@@ -36,7 +36,8 @@ export const backupCalls = ({ clock, vault, archive, servers, freezer }: Parts) 
     'backup-store': async (request, host, context) => {
       const began = clock.now();
       const snapshot = vault.store(request, await read({ servers, freezer }, request, host, context), began);
-      return { snapshot, bytes: BYTES, addedBytes: BYTES, warnings: [] };
+      const { bytes } = vault.get(snapshot).backup;
+      return { snapshot, bytes, addedBytes: bytes, warnings: [] };
     },
     'backup-confirm': ({ snapshot, suspect = false }) => ({ backup: vault.confirm(snapshot, suspect), warnings: [] }),
     'backup-list': ({ repository, withSuspect = false }) => ({
@@ -51,7 +52,7 @@ export const backupCalls = ({ clock, vault, archive, servers, freezer }: Parts) 
       const content = must(vault.get(backup.snapshot).content, 'the backup of a volume');
       if (backup.kind === 'files') {
         daemon?.staged.set(staging, { ...content, isBackup: true });
-        return { bytes: BYTES };
+        return { bytes: vault.get(backup.snapshot).backup.bytes };
       }
       await work(...RESTORE_MS);
       const base = must(content.database, 'the backup of a database');

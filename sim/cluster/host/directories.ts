@@ -23,13 +23,14 @@ function resolvePath({ disk }: Machine, { type, source, options }: ContainerMoun
 export function identifyDirectory(host: Machine, mount: ContainerMount): string {
   const path = resolvePath(host, mount);
   if (path === undefined)
-    return `${host.hostname}:${mount.options['type'] === 'tmpfs' ? 'tmpfs' : 'volume'}/${mount.source}`;
+    return `${host.hostname}:${mount.options['type'] === 'tmpfs' ? 'tmpfs' : 'volume'}/${posix.join(mount.source, mount.subpath)}`;
   return host.disk.folders?.isShared(path) ? `shared:${path.slice(SHARED_ROOT.length)}` : `${host.hostname}:${path}`;
 }
 
 /** Returns the data that a program finds at `path`, which is in the mount. It must not be a tmpfs. */
 export function openDirectory(host: Machine, mount: ContainerMount, path: string): Content {
-  const [real, folder] = [resolvePath(host, mount), posix.relative(mount.target, path)];
+  const real = resolvePath(host, mount);
+  const folder = [mount.subpath, posix.relative(mount.target, path)].filter(Boolean).join('/');
   if (real !== undefined) return must(host.disk.folders, 'the folders of a host').create(posix.join(real, folder));
   const volume = host.disk.mount(mount.source);
   selectFolder(volume, folder);

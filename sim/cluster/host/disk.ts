@@ -14,15 +14,19 @@ export interface Content {
   modified: Millis;
   /** `writes` are its rows. */
   database?: DataFolder | undefined;
+  /** The size of a log beside them, which its program truncates now and then. */
+  logBytes?: number | undefined;
   /** The folder of the volume that has all this. Default: its top. */
   folder?: string | undefined;
   /** The data in its other folders, by their names. */
   otherFolders?: Readonly<Record<string, Content>> | undefined;
 }
 
-export function contentOf({ writes, modified, database, folder, otherFolders }: Content): Content {
-  return { writes, modified, database, folder, otherFolders };
+export function contentOf({ writes, modified, database, logBytes, folder, otherFolders }: Content): Content {
+  return { writes, modified, database, logBytes, folder, otherFolders };
 }
+export const measureLogs = ({ logBytes = 0, otherFolders = {} }: Content): number =>
+  Object.values(otherFolders).reduce((sum, each) => sum + measureLogs(each), logBytes);
 const isEmpty = ({ writes, database, otherFolders }: Content): boolean => writes === 0n && !database && !otherFolders;
 
 /** Makes the content stand for another folder of its volume, for a server that keeps its data there. */

@@ -23,6 +23,8 @@ export interface ContainerMount {
   source: string;
   target: string;
   isReadOnly: boolean;
+  /** The folder of the volume that is mounted, or "". */
+  subpath: string;
   /** The engine creates a missing source. */
   creates: boolean;
   /** The `driver_opts` of a volume. */
@@ -35,12 +37,21 @@ export function listMounts({ HostConfig: host }: ContainerConfig): ContainerMoun
     ({ Type, Source, Target, ReadOnly = false, BindOptions = {}, VolumeOptions }) => {
       const creates = Type !== 'bind' || 'CreateMountpoint' in BindOptions;
       const options = VolumeOptions?.DriverConfig?.Options ?? {};
-      return { type: Type, source: Source, target: Target, isReadOnly: ReadOnly, creates, options };
+      const subpath = VolumeOptions?.Subpath ?? '';
+      return { type: Type, source: Source, target: Target, isReadOnly: ReadOnly, subpath, creates, options };
     },
   );
   const binds = (host?.Binds ?? []).map((bind) => {
     const [source = '', target = '', mode = ''] = bind.split(':');
-    return { type: 'bind', source, target, isReadOnly: mode.split(',').includes('ro'), creates: true, options: {} };
+    return {
+      type: 'bind',
+      source,
+      target,
+      isReadOnly: mode.split(',').includes('ro'),
+      subpath: '',
+      creates: true,
+      options: {},
+    };
   });
   return [...mounts, ...binds];
 }

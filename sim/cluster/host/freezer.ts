@@ -14,8 +14,9 @@ import type { Host } from './host.js';
 import { BYTES } from './vault.js';
 
 const REFRESH_MS = [50, 300, 2_000, 10_000];
-/** The last one is beyond the default limit, and the last two are beyond that for members of quorum groups. */
-const COPY_MS = [...Array.from({ length: 18 }, (_, index) => 20 + 30 * index), 1_200, 3_000];
+const COPY_MS = Array.from({ length: 18 }, (_, index) => 20 + 30 * index);
+/** Both are beyond the limit for members of quorum groups, and the last one is beyond the default limit. */
+const SLOW_COPY_MS = [1_200, 3_000];
 const SIGNAL_MS = [2, 2, 5, 20, 50];
 const SIZE = { bytes: BYTES, files: 1 };
 
@@ -37,6 +38,8 @@ const isSameContent = (a: Content, b: Content): boolean =>
   (Object.keys(contentOf(a)) as (keyof Content)[]).every((key) => a[key] === b[key]);
 
 export class Freezer {
+  /** Whether a copy may take longer than a freeze may last, although nothing has failed. */
+  mayBeSlow = true;
   readonly #around: Surroundings;
   readonly #copies = new WeakMap<Disk, Map<string, PrivateCopy>>();
   readonly #frozen = new Set<Container>();
@@ -92,7 +95,9 @@ export class Freezer {
     const [writers, frozenAt] = [listWriters(host, names), clock.now()];
     for (const writer of writers) this.#frozen.add(writer);
     const contents = volumes.map(({ name, mark }) => contentOf(sourceOn(host, name, mark)));
-    const copying = sleep(clock, dice.pick(COPY_MS)).then(() => context.work(0));
+    const copying = sleep(clock, dice.pick(this.mayBeSlow ? [...COPY_MS, ...SLOW_COPY_MS] : COPY_MS)).then(() =>
+      context.work(0),
+    );
     const done = Promise.all([copying, exchange(FREEZE_SIGNALS.frozen, FREEZE_SIGNALS.thaw)]);
     try {
       // The world's clock runs on if the daemon or the leader has stalled or died.

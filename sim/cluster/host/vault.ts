@@ -3,10 +3,10 @@ import { must } from '../../../lib/assert.js';
 import { formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
-import type { Content } from './disk.js';
+import { measureLogs, type Content } from './disk.js';
 import { CLUSTER_ID } from './machine.js';
 
-/** Of each backup, so that none is suspect. */
+/** Of each backup apart from its logs, so that only a truncated log makes one suspect. */
 export const BYTES = 1_000_000;
 
 /** The data of a volume, or the archive of a backup set. */
@@ -43,7 +43,7 @@ export class Vault {
       snapshot,
       time: formatRfc3339(began),
       kind: source.kind,
-      bytes: BYTES,
+      bytes: BYTES + (payload.content ? measureLogs(payload.content) : 0),
       node,
       generation,
     };

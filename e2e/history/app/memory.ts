@@ -1,0 +1,27 @@
+/** Numbers in memory, which are written only when the program ends, as Redis does with its defaults. */
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findContainerId, type NumberStore } from './numbers.js';
+
+function replaceFile(folder: string, path: string, text: string): void {
+  writeFileSync(`${path}.new`, text, { flush: true });
+  renameSync(`${path}.new`, path);
+  const descriptor = openSync(folder, 'r');
+  fsyncSync(descriptor);
+  closeSync(descriptor);
+}
+
+export function openMemoryStore(folder: string): NumberStore {
+  const path = join(folder, 'dump.json');
+  const container = findContainerId(readFileSync('/proc/self/mountinfo', 'utf8'));
+  const numbers = new Set(existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as number[]) : []);
+  process.on('exit', () => replaceFile(folder, path, JSON.stringify([...numbers])));
+  return {
+    add(number) {
+      numbers.add(number);
+      return Promise.resolve({ container });
+    },
+    read: () => Promise.resolve({ container, numbers: [...numbers] }),
+    check: () => Promise.resolve({ container, damage: '' }),
+  };
+}

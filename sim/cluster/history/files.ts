@@ -1,0 +1,85 @@
+/** What the app's program does with its data. e2e/history/app/ has the real one. */
+import { posix } from 'node:path';
+import { LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
+import type { ContainerRun } from '../../../history/backend.js';
+import { must } from '../../../lib/assert.js';
+import type { Clock } from '../../../lib/clock.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
+import { openDirectory } from '../host/directories.js';
+import type { Content, Writes } from '../host/disk.js';
+import { listMounts } from '../host/engine.js';
+import type { Host } from '../host/host.js';
+import type { Container } from '../postgres/programs.js';
+
+export interface NumberStore {
+  add(number: number): void;
+  read(): Writes;
+  /** Returns what is wrong with the data, or "". */
+  check(): string;
+  /** Call it when the program ends, unless it is killed. */
+  close?(): void;
+}
+
+interface Program {
+  readonly host: Host;
+  readonly container: Container;
+  readonly run: ContainerRun;
+}
+
+const toBit = (number: number): Writes => 1n << BigInt(number);
+const listNumbers = (bits: Writes): number[] =>
+  Array.from(bits.toString(2))
+    .reverse()
+    .flatMap((digit, number) => (digit === '1' ? number : []));
+
+/** The result is valid until another folder of the same volume is opened. */
+function openFolder({ host, container }: Program, path: string): Content {
+  const mounts = listMounts(container.config).filter(({ target }) => isWithin(path, target));
+  const [innermost] = mounts.sort((a, b) => b.target.length - a.target.length);
+  return openDirectory(host, must(innermost, 'the mount of a data folder'), path);
+}
+
+/** Returns undefined for a program without data. */
+export function openStore(program: Program, clock: Clock): NumberStore | undefined {
+  const { DATA_DIR, DATA_BY_HOSTNAME, SAVES_AT_STOP } = program.run.env;
+  if (DATA_DIR === undefined) return undefined;
+  const { config, id } = program.container;
+  const folder = DATA_BY_HOSTNAME ? posix.join(DATA_DIR, config.Hostname || id.slice(0, 12)) : DATA_DIR;
+  return (SAVES_AT_STOP ? openMemoryStore : openSqliteStore)(program, folder, clock);
+}
+
+function openMemoryStore(program: Program, folder: string, clock: Clock): NumberStore {
+  let { writes } = openFolder(program, folder);
+  return {
+    add: (number) => void (writes |= toBit(number)),
+    read: () => writes,
+    check: () => '',
+    close: () => void Object.assign(openFolder(program, folder), { writes, modified: clock.now() }),
+  };
+}
+
+/** Without UPLOAD_DIR, a row and its upload are always together, and count as one write. */
+function openSqliteStore(program: Program, folder: string, clock: Clock): NumberStore {
+  const { UPLOAD_DIR: uploads = folder, COMPACTS_LOG } = program.run.env;
+  const readBoth = () => [openFolder(program, uploads).writes, openFolder(program, folder).writes] as const;
+  const write = (path: string, number: number): Content => {
+    const content = openFolder(program, path);
+    return Object.assign(content, { writes: content.writes | toBit(number), modified: clock.now() });
+  };
+  return {
+    add(number) {
+      write(uploads, number);
+      const rows = write(folder, number);
+      if (COMPACTS_LOG) rows.logBytes = ((rows.logBytes ?? 0) + LOG_ENTRY_BYTES) % (LOG_ENTRIES_MAX * LOG_ENTRY_BYTES);
+    },
+    read() {
+      const [files, rows] = readBoth();
+      return rows & files;
+    },
+    check() {
+      const [files, rows] = readBoth();
+      const missing = listNumbers(rows & ~files);
+      return missing.length === 0 ? '' : `rows without an intact upload: ${missing.join(' ')}`;
+    },
+  };
+}
