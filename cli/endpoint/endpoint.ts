@@ -191,7 +191,8 @@ export class Endpoint {
           import('./ssh-route.js'),
           import('../remote/ssh.js'),
         ]);
-        return createSshRoute(new SshHost(address, this.#io.env, { mayAsk: this.#io.isUnattended !== true }));
+        const options = { mayAsk: this.#io.isUnattended !== true, failFast: this.canFailOver };
+        return createSshRoute(new SshHost(address, this.#io.env, options));
       }
       case 'tls': {
         const { TlsRoute } = await import('./tls-route.js');

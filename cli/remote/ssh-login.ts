@@ -22,12 +22,16 @@ const SOCKET_PATH_MAX = 104 - 1 - 17;
 
 const toOptionFlags = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
 
-/** The default for a host that does not respond. A user with a slow proxy can configure another timeout. */
-const CONNECT_TIMEOUT = 'ConnectTimeout=5';
-/** The connection to a host that stops responding is closed after about 10 s. */
+/**
+ * How long a host may stay silent: until its banner, and afterwards, in probes of 2 s. ssh applies the second limit to
+ * the key exchange and the authentication too. The user's own ConnectTimeout takes precedence for the login.
+ */
+const TIMEOUTS = {
+  short: { connect: 'ConnectTimeout=5', silence: 'ServerAliveCountMax=4' },
+  long: { connect: 'ConnectTimeout=30', silence: 'ServerAliveCountMax=15' },
+};
 const COMMON_OPTIONS = toOptionFlags([
   'ServerAliveInterval=2',
-  'ServerAliveCountMax=4',
   // Overrides the user's settings for interactive sessions, which would interfere.
   'RemoteCommand=none',
   'RequestTTY=no',
@@ -41,20 +45,17 @@ const NO_PROMPTS = toOptionFlags(['BatchMode=yes']);
  * If the server allows no more sessions on one connection, ssh opens another connection. It cannot prompt the user
  * then.
  */
-const SESSION_OPTIONS = [
-  ...toOptionFlags([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLocalCommand=no']),
-  ...NO_PROMPTS,
-];
+const SESSION_OPTIONS = [...toOptionFlags(['ControlMaster=no', 'PermitLocalCommand=no']), ...NO_PROMPTS];
 
 /**
  * Runs ssh until stdin closes, so that nothing is left behind even if this process is killed. ssh keeps the terminal
  * for its prompts, but ignores Ctrl-C, because commands may need the connection to clean up.
  */
-const WRAPPER_SCRIPT = `folder=$1; shift
+const WRAPPER_SCRIPT = `folder=$1 timeout=$2; shift 2
 exec 3<&0
 trap '' INT HUP PIPE
 trap : TERM
-case $(ssh -G "$@" </dev/null 2>&1) in *'connecttimeout none'*) set -- -o ${CONNECT_TIMEOUT} "$@" ;; esac
+case $(ssh -G "$@" </dev/null 2>&1) in *'connecttimeout none'*) set -- -o "$timeout" "$@" ;; esac
 ssh "$@" & ssh=$!
 { read -r _ <&3; kill $ssh; } >/dev/null 2>&1 &
 wait $ssh; code=$?
@@ -70,22 +71,34 @@ export function chooseSocketFolder({ TMPDIR: folder = '' }: EnvVariables): strin
   return /^\/[\w./+-]*$/.test(folder) && longest.length <= SOCKET_PATH_MAX ? folder : '/tmp';
 }
 
+export interface SshLoginOptions {
+  /** Whether ssh may prompt, as for a password. Default: true. */
+  mayAsk?: boolean;
+  /**
+   * Gives up on a silent host within seconds, although it may only be busy. For callers that can continue without the
+   * host, such as at another address. Default: false.
+   */
+  failFast?: boolean;
+}
+
 export class SshLogin {
   /** Resolves when sessions can start. Rejects with SSH_MISSING or SSH_FAILED. */
   readonly ready: Promise<void>;
   readonly #address: SshAddress;
   readonly #env: EnvVariables;
   readonly #socket: string;
+  readonly #timeouts: { connect: string; silence: string };
   readonly #wrapper: ChildProcessWithoutNullStreams;
   #stderr = '';
 
-  constructor(address: SshAddress, env: EnvVariables, mayPrompt: boolean) {
+  constructor(address: SshAddress, env: EnvVariables, { mayAsk = true, failFast = false }: SshLoginOptions) {
     const folder = mkdtempSync(join(chooseSocketFolder(env), FOLDER_PREFIX));
     this.#address = address;
     this.#env = env;
     this.#socket = join(folder, SOCKET_NAME);
-    const options = [...MASTER_OPTIONS, ...(mayPrompt ? [] : NO_PROMPTS)];
-    const wrapper = spawn('/bin/sh', ['-c', WRAPPER_SCRIPT, 'sh', folder, ...this.#buildArguments(options)], { env });
+    this.#timeouts = failFast ? TIMEOUTS.short : TIMEOUTS.long;
+    const args = this.#buildArguments([...MASTER_OPTIONS, ...(mayAsk ? [] : NO_PROMPTS)]);
+    const wrapper = spawn('/bin/sh', ['-c', WRAPPER_SCRIPT, 'sh', folder, this.#timeouts.connect, ...args], { env });
     this.#wrapper = wrapper;
     wrapper.stdin.on('error', () => undefined); // the exit code is more informative
     wrapper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text));
@@ -108,7 +121,8 @@ export class SshLogin {
 
   /** Starts a command line in the user's shell on the host. The terminal's signals do not reach the session. */
   startSession(command: string): ChildProcessWithoutNullStreams {
-    return spawn('ssh', [...this.#buildArguments(SESSION_OPTIONS), command], { env: this.#env, detached: true });
+    const args = this.#buildArguments(['-o', this.#timeouts.connect, ...SESSION_OPTIONS]);
+    return spawn('ssh', [...args, command], { env: this.#env, detached: true });
   }
 
   close(): void {
@@ -117,7 +131,8 @@ export class SshLogin {
   }
 
   #buildArguments(options: readonly string[]): string[] {
-    return ['-S', this.#socket, ...COMMON_OPTIONS, ...options, ...toSshArguments(this.#address)];
+    const common = ['-S', this.#socket, '-o', this.#timeouts.silence, ...COMMON_OPTIONS];
+    return [...common, ...options, ...toSshArguments(this.#address)];
   }
 
   #createError(code: number | null): SwarmError {

@@ -43,6 +43,22 @@ test('ssh: scripts share one login, get any text, and show nothing that the logi
   assert.doesNotMatch(calls, /HOME|StrictHostKeyChecking|KnownHosts/);
 });
 
+test('ssh: a silent host is given up within seconds only if there is another address', async () => {
+  const listTimeouts = async (hosts: string, env: object = {}): Promise<string[]> => {
+    writeFileSync(ssh.log, '');
+    const { code, err } = await fake.swarm(['-H', hosts, 'node', 'ls'], { env: { ...ssh.env, ...env } });
+    assert.equal(code, 0, err);
+    const [login = '', session = ''] = readFileSync(ssh.log, 'utf8').split('\n');
+    return [login, session].map((call) =>
+      (call.match(/(ConnectTimeout|ServerAliveCountMax)=\d+/g) ?? []).sort().join(' '),
+    );
+  };
+  const [long, short] = ['ConnectTimeout=30 ServerAliveCountMax=15', 'ConnectTimeout=5 ServerAliveCountMax=4'];
+  assert.deepEqual(await listTimeouts(there), [long, long]);
+  assert.deepEqual(await listTimeouts(`${there},${there.replace('@h1', '@h2')}`), [short, short]);
+  assert.deepEqual(await listTimeouts(there, { CONFIGURED_TIMEOUT: '90' }), ['ServerAliveCountMax=15', long]);
+});
+
 test('ssh: the path of its socket fits the 104 bytes of macOS', () => {
   const ofMacos = '/var/folders/zz/zyxvpxvq6csfxvn_n0000000000000/T/';
   assert.equal(chooseSocketFolder({ TMPDIR: ofMacos }), ofMacos);

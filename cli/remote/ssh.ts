@@ -7,7 +7,7 @@ import type { EnvVariables } from '../author.js';
 import { SkipToMarker } from './skip-to-marker.js';
 import type { RemoteScript } from './script.js';
 import type { SshAddress } from './ssh-address.js';
-import { cleanSshOutput, SshLogin } from './ssh-login.js';
+import { cleanSshOutput, SshLogin, type SshLoginOptions } from './ssh-login.js';
 import { RELAY_SCRIPT, connectRelay } from './ssh-socket.js';
 
 export { parseSshAddress, type SshAddress } from './ssh-address.js';
@@ -48,17 +48,14 @@ function encodeScript(script: string, args: readonly string[]): string {
 export class SshHost {
   readonly address: SshAddress;
   readonly #env: EnvVariables;
-  readonly #mayPrompt: boolean;
+  readonly #options: SshLoginOptions;
   readonly #sessions = new Set<ChildProcessWithoutNullStreams>();
   #login: SshLogin | undefined;
   #isClosed = false;
 
-  /**
-   * `env` is the environment for ssh, including the PATH in which to find it. `mayAsk` allows ssh to prompt, as for a
-   * password.
-   */
-  constructor(address: SshAddress, env: EnvVariables, { mayAsk = true } = {}) {
-    this.#mayPrompt = mayAsk;
+  /** `env` is the environment for ssh, including the PATH in which to find it. */
+  constructor(address: SshAddress, env: EnvVariables, options: SshLoginOptions = {}) {
+    this.#options = options;
     this.address = address;
     this.#env = env;
   }
@@ -124,7 +121,7 @@ export class SshHost {
 
   async #ensureLogin(): Promise<SshLogin> {
     if (this.#isClosed) throw swarmError('SSH_BROKEN', { host: this.address.text, said: 'it was closed' });
-    if (!this.#login || this.#login.hasExited) this.#login = new SshLogin(this.address, this.#env, this.#mayPrompt);
+    if (!this.#login || this.#login.hasExited) this.#login = new SshLogin(this.address, this.#env, this.#options);
     const login = this.#login;
     await login.ready;
     return login;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 
 /** A login lasts until it is killed. A session prints text, as some shells do, and runs its command on this machine. */
 const SSH = `#!/bin/sh
-[ "$1" != -G ] || exit 0
+[ "$1" != -G ] || { echo "connecttimeout \${CONFIGURED_TIMEOUT:-none}"; exit; }
 echo "$@" >>"$0.log"
 case " $* " in *" -N "*) echo; exec /bin/sleep 1000 ;; esac
 for command; do :; done
@@ -13,7 +13,7 @@ PATH=\${PATH_THERE:-$PATH} exec /bin/sh -c "$command"
 
 /**
  * Puts an `ssh` into a new subfolder of `folder`. `log` gets its arguments. $PATH_THERE is the PATH of the other host.
- * The scenario "remote" uses the real one.
+ * $CONFIGURED_TIMEOUT is the user's ConnectTimeout. The scenario "remote" uses the real one.
  */
 export function fakeSsh(folder: string): { bin: string; env: { PATH: string }; log: string } {
   const bin = join(folder, 'bin');

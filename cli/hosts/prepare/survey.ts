@@ -133,12 +133,12 @@ async function inspectNode(
 
 /**
  * Returns a shell that opens a new SSH connection for each script, and never prompts for a password. A swarm may have
- * thousands of nodes, which is too many for open connections or prompts.
+ * thousands of nodes, which is too many for open connections, prompts or long timeouts.
  */
 function createOneShotShell({ env }: Io, name: string): HostShell {
   const address = parseSshAddress(name);
   const run: HostShell['shell']['run'] = (...call) => {
-    const ssh = new SshHost(address, env, { mayAsk: false });
+    const ssh = new SshHost(address, env, { mayAsk: false, failFast: true });
     return ssh.run(...call).finally(() => ssh.close());
   };
   return { name, shell: withRootAccess({ run }, name) };
