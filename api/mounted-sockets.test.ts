@@ -122,6 +122,22 @@ test('mounted sockets: a container that needed the folder at boot, before swarmd
   assert.deepEqual(started, ['POST /containers/panel/start']);
 });
 
+test('mounted sockets: containers that miss another folder, such as the former proxy, are left alone', async (t) => {
+  const missing = (Source: string): Simulated => ({
+    error: `invalid mount config for type "bind": bind source path does not exist: ${Source}`,
+    restart: 'unless-stopped',
+    mounts: [{ Source, Destination: '/mounted' }],
+  });
+  const { started, settled } = simulate(t, {
+    proxy: missing('/run/swarm/proxy/shared'),
+    namesake: missing('/run/swarm-tools'),
+    monitor: missing('/run/swarm/read-only/docker.sock'),
+    control: missing('/run/swarm/swarm.sock'),
+  });
+  await settled();
+  assert.deepEqual(started, ['POST /containers/monitor/start', 'POST /containers/control/start']);
+});
+
 test('mounted sockets: a container that got a folder in place of the socket is restarted once', async (t) => {
   const mounts = [docker('/folder.sock'), folder];
   const { started, streams, settled } = simulate(t, {

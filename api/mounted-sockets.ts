@@ -9,9 +9,10 @@
  */
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { sleep, type Clock } from '../lib/clock.js';
+import { toReadOnlySocketPath } from '../engine/address.js';
 import { findCurrentSocketPath } from '../engine/docker-socket.js';
 import { getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
@@ -171,12 +172,18 @@ export class SocketRemounter {
     }
   }
 
-  /** Starts the containers that failed to start at boot because the sockets' folder did not exist yet. */
+  /**
+   * Starts the containers that failed to start at boot because the sockets' folder did not exist yet. Other folders
+   * below it have their own owners: the agent replaces the container of the reverse proxy, whose files are gone.
+   */
   async #startBlockedContainers(): Promise<void> {
     const { engine, socket, log } = this.#options;
     const folder = dirname(socket);
+    const socketFolders = [folder, dirname(toReadOnlySocketPath(socket))];
+    const isSocketOrItsFolder = (path: string): boolean =>
+      socketFolders.includes(resolve(path)) || socketFolders.includes(dirname(path));
     for (const { Id: id, Mounts } of await this.#listContainers({ status: { values: ['exited', 'created'] } })) {
-      if (!Mounts.some(({ Source }) => Source?.startsWith(folder))) continue;
+      if (!Mounts.some(({ Source = '/' }) => isSocketOrItsFolder(Source))) continue;
       const inspected = await engine.find<ContainerState>(`/containers/${id}/json`);
       if (!inspected || !hasRestartPolicy(inspected) || !inspected.State.Error.includes(folder)) continue;
       log.info({ container: id }, 'starting a container that the engine could not start before swarmd');
