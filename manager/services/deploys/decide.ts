@@ -10,7 +10,7 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
-import type { StackRevision } from '../../../proto/types.js';
+import type { StackRevision, Task } from '../../../proto/types.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { isAwaitingFolderCopy, resumeFolderUsers } from './conversion.js';
 import { judgeFirstResponses, listServicesToQuery, withErrorBaseline, type ReleaseEvidence } from './faults.js';
@@ -30,6 +30,9 @@ import { watchRelease } from './release-watch.js';
  * Request metrics do not pass through the store, so no event triggers the next decision while a deploy waits for them.
  */
 const RECHECK_INTERVAL: Millis = 1_000;
+
+/** Leaves room in the transaction for the revision. */
+const GUARDED_TASKS_MAX = 50;
 
 export interface DeployDecision {
   changes: StoreChange[];
@@ -86,7 +89,7 @@ export function decideDeploy(
   /** The revision with the error counts from before its deploy, or undefined if those are not known yet. */
   const withBaseline = withErrorBaseline(context, last);
   if (observation.end?.state === 'succeeded')
-    return decideByHttpResponses(context, last, withBaseline ?? last, observation.end);
+    return decideByHttpResponses(context, last, withBaseline ?? last, observation.end, observation.startedTasks ?? []);
   if (observation.end) return { changes: endDeploy(context, last, observation.end) };
   /**
    * An earlier revision that is still watched for faults. The new deploy waits, since new tasks would end that watch.
@@ -127,6 +130,7 @@ function decideByHttpResponses(
   stored: StackRevision,
   withBaseline: StackRevision,
   result: DeployEnd,
+  startedTasks: readonly Task[],
 ): DeployDecision {
   const { now } = evidence;
   const revision = { ...withBaseline, settled_at: withBaseline.settled_at || formatRfc3339(now) };
@@ -139,7 +143,18 @@ function decideByHttpResponses(
   const fault = verdict.kind === 'faulty' ? verdict.fault : null;
   if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)
     return { changes: endDeploy(evidence, withBaseline, { state: 'failed', message: fault.text, fault }) };
-  return { changes: endDeploy(evidence, withBaseline, { ...result, fault }) };
+  return { changes: [...endDeploy(evidence, withBaseline, { ...result, fault }), ...guardTasks(startedTasks)] };
+}
+
+/**
+ * Writes the newest tasks unchanged, so that the store refuses the transaction if one of them has changed first. The
+ * report of a failure may be in the raft log already, and not yet applied.
+ */
+function guardTasks(tasks: readonly Task[]): StoreChange[] {
+  return [...tasks]
+    .sort((a, b) => parseTime(b.running_since) - parseTime(a.running_since))
+    .slice(0, GUARDED_TASKS_MAX)
+    .map((object) => ({ action: 'update', kind: 'task', object }));
 }
 
 /**

@@ -10,7 +10,7 @@
  *   first minutes.
  * - Writes: services as a revision specifies them; the revision's progress and result; the revision of an automatic
  *   rollback; removals; the stop of services and the new volumes for a folder conversion; the former routes of
- *   services.
+ *   services; unchanged tasks, as a condition of a deploy's success.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or
  *   network.
  */

@@ -12,7 +12,9 @@ import { failOnTimeout, ConvergenceChecker, formatTimeoutMessage } from '../../.
 import type { ConvergenceVerdict } from '../../../model/convergence/observed.js';
 import { listChangedServices, canFinishEarly, hasProgressDeadline } from '../../../model/revision/stack-history.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isJob } from '../../../model/service/mode.js';
 import { isUpdateOnlyMonitoring, isUpdatePaused } from '../../../model/service/update-state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { DeployEnd } from './revision.js';
@@ -23,6 +25,8 @@ import { getStepSpec } from './steps.js';
 export interface DeployObservation {
   /** The result, once the deploy has ended. */
   end?: DeployEnd;
+  /** With a success: the running tasks that the deploy has started, on which that result depends. */
+  startedTasks?: readonly Task[];
   /** Whether the deploy only waits for a user to promote canaries. */
   isOnHold?: boolean;
   /** The names of the services whose update has not finished. */
@@ -46,6 +50,8 @@ export class DeployObserver {
    * steady.
    */
   #convergedAt: Millis | undefined;
+  /** The ids of the tasks to which `#convergedAt` applies. */
+  #steadyTaskIds: ReadonlySet<string> = new Set();
   readonly #removedFailures: Task[] = [];
   /**
    * The highest number of running tasks so far, and when the deploy last made progress. `wasPausing`: at that time, the
@@ -97,6 +103,10 @@ export class DeployObserver {
     const observedState = buildObservedState(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
     const { verdicts, holdMs: steadyForMs, againMs = 0 } = this.#checker.evaluate(observedState);
     const now = this.#clock.monotonic();
+    // A slow leader may miss the moment between a task's failure and the start of its replacement.
+    const startedTasks = listStartedTasks(view, services, revision);
+    if (startedTasks.some(({ id }) => !this.#steadyTaskIds.has(id))) this.#convergedAt = undefined;
+    this.#steadyTaskIds = new Set(startedTasks.map(({ id }) => id));
     this.#convergedAt =
       steadyForMs === undefined ? undefined : Math.min(this.#convergedAt ?? Infinity, now + steadyForMs);
     const pairWithServices = (serviceVerdicts: readonly ConvergenceVerdict[]): ServiceVerdict[] =>
@@ -113,7 +123,7 @@ export class DeployObserver {
     const unfinished = serviceVerdictPairs.filter(
       ({ verdict }) => verdict.phase === 'waiting' || isAwaitingPromotion(verdict),
     );
-    if (isSteady && unfinished.length === 0) return { end: buildSuccessResult(services) };
+    if (isSteady && unfinished.length === 0) return { end: buildSuccessResult(services), startedTasks };
     const unsettled = new Set(unfinished.map(({ service }) => service.spec.name));
     const isOnHold = unfinished.length > 0 && unfinished.every(({ verdict }) => isAwaitingPromotion(verdict));
     this.#noteProgress(verdicts, steadyForMs !== undefined);
@@ -142,6 +152,13 @@ export class DeployObserver {
     const leftMs = this.#progress.at + limits.deploy_progress_ms - this.#clock.monotonic();
     return { leftMs, why: `it has made no progress for ${formatDuration(millisToNanos(limits.deploy_progress_ms))}` };
   }
+}
+
+/** Returns the tasks that have started since the deploy began, and must keep running. */
+function listStartedTasks(view: StoreView, services: readonly Service[], { created_at }: StackRevision): Task[] {
+  return services
+    .flatMap(({ id, spec }) => (isJob(spec) ? [] : [...view.tasks.byService(id)]))
+    .filter((task) => isDesiredToRun(task) && task.status.state === 'running' && task.running_since >= created_at);
 }
 
 /**
