@@ -1,10 +1,10 @@
 /** Watches a stack revision while the leader applies it. Changes nothing. */
 import { nanosToMillis, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
-import { ConvergenceChecker } from '../model/convergence/checker.js';
-import type { ObservedState, ConvergenceVerdict } from '../model/convergence/observed.js';
+import { ConvergenceChecker, hasSucceeded } from '../model/convergence/checker.js';
+import { getSlotKey, type ObservedState, type ConvergenceVerdict } from '../model/convergence/observed.js';
 import { listChangedServices, isRevisionInProgress, hasProgressDeadline } from '../model/revision/stack-history.js';
-import type { ServiceSpec, StackRevision } from '../proto/types.js';
+import type { ServiceSpec, StackRevision, Task } from '../proto/types.js';
 import type { DeployContext } from './context.js';
 import type { TransientErrorKind } from './transient-errors.js';
 import { WaitWarningCollector } from './wait-warnings.js';
@@ -33,6 +33,11 @@ export type FollowProgress =
   | ({ type: 'standing' } & DeployState)
   | { type: 'reconnecting'; obstacle: TransientErrorKind };
 
+interface FollowResult extends ServiceWaitResult, DeployState {
+  /** Describes a task that has failed since the revision succeeded, if that was known when the wait ended. */
+  lateFailure: string | undefined;
+}
+
 interface FollowOptions {
   revision: StackRevision;
   /**
@@ -48,15 +53,16 @@ interface FollowOptions {
 
 /**
  * Waits for the revision, and reports its progress. The leader decides whether the revision succeeds. The `verdicts`
- * that this client computes only explain that to the user.
+ * that this client computes only explain that to the user, and show a failure that came right afterwards.
  */
 export async function followRevision(
   context: DeployContext<'watch' | 'findImageVolumes'>,
   { revision: initialRevision, until, deployed = [] }: FollowOptions,
   report: (progress: FollowProgress) => void,
-): Promise<ServiceWaitResult & DeployState> {
+): Promise<FollowResult> {
   const { stack, number, created_at, timeout } = initialRevision;
   let state: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
+  let lateFailure: string | undefined;
   const warningCollector = new WaitWarningCollector();
   /**
    * Decides how far the services' tasks have converged. It is rebuilt when the services change. With `endsEarly`, it
@@ -91,6 +97,8 @@ export async function followRevision(
     const { verdicts, holdMs: stableForMs } = cachedChecker.judge.evaluate(observed);
     const isRolledBack = revision?.state === 'failed' && revision.rollback_on_failure;
     state = { revision, rollback: isRolledBack ? nextRevision : undefined, names: serviceNames, verdicts };
+    const isLive = revision?.state === 'succeeded' && !nextRevision;
+    lateFailure = isLive ? describeLateFailure(created_at, serviceIds, state, observed) : undefined;
     report({ type: 'standing', ...state });
     if (isRolledBack && !nextRevision) return undefined; // the rollback's revision comes next
     if (!revision || !isRevisionInProgress(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
@@ -105,5 +113,26 @@ export async function followRevision(
     ? limits.deploy_progress_ms
     : nanosToMillis(timeout) || Infinity;
   const result = await watchUntil(context, { serviceIds: [], stack, evaluate, onDisconnect, outageMs });
-  return { ...state, interrupted: result === 'interrupted', warnings: await warningCollector.listWarnings(context) };
+  const warnings = await warningCollector.listWarnings(context);
+  return { ...state, lateFailure, interrupted: result === 'interrupted', warnings };
+}
+
+/** Describes the first service that lacks a task because one that has started since the time `since` has failed. */
+function describeLateFailure(
+  since: string,
+  serviceIds: readonly string[],
+  { names, verdicts }: DeployState,
+  observed: ObservedState,
+): string | undefined {
+  for (const [index, verdict] of verdicts.entries()) {
+    if (hasSucceeded(verdict) || verdict.running >= verdict.wanted) continue;
+    const tasks = [...(observed.tasks.get(serviceIds[index] ?? '')?.values() ?? [])];
+    const wasReplaced = (task: Task): boolean =>
+      tasks.some((other) => getSlotKey(other) === getSlotKey(task) && other.running_since > task.running_since);
+    const failed = tasks.find(
+      (task) => task.status.state === 'failed' && task.running_since >= since && !wasReplaced(task),
+    );
+    if (failed) return `service ${names[index]}: ${failed.status.err || 'a task has failed'}`;
+  }
+  return undefined;
 }

@@ -66,7 +66,7 @@ export async function waitForRevision(
     progressView.printContinuesInBackground(outcome);
     return exitCodes.interrupted;
   }
-  const { revision, rollback } = outcome;
+  const { revision, rollback, lateFailure } = outcome;
   const revisionLabel = `revision ${number} of stack ${stack}`;
   const printError = (text: string): ExitCode => {
     io.err(`Error: ${text}\n`);
@@ -78,8 +78,9 @@ export async function waitForRevision(
     app.result.add({ rollback: { revision: number, restores: revision.restores, state: revision.state } });
   if (revision.state === 'superseded')
     return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: revisionLabel, how: `superseded: ${revision.message}` }));
-  if (rollback || revision.state === 'failed')
-    app.result.addError(swarmError('DEPLOY_FAILED', { what: revisionLabel, why: revision.message }));
+  const hasFailed = revision.state === 'failed' || lateFailure !== undefined;
+  if (hasFailed)
+    app.result.addError(swarmError('DEPLOY_FAILED', { what: revisionLabel, why: lateFailure ?? revision.message }));
   const failure = { since: parseTime(startedRevision.created_at), faultyService: revision.fault?.service };
   const printCircle = (): void => circleWatch.listFailureNotes(outcome).forEach((note) => io.err(`${note}\n`));
   if (rollback) {
@@ -94,9 +95,13 @@ export async function waitForRevision(
     return code === exitCodes.interrupted ? code : exitCodes.failed;
   }
   progressView.showFinalProgress(outcome);
-  if (revision.state === 'failed') await printFailedTaskLogs(app, deployed, failure);
+  if (hasFailed) await printFailedTaskLogs(app, deployed, failure);
   const code = progressView.printResults(outcome);
   if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
+  if (lateFailure !== undefined) {
+    io.err(`The revision was already stored as succeeded. Check it with: swarm stack ps ${shellQuote(stack)}\n`);
+    return printError(`${revisionLabel} has failed right after its start: ${lateFailure}`);
+  }
   if (revision.state === 'failed') {
     printCircle();
     await printServingVersion(app, deployed, failure.since);

@@ -193,3 +193,17 @@ test('a deploy that can have no revision goes step by step, and refuses --rollba
     [0, ['db:1', 'web:1'], []],
   );
 });
+
+test('a deploy fails if the command has seen a task fail right after the success', async (t) => {
+  const { world, deploy } = await start(t);
+  const unwatch = world.store.watch(() => {
+    if (world.revisions[0]?.state !== 'succeeded') return;
+    unwatch();
+    world.fails = () => true;
+    void world.report(world.tasks(world.named('shop_web').id)[0]!, 'failed');
+  });
+  const { code, err } = await deploy(file('1'));
+  assert.equal(code, 1, err);
+  assert.match(err, /Error: revision 1 of stack shop has failed right after its start: service shop_web: \S/);
+  assert.doesNotMatch(err, /is deployed/);
+});
