@@ -141,6 +141,15 @@ async function run(flags: Flags): Promise<void> {
     }),
     ...getRuntimeFolders(flags.stateDir),
     allowed: flags.allow,
+    registryTrust: {
+      certsDir: '/etc/docker/certs.d',
+      systemCaFiles: [
+        '/etc/ssl/certs/ca-certificates.crt',
+        '/etc/pki/tls/certs/ca-bundle.crt',
+        '/etc/ssl/ca-bundle.pem',
+      ],
+      extraCaFile: process.env['NODE_EXTRA_CA_CERTS'], // Node.js ignores it for connections with their own CAs
+    },
     commands: new SystemCommandRunner({ clock }),
     meter: new KernelMeter(clock),
     /** Checks the host, and returns the requirements that it does not meet. */

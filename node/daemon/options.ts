@@ -6,6 +6,7 @@ import type { UsageMeter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
+import type { RegistryTrust } from '../../manager/services/images/digests.js';
 import type { WebUiSettings } from '../../model/access/web-ui-flags.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
@@ -39,6 +40,8 @@ export interface SwarmdOptions {
   findShortcomings?: FindShortcomings;
   /** Measures the resource usage of the host and its containers. Default: no samples are taken. */
   meter?: UsageMeter;
+  /** Where the host keeps the certificates for registries. Default: only the CAs of Node.js count. */
+  registryTrust?: RegistryTrust | undefined;
   /** Runs the programs that set up networks. */
   commands: CommandRunner;
   /** Returns this host's current addresses. */

@@ -157,7 +157,7 @@ export class ManagerHost implements LifecyclePart {
       start,
       registry: {
         distribution: (image, login) => engine.distribution(image, login),
-        getSettings: () => engine.info(),
+        getSettings: async () => ({ ...(await engine.info()), trust: this.#options.registryTrust }),
       },
       signal: this.#cancelled.signal,
     });

@@ -89,4 +89,16 @@ export interface RegistrySettings {
   usesProxy: boolean;
   /** Names and subnets. */
   insecureRegistries: readonly string[];
+  /** Without it, only the CAs of Node.js count. */
+  trust?: RegistryTrust | undefined;
+}
+
+/** Where the host keeps the certificates for registries. Any of these paths may be missing. */
+export interface RegistryTrust {
+  /** Has a folder for each registry, with CAs (`*.crt`) and a client certificate (`*.cert` and `*.key`). */
+  certsDir: string;
+  /** The places in which distributions keep the system's CAs. The first that exists counts. */
+  systemCaFiles: readonly string[];
+  /** A file with further CAs for all registries. */
+  extraCaFile: string | undefined;
 }

@@ -5,7 +5,7 @@ import type { Log } from '../../../lib/log.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { summarizeImageConfig } from '../../../model/image/config.js';
 import { toCanonicalImageName } from '../../../model/image/pulled.js';
-import { getImageDigest } from '../../../model/image/reference.js';
+import { getImageDigest, parseImageRegistry } from '../../../model/image/reference.js';
 import type { FindImageVolumesRequest } from '../../../proto/gen/swarm/v1/FindImageVolumesRequest.js';
 import type { FindImageVolumesResponse } from '../../../proto/gen/swarm/v1/FindImageVolumesResponse.js';
 import type { ImageLookup } from '../../../proto/gen/swarm/v1/ImageLookup.js';
@@ -13,7 +13,8 @@ import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
 import { pollNodes, type NodePollOptions } from '../../data/volumes/poll-nodes.js';
 import { checkImage } from '../../rules/validate/image.js';
 import { findStoredAuth, type ImageRegistry } from './digests.js';
-import { downloadImageConfig, listRegistryOrigins } from './registry-client.js';
+import { downloadImageConfig, isInsecureRegistry, listRegistryOrigins } from './registry-client.js';
+import { RegistryTransport } from './registry-transport.js';
 
 interface Options extends NodePollOptions {
   registry: Pick<ImageRegistry, 'getSettings'>;
@@ -63,11 +64,17 @@ export class ImageInspector {
       void log.info({ image, reason: getErrorMessage(error) }, 'cannot read the configuration of an image');
     const settings = await registry.getSettings?.().catch(logFailure);
     const login = registry_auth || findStoredAuth(store.view, image, services);
-    for (const origin of settings ? listRegistryOrigins(image, settings) : []) {
+    if (!settings) return undefined;
+    const isInsecure = isInsecureRegistry(parseImageRegistry(image), settings);
+    for (const origin of listRegistryOrigins(image, settings)) {
+      let transport: RegistryTransport | undefined;
       try {
-        return summarizeImageConfig(image, await downloadImageConfig({ origin, image, login }, signal));
+        transport = await RegistryTransport.open({ origin, isInsecure, trust: settings.trust, signal });
+        return summarizeImageConfig(image, await downloadImageConfig({ origin, image, login }, transport));
       } catch (error) {
         logFailure(error);
+      } finally {
+        transport?.close();
       }
     }
     return undefined;
