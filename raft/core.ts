@@ -194,8 +194,13 @@ export class RaftCore {
   get peers(): ReadonlyMap<string, PeerStatus> | undefined {
     const { role, log, config } = this.#state;
     if (role.name !== 'leader') return undefined;
-    const isNear = (match: number): boolean => log.isCommittedWithin(match, config.appendBytesMax);
-    return new Map([...role.progress].map(([id, { status }]) => [id, { ...status, isNear: isNear(status.match) }]));
+    const { learners = [] } = log.membership;
+    const peers = new Map<string, PeerStatus>();
+    for (const [id, { status, probation }] of role.progress) {
+      const isNear = log.isCommittedWithin(status.match, config.appendBytesMax);
+      peers.set(id, { ...status, isNear, isOnProbation: learners.includes(id) && !probation.isPassed });
+    }
+    return peers;
   }
   get commit(): number {
     return this.#state.log.committed;

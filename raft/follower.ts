@@ -45,8 +45,8 @@ export function onAppend(state: CoreState, message: AppendRequest): void {
 }
 
 /**
- * Replies with the heartbeat's round number, this member's own delay, and the longest pause that it accepts. Throws
- * RAFT_LOG_OLD if this log lacks entries that this member has acknowledged earlier.
+ * Replies with the heartbeat's round number, this member's own delay, the longest pause that it accepts, and its last
+ * applied entry. Throws RAFT_LOG_OLD if this log lacks entries that this member has acknowledged earlier.
  */
 export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   followLeader(state, message.from);
@@ -66,6 +66,8 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
     ...(round !== undefined && { round }),
     ...toDelayField(state.delay.own),
     ...toRestField(restTicks),
+    // The log counts a snapshot as applied at once, but restoring it may take long.
+    applied: state.log.pendingSnapshot ? 0 : state.log.applied,
   };
   send(state, { kind: 'heartbeat-reply', to: from, term: state.term, ...replyFields });
 }

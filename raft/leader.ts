@@ -243,6 +243,7 @@ export function onHeartbeatReply(state: CoreState, message: HeartbeatReply): voi
   if (leader.name !== 'leader' || !progress) return;
   progress.delay = message.delay ?? 0;
   progress.restMax = message.rest ?? 0;
+  progress.recordApplied(message.applied);
   progress.handleHeartbeatReply(getSilenceTimeout(state), state.log.snapshot.index);
   progress.round = Math.max(progress.round, message.round ?? 0);
   concludeRounds(state, leader);
@@ -266,12 +267,25 @@ export function tickLeader(state: CoreState, leader: LeaderRole): void {
   const { config, term } = state;
   tickTransfer(state, leader);
   for (const progress of leader.progress.values()) progress.tick();
+  tickLearners(state, leader);
   if (++state.electionElapsed >= getSilenceTimeout(state)) {
     state.electionElapsed = 0;
     if (!checkQuorum(state, leader)) return becomeFollower(state, term, undefined);
   }
   if (++state.heartbeatElapsed < config.heartbeatTicks) return;
   broadcastHeartbeat(state, leader);
+}
+
+/** A learner keeps up while it answers often enough for `checkQuorum`, and has applied nearly all committed entries. */
+function tickLearners(state: CoreState, leader: LeaderRole): void {
+  const { log, config } = state;
+  for (const id of log.membership.learners ?? []) {
+    const progress = leader.progress.get(id);
+    if (!progress) continue; // this member itself
+    const { match, applied, silentTicks } = progress;
+    const isNear = match > 0 && log.isCommittedWithin(Math.min(match, applied), config.appendBytesMax);
+    progress.probation.tick(isNear && silentTicks < getSilenceTimeout(state));
+  }
 }
 
 /**

@@ -42,7 +42,7 @@ function listNumbers(message: PeerMessage): number[] {
     case 'heartbeat':
       return [term, message.commit, message.round ?? 0, message.delay ?? 0, message.rest ?? 0];
     case 'heartbeat-reply':
-      return [term, message.round ?? 0, message.delay ?? 0, message.rest ?? 0];
+      return [term, message.round ?? 0, message.delay ?? 0, message.rest ?? 0, message.applied ?? 0];
     case 'snapshot':
       return [term, message.snapshot.index, message.snapshot.term, message.offset, message.total];
     case 'snapshot-reply':

@@ -108,6 +108,8 @@ export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly delay?: number;
   /** The longest extra pause between heartbeats that the sender accepts, in ticks. Default: 0. */
   readonly rest?: number;
+  /** The index up to which the sender has applied the log. Members before 0.24 send none. */
+  readonly applied?: number;
 }
 /**
  * A follower asks for the log index that it must have applied before it answers its linearizable reads. Reads are

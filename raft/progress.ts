@@ -1,4 +1,5 @@
 import { getEntrySize, type RaftLogEntry } from './messages.js';
+import { Probation } from './probation.js';
 import type { SnapshotSender } from './snapshot-sending.js';
 
 /** What a raft leader reports about one follower, to code outside the raft core. */
@@ -7,6 +8,8 @@ export interface PeerStatus {
   readonly match: number;
   /** Whether one append is enough to send all committed entries that the follower lacks. */
   readonly isNear: boolean;
+  /** Whether it is a learner that has yet to show that it applies the log and answers in time. */
+  readonly isOnProbation: boolean;
   /**
    * Ticks since the follower's last message, not counting the longer pauses between heartbeats while the raft group is
    * idle.
@@ -41,6 +44,10 @@ export class FollowerProgress {
    * follower accepts, in ticks. 0 until it has replied on its current connection.
    */
   restMax = 0;
+  /** The last entry that the follower has applied, as it reports. */
+  applied = 0;
+  /** Counts only while the follower is a learner. */
+  readonly probation = new Probation();
   readonly #window: number;
   readonly #bytesMax: number;
   /** Unanswered appends, in the order of sending. */
@@ -54,7 +61,7 @@ export class FollowerProgress {
     this.#window = window;
     this.#bytesMax = bytesMax;
   }
-  get status(): Omit<PeerStatus, 'isNear'> {
+  get status(): Omit<PeerStatus, 'isNear' | 'isOnProbation'> {
     return { match: this.match, silentTicks: this.silentTicks };
   }
   get paused(): boolean {
@@ -144,6 +151,11 @@ export class FollowerProgress {
     this.#probeSent = false;
     if (this.#snapshotSender?.retryIfStalled(timeoutTicks) && latestSnapshotIndex > this.#snapshotSender.snapshot.index)
       this.resetToProbe();
+  }
+  /** Members before 0.24 report no index. What they have stored counts instead, with the longest probation. */
+  recordApplied(index: number | undefined): void {
+    this.applied = index ?? this.match;
+    if (index === undefined) this.probation.extendToMax();
   }
   markActive(): void {
     this.active = true;

@@ -34,6 +34,8 @@ export function computeRestTicks(state: CoreState, leader: LeaderRole): number {
  */
 function isGroupIdle({ log, config }: CoreState, { progress, transfer }: LeaderRole): boolean {
   if (transfer || log.committed < log.lastIndex) return false;
+  // The ticks of a rest would not count toward a learner's probation.
+  if (log.membership.learners?.some((id) => progress.get(id)?.probation.isPassed === false)) return false;
   for (const { match, restMax, silentTicks } of progress.values()) {
     if (restMax === 0 || match < log.lastIndex || silentTicks >= config.electionTicks / 2) return false;
   }

@@ -62,8 +62,10 @@ export function toWire(message: PeerMessage): RaftMessageInput {
     }
     case 'heartbeat':
       return { term, heartbeat: { commit: message.commit, ...pickTiming(message) } };
-    case 'heartbeat-reply':
-      return { term, heartbeat_reply: pickTiming(message) };
+    case 'heartbeat-reply': {
+      const { applied } = message;
+      return { term, heartbeat_reply: { ...pickTiming(message), ...(applied !== undefined && { applied }) } };
+    }
     case 'snapshot': {
       const { snapshot, offset, data, total } = message;
       const { index, term: lastTerm, members, outgoing = [], learners = [] } = snapshot;

@@ -42,7 +42,7 @@ const bodies: { [K in PeerMessage['kind']]: fc.Arbitrary<object> } = {
     { requiredKeys: ['index'] },
   ),
   heartbeat: record({ commit: number, round: number, delay: number, rest: number }, { requiredKeys: ['commit'] }),
-  'heartbeat-reply': record({ round: number, delay: number, rest: number }, { requiredKeys: [] }),
+  'heartbeat-reply': record({ round: number, delay: number, rest: number, applied: number }, { requiredKeys: [] }),
   snapshot: record({
     snapshot: record(
       { index: number, term: number, members: ids, outgoing: someIds, learners: someIds },

@@ -8,10 +8,10 @@ import type { PeerStatus } from '../../../raft/progress.js';
 import { storeWith } from '../../testing/store.js';
 import { planMembershipStep, planManagerStatusChanges, pickSuccessor, type RaftGroupState } from './plan.js';
 
-const HEARD: PeerStatus = { match: 90, isNear: true, silentTicks: 1 };
-const SILENT: PeerStatus = { match: 90, isNear: true, silentTicks: 100 };
+const HEARD: PeerStatus = { match: 90, isNear: true, isOnProbation: false, silentTicks: 1 };
+const SILENT: PeerStatus = { match: 90, isNear: true, isOnProbation: false, silentTicks: 100 };
 /** How a new leader first sees every member. */
-const UNPROVEN: PeerStatus = { match: 0, isNear: true, silentTicks: 0 };
+const UNPROVEN: PeerStatus = { match: 0, isNear: true, isOnProbation: false, silentTicks: 0 };
 
 const manager = (id: string, status?: Partial<NonNullable<NodeInput['manager_status']>>): NodeInput => ({
   id,
@@ -51,6 +51,7 @@ test('members: a learner that has caught up and answers becomes a voter', async 
   assert.equal(await step(SILENT), undefined);
   assert.equal(await step(UNPROVEN), undefined);
   assert.equal(await step({ ...HEARD, isNear: false }), undefined, 'it lacks too much');
+  assert.equal(await step({ ...HEARD, isOnProbation: true }), undefined, 'it may not answer in time');
 });
 
 test('members: demoted and removed nodes leave one at a time, first those that do not answer', async () => {
@@ -68,9 +69,9 @@ test('members: demoted and removed nodes leave one at a time, first those that d
 test('members: a leader that must leave hands over to the voter that answers and has most of the log', async () => {
   const nodes = [worker('a', true), manager('b'), manager('c'), manager('d')];
   const peers = {
-    b: { match: 95, isNear: true, silentTicks: 2 },
-    c: { match: 99, isNear: true, silentTicks: 2 },
-    d: { match: 100, isNear: true, silentTicks: 60 },
+    b: { match: 95, isNear: true, isOnProbation: false, silentTicks: 2 },
+    c: { match: 99, isNear: true, isOnProbation: false, silentTicks: 2 },
+    d: { match: 100, isNear: true, isOnProbation: false, silentTicks: 60 },
   };
   const facts = await factsOf(nodes, { members: ['a', 'b', 'c', 'd'] }, peers);
   assert.deepEqual(planMembershipStep(facts), { kind: 'hand-over', to: 'c' });
@@ -100,10 +101,27 @@ async function reachabilityOf(before: 'unknown' | 'unreachable' | 'reachable', p
 }
 
 test('reachability: by silence, with a gap between the two limits so that it does not flap', async () => {
-  assert.equal(await reachabilityOf('reachable', { match: 5, isNear: true, silentTicks: 29 }), 'reachable');
-  assert.equal(await reachabilityOf('reachable', { match: 5, isNear: true, silentTicks: 30 }), 'unreachable');
-  assert.equal(await reachabilityOf('unreachable', { match: 5, isNear: true, silentTicks: 11 }), 'unreachable');
-  assert.equal(await reachabilityOf('unreachable', { match: 5, isNear: true, silentTicks: 10 }), 'reachable');
+  assert.equal(
+    await reachabilityOf('reachable', { match: 5, isNear: true, isOnProbation: false, silentTicks: 29 }),
+    'reachable',
+  );
+  assert.equal(
+    await reachabilityOf('reachable', { match: 5, isNear: true, isOnProbation: false, silentTicks: 30 }),
+    'unreachable',
+  );
+  assert.equal(
+    await reachabilityOf('unreachable', { match: 5, isNear: true, isOnProbation: false, silentTicks: 11 }),
+    'unreachable',
+  );
+  assert.equal(
+    await reachabilityOf('unreachable', { match: 5, isNear: true, isOnProbation: false, silentTicks: 10 }),
+    'reachable',
+  );
+});
+
+test('reachability: a new manager is not reachable before it can have a vote', async () => {
+  assert.equal(await reachabilityOf('unknown', { ...HEARD, isOnProbation: true }), 'unknown');
+  assert.equal(await reachabilityOf('unknown', HEARD), 'reachable');
 });
 
 test('reachability: a new leader keeps the stored value until it knows better', async () => {

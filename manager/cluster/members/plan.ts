@@ -110,7 +110,8 @@ function computeReachability(
   const peer = peers.get(id);
   if (!peer) return stored === 'reachable' ? 'unreachable' : stored;
   if (isSilent(peer)) return 'unreachable';
-  return isPeerResponsive(peer) ? 'reachable' : stored;
+  // `node promote` waits for this, so a new manager becomes reachable only when it is about to get its vote.
+  return isPeerResponsive(peer) && !peer.isOnProbation ? 'reachable' : stored;
 }
 
 export const isSilent = ({ silentTicks }: PeerStatus): boolean => silentTicks >= SILENT_TICKS;
@@ -131,10 +132,12 @@ function isMemberResponsive({ peers }: RaftGroupState, id: string): boolean {
 /**
  * Whether the member has nearly the whole log. A learner needs that before it becomes a voter, since commits may then
  * have to wait for it. Under full load no member catches up completely, so it is enough to be near the end of the log
- * (`isNear`).
+ * (`isNear`). A learner must also have passed its probation, since the leader steps down if the voters that it needs
+ * answer late.
  */
 function isCaughtUp(state: RaftGroupState, id: string): boolean {
-  return isMemberResponsive(state, id) && state.peers.get(id)?.isNear === true;
+  const peer = state.peers.get(id);
+  return peer !== undefined && isPeerResponsive(peer) && peer.isNear && !peer.isOnProbation;
 }
 
 function shouldBeManager({ view }: RaftGroupState, id: string): boolean {
