@@ -1,6 +1,6 @@
 import { SoftwareUnavailable } from '../e2e/lab/cache.js';
 import { labProblem } from '../e2e/lab/ready.js';
-import { foldersOf, INSTALLED, NEWEST, useSoftware, usualSoftware, type Software } from '../e2e/lab/software.js';
+import { foldersOf, NEWEST, OWN_SOFTWARE, useSoftware, usualSoftware, type Software } from '../e2e/lab/software.js';
 import { getErrorMessage } from '../lib/errors.js';
 import { e2e } from './e2e.js';
 import type { Tally } from './run-tests.js';
@@ -13,7 +13,7 @@ import type { Selection } from './unit.js';
  */
 const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
   {
-    software: { engine: NEWEST, tools: 'trixie', node: '26' },
+    software: { ...OWN_SOFTWARE, engine: NEWEST, tools: 'trixie', node: '26' },
     scenarios: [
       'supported',
       'engine.e2e',
@@ -35,7 +35,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
     ],
   },
   {
-    software: { engine: INSTALLED, tools: 'bullseye', node: '24' },
+    software: { ...OWN_SOFTWARE, tools: 'bullseye', node: '24' },
     scenarios: ['supported', 'networks-kernel', 'lost-tasks', 'narrow-path', 'repairs'],
   },
 ];

@@ -9,17 +9,19 @@ import { takeTurns } from '../e2e/lab/priority.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { foldersOf, useSoftware, usualSoftware } from '../e2e/lab/software.js';
 import { getErrorMessage } from '../lib/errors.js';
+import { prepareSetups } from './e2e-setups.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
 import { costTable, type Costs } from './test-costs.js';
 import { TimeRecord } from './test-record.js';
-import { compiledFiles, type Selection } from './unit.js';
+import { runsAlone } from './tiers.js';
+import { compiledFiles, readSource, type Selection } from './unit.js';
 
 /*
  * Runs the end-to-end tests: `npm run e2e`, or some of them: `npm run e2e -- drain scenarios/data`. `--engine
  * sid`, `--tools bullseye` and `--node 24` run them on the engine and the tools of a Debian release, and on another
- * Node.js. To find tests that fail by chance, `--times 10` runs each file ten times, and `--busy 2` runs them beside
- * two processes that never rest.
+ * Node.js. `--store containerd` chooses the image store. To find tests that fail by chance, `--times 10` runs each file
+ * ten times, and `--busy 2` runs them beside two processes that never rest.
  * If they cannot run, they are skipped, except in CI (CI=true), where that is a failure.
  */
 
@@ -29,9 +31,13 @@ const FILES_PER_CORE = { always: 1, most: 2 };
 interface Options extends Selection {
   /** How often each file runs. */
   times?: number;
+  /** Whether the scenarios that ask for it get current software (e2e-setups.ts). */
+  withCurrentSoftware?: boolean;
+  /** Scenarios that run alone wait for it. */
+  otherWork?: Promise<unknown>;
 }
 
-export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> {
+export async function e2e({ times = 1, withCurrentSoftware, otherWork, ...selection }: Options): Promise<Tally> {
   const files = compiledFiles('.e2e.js', selection);
   if (files.length === 0 && selection.shard) return { passed: 0, failed: 0, skipped: 0 };
   if (files.length === 0) throw new Error(`no end-to-end test matches ${selection.words?.join(' ')}`);
@@ -42,14 +48,17 @@ export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> 
     return { passed: 0, failed: inCi ? files.length : 0, skipped: inCi ? 0 : files.length };
   }
   await Lab.sweep((line) => console.log(line));
+  const setups = withCurrentSoftware ? await prepareSetups(files, { inCi }) : {};
+  const alone = files.filter((path) => runsAlone(readSource(path)));
   const rounds = Array.from({ length: times }, () => files).flat();
   const yieldAgain = takeTurns();
   const table = `dist/test-costs${selection.tiers ? `-${selection.tiers.join('-')}` : ''}.tsv`;
   const costs = new Map<string, Costs>();
   const onCosts = (name: string, ofFile: Costs): void =>
     writeFileSync(join(CHECKOUT, table), costTable(costs.set(name, ofFile)));
-  const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal, onCosts };
-  const tally = await runTests({ ...run, skipsFail: inCi, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
+  const run = { files: rounds, alone, otherWork, setups, perCore: FILES_PER_CORE, verbose: true, skipsFail: inCi };
+  const records = { journal: selection.journal, record: new TimeRecord(CHECKOUT), onCosts };
+  const tally = await runTests({ ...run, ...records }).finally(yieldAgain);
   console.log(`${table} shows where the processor time went.`);
   await Lab.sweep(console.log); // cleans up after files that were killed
   return tally;
@@ -63,7 +72,7 @@ function count(flag: string, text: string | undefined): number | undefined {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   try {
     const text = { type: 'string' } as const;
-    const options = { engine: text, tools: text, node: text, times: text, busy: text };
+    const options = { engine: text, store: text, tools: text, node: text, times: text, busy: text };
     const { values, positionals } = parseArgs({ allowPositionals: true, options });
     const { times, busy, ...software } = values;
     useSoftware({ ...usualSoftware(), ...software });

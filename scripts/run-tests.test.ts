@@ -14,7 +14,10 @@ interface Prepared {
   program: string;
 }
 
-function prepare(t: TestContext, files: Record<string, string>, more: Partial<TestRun> = {}): Prepared {
+/** `paths`: those of the files, in their order. */
+type Options = (paths: string[]) => Partial<TestRun>;
+
+function prepare(t: TestContext, files: Record<string, string>, more: Options = () => ({})): Prepared {
   const dir = mkdtempSync(join(tmpdir(), 'swarm-run-tests-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const paths = Object.entries(files).map(([name, text]) => {
@@ -24,13 +27,14 @@ function prepare(t: TestContext, files: Record<string, string>, more: Partial<Te
   });
   mkdirSync(join(dir, 'dist'));
   const program = join(dir, 'program.mjs');
-  const options = JSON.stringify({ files: paths, perCore: { always: 0, most: 0 }, verbose: false, ...more });
+  const options = JSON.stringify({ files: paths, perCore: { always: 0, most: 0 }, verbose: false, ...more(paths) });
   const lines = [
     `import { runTests } from "${import.meta.resolve('./run-tests.js')}";`,
     `import { Journal, TimeRecord } from "${import.meta.resolve('./test-record.js')}";`,
     `const record = new TimeRecord(import.meta.dirname);`,
     `const journal = Journal[process.argv[2] ?? 'begin'](import.meta.dirname + '/journal');`,
-    `console.log(JSON.stringify(await runTests({ ...${options}, record, journal })));`,
+    `const otherWork = { then: (resolve) => resolve(console.log('the other work has ended')) };`,
+    `console.log(JSON.stringify(await runTests({ ...${options}, record, journal, otherWork })));`,
   ];
   writeFileSync(program, lines.join('\n'));
   return { dir, program };
@@ -47,7 +51,7 @@ const runTestsOn = (t: TestContext, files: Record<string, string>) => run(prepar
 
 test('run-tests: where every test must run, a skipped one fails with its reason', (t) => {
   const files = { 'old.mjs': "test('upgrade', (t) => t.skip('this clone lacks a commit'));" };
-  const { output, tally } = run(prepare(t, files, { skipsFail: true }));
+  const { output, tally } = run(prepare(t, files, () => ({ skipsFail: true })));
   assert.deepEqual(tally, { passed: 0, failed: 1, skipped: 0 });
   assert.match(output, /✖ .*old\.mjs: upgrade\n.*was skipped: this clone lacks a commit/);
 });
@@ -70,7 +74,7 @@ test('run-tests: counts passed, failed and skipped tests, and prints only those 
 
 test('run-tests: a verbose run prints the diagnostics of a test below its name', (t) => {
   const files = { 'search.mjs': "test('search', (t) => t.diagnostic('seed 7'));" };
-  assert.match(run(prepare(t, files, { verbose: true })).output, /✔ search .*\n {2}seed 7\n\[1 of 1 files/);
+  assert.match(run(prepare(t, files, () => ({ verbose: true }))).output, /✔ search .*\n {2}seed 7\n\[1 of 1 files/);
   assert.doesNotMatch(runTestsOn(t, files).output, /seed 7/);
 });
 
@@ -114,6 +118,24 @@ test('run-tests: a run that continues leaves out only the files that have passed
   assert.deepEqual(tally, { ...all, passed: 0 });
   assert.match(output, /^1 of 3 files have passed before/);
   assert.deepEqual(run(prepared).tally, all);
+});
+
+test('run-tests: files that run alone start one by one, after all others and after the other work', (t) => {
+  const text = "console.log('begins'); test('fine', () => undefined);";
+  const files = { 'a.mjs': text, 'b.mjs': text, 'c.mjs': text };
+  const options: Options = (paths) => ({ alone: paths.slice(0, 2), perCore: { always: 9, most: 9 }, verbose: true });
+  const [events = ''] = run(prepare(t, files, options)).output.split('slowest');
+  const order = events.match(/begins|\w(?=\.mjs)|work/g)?.join(' ');
+  assert.equal(order, 'begins c work begins a work begins b');
+});
+
+test('run-tests: a file with a setup gets its variables, and its failure names the command', (t) => {
+  const text = "test('engine', () => assert.equal(process.env.ENGINE, undefined));";
+  const setup = { variables: { ENGINE: 'new' }, label: 'on new', command: 'npm run again' };
+  const options: Options = ([first = '']) => ({ setups: { [first]: setup } });
+  const { output, tally } = run(prepare(t, { 'a.mjs': text, 'b.mjs': text }, options));
+  assert.deepEqual(tally, { passed: 1, failed: 1, skipped: 0 });
+  assert.match(output, /✖ .*a\.mjs: engine\n[^]*To repeat it: npm run again\n[^]*a\.mjs on new\n/);
 });
 
 test('run-tests: when it is killed, its files end too', async (t) => {

@@ -16,9 +16,24 @@ export interface Tally {
   skipped: number;
 }
 
+/** How a file runs, if not as the others do. */
+export interface Setup {
+  variables: Record<string, string>;
+  /** Follows the file's name in the output. */
+  label: string;
+  /** Runs the file in the same way. It is printed with each failure. */
+  command: string;
+}
+
 export interface TestRun {
   /** Compiled test files. Each runs in a process of its own. */
   files: string[];
+  /** Those of the files that run one by one, after the others and after `otherWork`. */
+  alone?: readonly string[];
+  /** What else this process runs at the same time. */
+  otherWork?: Promise<unknown> | undefined;
+  /** By file. */
+  setups?: Readonly<Record<string, Setup>>;
   perCore: PerCore;
   /** Whether to print a line for every test, or only for those that did not pass. */
   verbose: boolean;
@@ -37,14 +52,14 @@ const LOOK_MS = 3000;
 /** The first measurement is short, because only one file runs until then. */
 const FIRST_LOOK_MS = 200;
 
-const getTestFileName = (path: string): string =>
+export const getTestFileName = (path: string): string =>
   relative(CHECKOUT, path)
     .replace(/^dist\//, '')
     .replace(/\.js$/, '.ts');
 
 /** Runs test files, and prints each failed test with its place and reason. */
 export async function runTests(run: TestRun): Promise<Tally> {
-  const { files: all, perCore, verbose, record, journal, skipsFail, onCosts } = run;
+  const { files: all, alone = [], otherWork, setups = {}, perCore, verbose, record, journal, skipsFail, onCosts } = run;
   const tally = { passed: 0, failed: 0, skipped: 0 };
   const files = all
     .filter((path) => !journal?.hasPassed(getTestFileName(path)))
@@ -75,20 +90,28 @@ export async function runTests(run: TestRun): Promise<Tally> {
         return;
       case 'failed': {
         tally.failed += 1;
-        const failure = `✖ ${where}${told.name}\n${withSourcePlaces(told.reason).replace(/^/gm, '    ')}\n`;
+        const repeat = setups[path] ? `\nTo repeat it: ${setups[path].command}` : '';
+        const failure = `✖ ${where}${told.name}\n${(withSourcePlaces(told.reason) + repeat).replace(/^/gm, '    ')}\n`;
         failures.push(failure);
         console.log(failure);
       }
     }
   };
-  const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
-  await runAll(files, new Room(availableParallelism(), perCore), start, (path, { times, costs, hasPassed }) => {
-    progress.add(getTestFileName(path), times);
+  const start = (path: string): TestFile =>
+    new TestFile(path, verbose, (told) => note(path, told), setups[path]?.variables);
+  const onEnd = (path: string, { times, costs, hasPassed }: Outcome): void => {
+    progress.add(getTestFileName(path) + (setups[path] ? ` ${setups[path].label}` : ''), times);
     onCosts?.(getTestFileName(path), costs);
     if (!hasPassed) return;
     record.add(getTestFileName(path), times);
     journal?.add(getTestFileName(path));
-  });
+  };
+  const runTogether = (paths: string[]) => runAll(paths, new Room(availableParallelism(), perCore), start, onEnd);
+  await runTogether(files.filter((path) => !alone.includes(path)));
+  for (const path of files.filter((each) => alone.includes(each))) {
+    await otherWork;
+    await runTogether([path]);
+  }
   // A failure skips the rest of its scenario, and reporting those tests too would bury it.
   if (!skipsFail || tally.failed > 0) tally.skipped = skips.length;
   else

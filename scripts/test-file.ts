@@ -52,12 +52,12 @@ export class TestFile {
   /** Resolves when the process has ended. */
   readonly ended: Promise<Outcome>;
 
-  /** `output`: whether to show what the file prints. */
-  constructor(path: string, output: boolean, onTold: (told: TestReport) => void) {
+  /** `output`: whether to show what the file prints. `variables`: additions to its environment. */
+  constructor(path: string, output: boolean, onTold: (told: TestReport) => void, variables: NodeJS.ProcessEnv = {}) {
     this.#onTold = onTold;
     const begin = performance.now();
     const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
-    const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots({ ...process.env, ...NO_DOWNLOADS });
+    const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots({ ...process.env, ...NO_DOWNLOADS, ...variables });
     env['GOGC'] ??= '400'; // the engines and their many short processes collect garbage less often
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });
     this.#child.on('message', (message) => this.hear(message as Message));

@@ -13,9 +13,10 @@ import { unit, type Selection } from './unit.js';
 /*
  * `npm test`: types, lint, unit tests and end-to-end tests, in this order, until one of them fails. The last line says
  * how many tests passed, failed and were skipped. If a part without tests fails, it counts as one failure. `npm run
- * test:promises` runs only the tests of the second tier (tiers.ts). `npm run test:all` runs all tiers, and end-to-end
- * tests on other engines and tools. With `--continue`, each leaves out the files that have passed since its last start
- * without that flag. With `--shard K/N`, it runs one of N parts of the files. The first part has the lint.
+ * test:promises` runs only the tests of the second tier (tiers.ts), about half of its scenarios on current software
+ * (e2e-setups.ts). `npm run test:all` runs all tiers, and end-to-end tests on other engines and tools. With
+ * `--continue`, each leaves out the files that have passed since its last start without that flag.
+ * With `--shard K/N`, it runs one of N parts of the files. The first part has the lint.
  */
 
 type Part = [name: string, run: () => Promise<Tally>];
@@ -28,7 +29,9 @@ const shell = (line: string) => (): Promise<Tally> =>
 
 /** Scenarios wait for a part of their time. The long simulations, one for every two cores, use that time. */
 async function together(selection: Selection): Promise<Tally> {
-  const [a, b] = await Promise.all([unit(selection, { always: 0.5, most: 0.5 }), e2e(selection)]);
+  const simulations = unit(selection, { always: 0.5, most: 0.5 });
+  const scenarios = e2e({ ...selection, withCurrentSoftware: true, otherWork: simulations });
+  const [a, b] = await Promise.all([simulations, scenarios]);
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { getErrorMessage } from '../lib/errors.js';
@@ -49,6 +49,10 @@ function expectedSeconds(): (compiled: string) => number {
 }
 
 const getSourcePath = (compiled: string): string => join(CHECKOUT, compiled.replace(/\.js$/, '.ts'));
+
+/** Returns the source of a file from `compiledFiles`. */
+export const readSource = (path: string): string =>
+  readFileSync(getSourcePath(relative(join(CHECKOUT, 'dist'), path)), 'utf8');
 
 export async function unit(selection: Selection, perCore = FILES_PER_CORE): Promise<Tally> {
   const { words = [], journal } = selection;

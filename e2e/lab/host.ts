@@ -187,6 +187,13 @@ export async function startEngine(host: RunningHost, launcher: readonly string[]
   }
 }
 
+/** An engine that does not know the setting ignores it. */
+export async function checkContainerdStore(host: RunningHost): Promise<void> {
+  const status = await must(inHost(host, ['docker', 'info', '--format', '{{.DriverStatus}}']));
+  if (!status.includes('io.containerd.snapshotter'))
+    throw new Error('this engine has no containerd image store: choose a newer one, such as "--engine trixie"');
+}
+
 /** Returns the path by which this process reaches the engine's socket, through the host's own /run. */
 export const engineSocket = (init: ProcessId): string => `/proc/${init.pid}/root/run/docker.sock`;
 

@@ -11,7 +11,7 @@ import { isAlive, thisProcess } from './processes.js';
 import { labProblem } from './ready.js';
 import type { Result, RunOptions } from './run.js';
 import { must, run, start, until } from './run.js';
-import { foldersOf, usualSoftware, type Software } from './software.js';
+import { configureStore, foldersOf, usualSoftware, type Software } from './software.js';
 import type { HostState, LabState, Wiring } from './state.js';
 import { claim, hostDir, isInUse, labDir, listLabs, loadState, removeFolder, saveInit, saveState } from './state.js';
 
@@ -118,13 +118,16 @@ export class Lab {
 
   async #build(options: LabOptions): Promise<void> {
     const { progress = () => undefined, engines = {}, software = usualSoftware(), disks } = options;
+    const store = configureStore(software);
+    if (disks && software.store !== 'classic') throw new Error('hosts with disks need the classic image store');
     const programs = await foldersOf(software);
     const names = this.hosts.map((host) => host.name);
     progress(`starting ${names.length} hosts: ${names.join(', ')}`);
     const image = makeLocalImage(join(labDir(this.name), 'busybox.tar'));
     this.#state.switch = await hosts.startInit(this.name, 'switch');
     this.#save();
-    for (const name of names) hosts.furnish(this.name, name, { hosts: names, engine: engines[name], programs });
+    for (const name of names)
+      hosts.furnish(this.name, name, { hosts: names, engine: { ...store, ...engines[name] }, programs });
     const start = async (name: string): Promise<void> => {
       if (disks) await createDisk(this.name, name, disks);
       await this.boot(name);
@@ -132,6 +135,7 @@ export class Lab {
     // Waits for all hosts even if one fails, because `down` must not run while a host is starting.
     const outcomes = await Promise.allSettled([image, ...names.map(start)]);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    if (software.store === 'containerd') await hosts.checkContainerdStore(this.#on('h1'));
     await Promise.all(names.map((name) => hosts.loadLocalImage(this.#on(name))));
     progress('every host runs its own container engine');
   }

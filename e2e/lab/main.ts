@@ -30,6 +30,7 @@ program
   .argument('[hosts]', 'how many', '3')
   .description('make a lab that stays until `down`')
   .option('--engine <name>', 'the engine of its hosts: "installed", or that of a Debian release, such as sid')
+  .option('--store <name>', 'where its engines keep images: "classic" or "containerd"')
   .option('--tools <name>', 'nft, ip and conntrack of its hosts: the same names')
   .option('--node <release>', 'the Node.js of its hosts: "installed", or a release such as 24')
   .action(async (hosts: string, options: Partial<Software>) => {

@@ -1,4 +1,4 @@
-import { declared, parseTier, TIERS } from '../tiers.js';
+import { declared, parseTier, runsAlone, TIERS, wantsCurrentSoftware } from '../tiers.js';
 import type { Finding, ProjectFile } from './project.js';
 
 const HEADING = '## What you get';
@@ -27,6 +27,9 @@ export function checkPromises(files: readonly ProjectFile[]): Finding[] {
     const tiers = declared(text, 'Tier');
     if ((isScenario || tiers.length > 0) && tiers.join() !== parseTier(text))
       find(`must begin with "// Tier: " and one of ${TIERS.join(', ')} (see scripts/tiers.ts)`);
+    if (declared(text, 'Runs').length > 0 && !runsAlone(text)) find('can only say "// Runs: alone"');
+    if (declared(text, 'Software').length > 0 && !(wantsCurrentSoftware(text) && parseTier(text) === 'promises'))
+      find('can only say "// Software: current", and only in the tier "promises"');
     for (const promise of declared(text, 'Promise')) {
       if (!promises.has(promise)) find(`names the promise "${promise}", which is not in README.md`);
       else if (declared(text, 'Failure').length === 0) find('names a promise: say in "// Failure: " what goes wrong');

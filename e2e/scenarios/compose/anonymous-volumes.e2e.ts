@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Tasks stay with their data
 // Failure: an update replaces a task that has kept its data in an anonymous volume
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Bring your Compose project and your Docker tools
 // Failure: the host with all tasks and all data loses power
 /**

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Bring your Compose project and your Docker tools
 // Failure: the task whose network another one shares crashes, is updated, and leaves its node
 import assert from 'node:assert/strict';

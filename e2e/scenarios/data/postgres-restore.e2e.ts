@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Tasks stay with their data
 // Failure: a table is dropped, a migration drops it again, and the host of PostgreSQL is destroyed under writes
 import test from 'node:test';

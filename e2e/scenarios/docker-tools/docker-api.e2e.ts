@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Bring your Compose project and your Docker tools
 // Failure: swarmd is killed under a container that uses its socket
 import assert from 'node:assert/strict';

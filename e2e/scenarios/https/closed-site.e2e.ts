@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: HTTPS by one line
 // Failure: a node freezes while its task has requests, and a proxy hangs
 /** The guide's site behind a password and a maintenance page, and what its visitors get when parts of it stop. */

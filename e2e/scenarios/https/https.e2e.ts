@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: HTTPS by one line
 // Failure: a release answers its visitors with errors
 /** The beginning of the guide on HTTPS, as it is printed, with the real proxy and Debian's pebble. */

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: HTTPS by one line
 // Failure: the authority cannot reach the nodes, and a name has no DNS credential at first
 /** DNS-01 with Knot as the public name server. The swarm's own resolver knows only inner names, and the authority no address. */

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: The swarm survives the loss of a host
 // Failure: kill -9 of the only manager while it takes changes
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: The swarm survives the loss of a host
 // Failure: two of three managers are lost for good, and then the state of the third
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: You see what happened
 // Failure: a task dies, ten releases follow, its stack is removed, and all daemons are killed
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: You see what happened
 // Failure: a new version crashes
 /** Runs the tour of docs/guides/monitoring.md as it is printed. Only the address of ntfy is the lab's. */

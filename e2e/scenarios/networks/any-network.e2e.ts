@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Secure by default
 // Failure: somebody reads the packets between the nodes, and a router changes its address
 import assert from 'node:assert/strict';

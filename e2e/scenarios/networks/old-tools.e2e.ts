@@ -7,11 +7,11 @@ import { entryKey } from '../../../agent/network/kernel-entries.js';
 import { buildResetsScript, TICKLE_FLAGS } from '../../../host/network/resets-table.js';
 import { buildTableScript } from '../../../host/network/table.js';
 import { Lab } from '../../lab/lab.js';
-import { foldersOf, INSTALLED } from '../../lab/software.js';
+import { foldersOf, OWN_SOFTWARE } from '../../lab/software.js';
 import { available } from '../available.js';
 
 test('networks: the oldest supported nft accepts our tables, also from a saved ruleset', async (t) => {
-  const software = { engine: INSTALLED, tools: 'bullseye', node: INSTALLED };
+  const software = { ...OWN_SOFTWARE, tools: 'bullseye' };
   if (!(await available(t, foldersOf(software)))) return;
   const lab = await Lab.up({ name: `tools-${process.pid}`, hosts: 1, owned: true, software });
   t.after(() => lab.down());

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Zero-downtime deploys, with rollback
 // Failure: the manager is killed while a drain waits for a place
 import assert from 'node:assert/strict';

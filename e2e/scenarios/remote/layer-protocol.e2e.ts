@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Work from a laptop or a pipeline
 // Failure: a pipeline names the layer of another stack, a layer arrives damaged, and a node joins late
 import assert from 'node:assert/strict';
@@ -7,7 +8,8 @@ import { createReadStream, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { GZIP_MAGIC } from '../../../engine/archives/peek.js';
 import { readImageArchive } from '../../../engine/images/archive.js';
 import { computeContentDigest } from '../../../engine/images/content-digest.js';
 import { imageArchive, inPieces, tarOf } from '../../../engine/testing/archives.js';
@@ -29,10 +31,11 @@ async function imageOf(stack: string, layers: Buffer[]) {
   const config = JSON.stringify({ ...SETTINGS, rootfs: { type: 'layers', diff_ids: layers.map(idOf) } });
   return { name: `swarm.internal/${stack}/web:${toContentTag(digest)}`, config, layers };
 }
+const isGzipped = (layer: Buffer): boolean => layer.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC);
 type Image = Awaited<ReturnType<typeof imageOf>>;
 
 test('layers: a manager takes each layer once, checks it, and gives nodes only what they lack', async (t) => {
-  // With a newer engine, the two kinds of image store are mixed.
+  // With a newer engine, the workers have the containerd store, whichever store the manager has.
   const engines = containerdOn('h2', 'h3');
   const cluster = await Cluster.up(t, 3, 0, 0, engines);
   const { lab } = cluster;
@@ -93,7 +96,8 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
 
   await lab.must('h1', ['docker', 'save', '-o', join(dir, 'base.tar'), 'busybox']);
   const [saved] = await readImageArchive(createReadStream(join(dir, 'base.tar')), ({ content }) => buffer(content));
-  const base = saved?.layers ?? assert.fail();
+  // The containerd store exports layers in gzip.
+  const base = (saved?.layers ?? assert.fail()).map((layer) => (isGzipped(layer) ? gunzipSync(layer) : layer));
   const large = await layerOf('large', Buffer.concat([randomBytes(5 * MB), Buffer.alloc(15 * MB)]));
   const secret = await layerOf('secret', 'of the bank');
   const line = (n: number) => layerOf('version', String(n));

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Work from a laptop or a pipeline
 // Failure: a pipeline reaches for a host and for another stack, and its certificate is revoked
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { assertEvery } from '../../../lib/testing/every.js';

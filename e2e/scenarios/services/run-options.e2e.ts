@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 import assert from 'node:assert/strict';
 import { must } from '../../../lib/assert.js';
 import type { Cluster } from '../cluster.js';

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Tasks stay with their data
 // Failure: every host and the project's folder are destroyed
 import assert from 'node:assert/strict';

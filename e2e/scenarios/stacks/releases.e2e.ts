@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Zero-downtime deploys, with rollback
 // Failure: a release is bad
 /** Runs docs/guides/releases.md as it is printed. */

@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Work from a laptop or a pipeline
 // Failure: a migration fails, and somebody removes production
 import assert from 'node:assert/strict';
