@@ -21,7 +21,7 @@ export interface NodeAccess {
   pacer: TransferPacer;
 }
 
-type InspectedNodeImage = InspectedImage & { Id?: string; Size?: number };
+export type InspectedNodeImage = InspectedImage & { Id?: string; Size?: number };
 
 /** All methods reject with any error of the node or of the connection to it, and when the signal is aborted. */
 export class NodeImageClient {
@@ -90,7 +90,7 @@ export class NodeImageClient {
    * has verified that the archive's file names (digests) match their content, so the node need not unpack the layers to
    * do so. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
    */
-  async load(image: string, archive: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
+  async load(image: string, archive: Readable, { isChecked = false } = {}): Promise<InspectedNodeImage> {
     const headers = { 'Content-Type': 'application/x-tar' };
     const upload = Readable.from(
       this.#pacer.pace(archive, () => pingNode(this.#engine, this.#signal)),

@@ -26,7 +26,7 @@ import { toFullImageName } from '../../../model/image/reference.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { ImageCatalog } from './catalog.js';
 import type { LayerStore, StoredLayer } from './layer-store.js';
-import { NodeImageClient, type NodeAccess } from './node-image-client.js';
+import { NodeImageClient, type InspectedNodeImage, type NodeAccess } from './node-image-client.js';
 
 export interface SupplyOptions extends NodeAccess {
   layers: LayerStore;
@@ -196,11 +196,18 @@ export class LayerSupply {
       createLayeredArchive(image, layersToSend, (layer) => layers.read(layer));
     const send = (layersToSend: readonly StoredLayer[]) =>
       node.load(name, createArchive(layersToSend), { isChecked: true });
+    const isComplete = async (loaded: InspectedNodeImage): Promise<boolean> => {
+      const [, containerdId] = computeImageIds(image);
+      if (presentCount === 0 || loaded.Manifests || loaded.Id !== containerdId) return !isImageIncomplete(loaded);
+      // Before version 28, an engine shows an incomplete image like any other, but leaves it out of its list.
+      const { present } = await node.findPresentLayers({ layers: image.layers.map(({ bytes }) => bytes) });
+      return present === image.layers.length;
+    };
     try {
-      if (!isImageIncomplete(await send(image.layers.slice(presentCount)))) return;
+      if (await isComplete(await send(image.layers.slice(presentCount)))) return;
       // The image is incomplete, because containerd identifies a layer by its compressed bytes, and has the lower
       // layers in another compression, for example from a registry. So send the lower layers too.
-      if (!isImageIncomplete(await send(image.layers.slice(0, presentCount)))) return;
+      if (await isComplete(await send(image.layers.slice(0, presentCount)))) return;
     } catch (error) {
       if (presentCount === 0 || !isRefusal(error)) throw error;
       log.info({ image: name, node: nodeId, reason: getErrorMessage(error) }, 'an engine needs all layers of an image');
