@@ -348,6 +348,14 @@ test('a service whose tasks exit with 0 each time is in a loop too', () => {
   assert.equal(world.verdict.loop, 'a task ends after every start (exit code 0)');
 });
 
+test('the progress does not blame a lack of room if a task that writes data stops first', () => {
+  const err = 'stopped first: its successor needs its place';
+  const { spec: template } = makeTask({ spec: { container_spec: { mounts: [{ type: 'volume', source: 'db' }] } } });
+  const world = new World().service(1).synced();
+  world.task('old', 1, 'running', { version: 5, desired: 'shutdown', err }).task('new', 1, 'ready', { template });
+  assert.deepEqual(listSlotErrors(world.verdict), ['the old task stops first: both cannot run at once']);
+});
+
 test('while an old task stops to make room for its successor, the progress says so', () => {
   const err = 'stopped first: its successor needs its place';
   const world = new World().service(1).synced();

@@ -151,8 +151,12 @@ interface SlotState {
 
 const getSlotTaskState = (slot: SlotState | undefined): TaskState => (slot ? getApparentState(slot.best) : 'new');
 
-const NO_ROOM_FOR_BOTH = 'the old task stops first: no node has room for both';
-/** Whether a start-first update has had to stop the task before starting its replacement, for lack of room. */
+/** The status does not say why. A task that writes data may stop first although there is room. */
+const explainStoppedFirst = ({ best }: SlotState): string =>
+  best.spec.container_spec.mounts.some(({ read_only }) => !read_only)
+    ? 'the old task stops first: both cannot run at once'
+    : 'the old task stops first: no node has room for both';
+/** Whether a start-first update has had to stop the task before starting its replacement. */
 const isStoppedFirst = ({ status }: Task): boolean =>
   getTaskReason(status) === 'stopped_first' && !isTerminal(status.state);
 
@@ -178,7 +182,7 @@ function summarizeSlots(service: Service, tasks: readonly Task[], nodes: NodeGet
     getSlotKey,
   );
   for (const [name, slot] of slots) {
-    if (!slot.running && stoppedFirstSlots.has(name)) slot.err = NO_ROOM_FOR_BOTH;
+    if (!slot.running && stoppedFirstSlots.has(name)) slot.err = explainStoppedFirst(slot);
     slot.loop = describeCrashLoop(currentBySlot.get(name) ?? [], slot.best, slot.err || slot.best.status.state);
   }
   return slots;
