@@ -1,6 +1,6 @@
 /**
- * The DNS provider that calls a user's webhook, which can adapt any other provider. docs/guides/dns.md describes the
- * two requests.
+ * The DNS provider that calls a user's webhook, which can adapt any other provider. docs/reference/routes.md describes
+ * the two requests.
  */
 import type { Clock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
