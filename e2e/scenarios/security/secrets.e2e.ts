@@ -54,6 +54,7 @@ test('secrets: exist only on nodes with their tasks, only in memory, and only as
     .inspect();
   assert.doesNotMatch(JSON.stringify(seen), /hunter2/);
 
+  // This needs current software to fail: with Engine 20.10, a container's mount loses noexec anyway.
   await t.test('a config and a secret with the mode 0755 can be executed, although /run is noexec', async () => {
     const start = '#!/bin/sh\n/run/secrets/greet >/tmp/said && exec sleep 1d\n';
     await cluster.lab.swarm('h1', ['config', 'create', 'start', '-'], { input: start });

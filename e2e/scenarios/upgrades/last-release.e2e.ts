@@ -1,4 +1,5 @@
 // Tier: promises
+// Software: current
 // Promise: Work from a laptop or a pipeline
 // Failure: the daemon of a new package ends at its start
 import test from 'node:test';
