@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { drawPlan } from '../../../history/plan.js';
+import { listStorage } from '../../../history/project/project.js';
 import { listUnknown, runSeed } from '../../../history/seed.js';
 import { createRealBackend } from '../../history/backend.js';
 import { hear, patiently } from '../../lab/patience.js';
@@ -10,10 +11,14 @@ import { hear, patiently } from '../../lab/patience.js';
 const SEEDS = 8;
 const options = { only: ['volume move', 'power-loss'], trace: (line: string) => hear(() => [line]) };
 
-/** The search skips the projects that have no small volume to move. */
+/** The search skips the projects that have no small volume with synced files, or whose task could not move. */
 const hasUploadsOnVolume = (seed: number): boolean =>
   drawPlan(seed, options).project.services.some(
-    ({ id, storage }) => id === 'notes' && ['volume', 'fixed volume'].includes(storage?.type ?? ''),
+    (service) =>
+      service.id === 'notes' &&
+      !service.savesAtStop &&
+      service.host === undefined &&
+      listStorage(service).every(({ type }) => type === 'volume' || type === 'fixed volume'),
   );
 
 test('history: finds a move that does not sync its files', async (t) => {

@@ -7,8 +7,11 @@ import { listUnknown, runSeed } from '../../../history/seed.js';
 import { withRealBackend } from '../../history/backend.js';
 import { hear, patiently } from '../../lab/patience.js';
 
-/** They have two hosts and few tasks. Each moves a volume, and a host loses its power. */
-const SEEDS = [35, 246];
+/**
+ * They have two hosts and few tasks, and a host loses its power. The first restores a dump of PostgreSQL. The second
+ * begins on the previous release, and moves a volume.
+ */
+const SEEDS = [5_732, 13_044];
 
 for (const seed of SEEDS) {
   test(`history: seed ${seed} breaks no rule on real engines, but by a known failure`, async () => {
