@@ -23,9 +23,14 @@ function keepsOrder(command: CommandRecord): boolean {
   return expects !== undefined || ORDERLY_COMMANDS.some((pattern) => pattern.test(args.join(' ')));
 }
 
+/** The previous release has faults that are fixed by now, and a swarm of two releases may refuse new features. */
+const isUpToDate = ({ topology, commands }: Operator): boolean =>
+  !topology.isOutdated || commands.some(({ args, outcome }) => args[0] === 'update' && outcome === 'ok');
+
 /** Whether the stack runs as its file says on all hosts, and no earlier command may have left anything behind. */
 export const isInOrder = (operator: Operator): boolean =>
   operator.isFileDeployed &&
+  isUpToDate(operator) &&
   operator.undoings.size === 0 &&
   operator.nodes.length === operator.topology.hosts.length &&
   operator.project.services.every(({ defect }) => !defect) &&
