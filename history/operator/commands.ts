@@ -8,7 +8,7 @@ import { findFolder, getImage, listSites, listVolumeNames } from '../project/sta
 import { MAIN_STACK, SECOND_STACK, VARIABLE } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import { describeContainers, expectEffects, formatService, isInOrder } from './expectations.js';
-import { listMoveEffects, listReleaseEffects, listRollbackEffects } from './expectations.js';
+import { listMoveEffects, listReleaseEffects, listRollbackEffects, listVariableEffects } from './expectations.js';
 import { backUpManagers, init, join, leave, removeNode, restoreManagers } from './hosts.js';
 import { HOME, type Operator } from './operator.js';
 
@@ -117,16 +117,11 @@ async function scale(operator: Operator, dice: Dice): Promise<void> {
   await runWithUndo(operator, line, `service scale ${name}=${service.replicas}`, effects);
 }
 
-/** Each value is new, so the sites must restart with it. */
 function changeVariable(operator: Operator, dice: Dice): Promise<unknown> {
   if (hasRun(operator, /^stack env /) && dice.chance(300))
     return operator.run(`stack env rm ${MAIN_STACK} ${VARIABLE}`);
   const value = `hello${operator.commands.length}`;
-  const sites = operator.project.services.filter(({ site }) => site);
-  const intent = expectEffects(
-    operator,
-    sites.flatMap((site) => describeContainers(site, { env: { [VARIABLE]: value } })),
-  );
+  const intent = expectEffects(operator, listVariableEffects(operator, value));
   const assignment = `${VARIABLE}=${value}`;
   if (dice.chance(700))
     return operator.run(`stack env set ${flag(dice, 300, '--plain')} ${MAIN_STACK} ${assignment}`, intent);

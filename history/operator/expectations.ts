@@ -2,7 +2,7 @@
 import { isReadOnly, isRefused } from '../check/facts.js';
 import type { CommandRecord, Effect } from '../history.js';
 import { listStorage, type Project, type Service } from '../project/project.js';
-import { listVolumeNames, MAIN_STACK } from '../project/stack-file.js';
+import { listVolumeNames, MAIN_STACK, VARIABLE } from '../project/stack-file.js';
 import type { Operator } from './operator.js';
 
 /** After their success, and after the undo of those that have one, the stack is as its file says. */
@@ -69,6 +69,19 @@ export function listRollbackEffects({ commands, harmlessDeploy, project }: Opera
   return harmlessDeploy && harmlessDeploy.record === last
     ? listReleaseEffects(project, harmlessDeploy.before)
     : undefined;
+}
+
+/**
+ * A new value restarts the sites only if they were deployed with a stored one. Otherwise the command says that it
+ * applies with the next deploy. A rollback or a restore may have taken the stored value away.
+ */
+export function listVariableEffects({ commands, project }: Operator, value: string): Effect[] {
+  const lines = commands.filter(({ outcome }) => outcome === 'ok').map(({ args }) => args.join(' '));
+  const since = lines.slice(lines.findLastIndex((line) => /^stack (env rm|rollback|restore|rm) /.test(line)) + 1);
+  const stored = since.findIndex((line) => line.startsWith('stack env '));
+  if (stored < 0 || !since.slice(stored).some((line) => line.startsWith('stack deploy '))) return [];
+  const sites = project.services.filter(({ site }) => site);
+  return sites.flatMap((site) => describeContainers(site, { env: { [VARIABLE]: value } }));
 }
 
 /** Returns undefined if a constraint, a folder or other copies of the data may rightly keep the volume in its place. */
