@@ -74,6 +74,7 @@ const OMITTED_AT_ZERO = new Set([
   'quorum',
   'keep_logs_off',
   'stack_backup',
+  'env_file_dialect',
   'recovery_keys',
   'network_owner',
   'canary',
@@ -115,7 +116,7 @@ const OMITTED_AT_ZERO = new Set([
   'oom_kills',
 ]);
 /** What counts as zero. The strings are the default values of enumerations. */
-const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit', 'unset'];
+const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit', 'unset', 'docker_stack'];
 
 /**
  * Names of internal protobuf fields, from any message, which only our own code reads. Users see the status messages

@@ -15,6 +15,7 @@ import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
 import { removeResetValues } from './combine/merge.js';
 import { checkContents } from './convert/objects.js';
+import type { EnvFileDialect } from './variables/env-file.js';
 import { addEnvFiles, toDisplayPath } from './variables/env-files.js';
 import { findLocalValues, type LocalValue } from './variables/local-values.js';
 import { StackTreeReader, type ParsedFile } from './combine/tree.js';
@@ -59,6 +60,8 @@ export interface LoadInput {
    * them.
    */
   envFiles?: readonly string[];
+  /** How the short form of `env_file` is read. It is a property of the deployed stack. Default: `docker`. */
+  envFileDialect?: EnvFileDialect;
   /** The variables that the cluster stores for the stack. They take precedence over all others. */
   stored?: VariableList;
   /**
@@ -100,7 +103,7 @@ export interface LoadedStack {
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
   warnings: string[];
-  /** This machine's values for variables that the cluster stores. Only `loadStackWithStoredVariables` sets this. */
+  /** This machine's values for variables that the cluster stores. Only `loadStackWithCluster` sets this. */
   localValues?: LocalValue[];
   /** Returns what the managers store of these files, or undefined if that is too large. Requires `toDeploy`. */
   captureFiles: () => StackFiles | undefined;
@@ -121,15 +124,18 @@ const DEFAULT_VERSION = '3.13';
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export const loadStack = (input: LoadInput): LoadedStack => throwIfInvalid(examineStack(input));
 
+/** Asks the cluster for what decides how the files of a stack are read. */
+export interface StackLookup {
+  fetchEnvFileDialect: (stack: string) => Promise<EnvFileDialect>;
+  fetchStoredVariables: (stack: string, input: LoadInput) => Promise<VariableList>;
+}
+
 /**
- * Like `loadStack`, but with the stack's stored variables. These are fetched by the stack's name, which may be in the
- * files. So the files are read twice.
+ * Like `loadStack`, but with the stack's stored variables and its dialect of env files. These are fetched by the stack's
+ * name, which may be in the files. So the files are read again, unless the stack is like a new one.
  */
-export async function loadStackWithStoredVariables(
-  input: LoadInput,
-  fetchStored: (stack: string, input: LoadInput) => Promise<VariableList>,
-): Promise<LoadedStack> {
-  const firstPass = examineStack(input);
+export async function loadStackWithCluster(input: LoadInput, lookup: StackLookup): Promise<LoadedStack> {
+  const firstPass = examineStack({ ...input, envFileDialect: 'compose' });
   const {
     name,
     problems,
@@ -138,9 +144,10 @@ export async function loadStackWithStoredVariables(
   const dependsOnVariables =
     source.usedVariables.size > 0 || problems.some(({ code }) => code === 'VARIABLE' || code === 'ENV_FILE');
   if (name === undefined || (problems.length > 0 && !dependsOnVariables)) return throwIfInvalid(firstPass);
-  const stored = await fetchStored(name, input);
-  if (stored.variables.length === 0) return throwIfInvalid(firstPass);
-  const loaded = loadStack({ ...input, name, stored, readData: (path) => source.readData(path) });
+  const envFileDialect = await lookup.fetchEnvFileDialect(name);
+  const stored = await lookup.fetchStoredVariables(name, { ...input, envFileDialect });
+  if (stored.variables.length === 0 && envFileDialect === source.envFileDialect) return throwIfInvalid(firstPass);
+  const loaded = loadStack({ ...input, name, stored, envFileDialect, readData: (path) => source.readData(path) });
   return { ...loaded, localValues: findLocalValues(input, loaded.project) };
 }
 
@@ -181,6 +188,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
     variables: new Map(),
     stored: new StoredVariables(input.stored ?? NO_VARIABLES, folder),
     envFiles: new WeakMap(),
+    envFileDialect: input.envFileDialect ?? 'docker',
+    literalEnvFiles: new Map(),
     seccompProfiles: new Map(),
     warnings: new Set(),
     warningPositions: new Map(),
@@ -243,6 +252,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
       usedVariables,
       stored: context.stored,
       uses: collectVariableUses(tree, context),
+      envFileDialect: context.envFileDialect,
+      literalEnvFiles: context.literalEnvFiles,
       inactiveServices: normalized ? listInactiveServices(normalized, profiles) : [],
       seccompProfiles: context.seccompProfiles,
       isTemplate: context.skipInterpolation,

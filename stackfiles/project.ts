@@ -5,6 +5,7 @@ import type { Extensions } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackBackupConfig } from './schema/stack-backup.js';
 import type { VolumeConfig } from './schema/stack.js';
+import type { EnvFileDialect } from './variables/env-file.js';
 import type { StoredVariables } from './variables/stored.js';
 import type { VariableUses } from './variables/uses.js';
 
@@ -64,6 +65,9 @@ export interface ProjectSource {
   stored: StoredVariables;
   /** Where the files use variables: the missing ones, and how each service's environment is computed. */
   uses: VariableUses;
+  envFileDialect: EnvFileDialect;
+  /** By env file that was read in Docker's dialect: the variables to which Compose would give other values. */
+  literalEnvFiles: ReadonlyMap<string, ReadonlySet<string>>;
   /** The keys of the services that are left out, since none of their profiles is active. */
   inactiveServices: readonly string[];
   /** Seccomp profiles, by absolute path. */

@@ -34,6 +34,8 @@ export interface StackSpecs {
   plainValues?: ReadonlyMap<string, string>;
   /** The names of the services that the files have only for profiles that are not active. */
   inactiveServices?: string[];
+  /** As in `ProjectSource`. */
+  literalEnvFiles?: ReadonlyMap<string, ReadonlySet<string>>;
   /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
   /**

@@ -24,6 +24,7 @@ import type { ResolvedImages } from '../../stackfiles/plan/services.js';
 import type { LocalFileset } from '../../stackfiles/project-files/reader.js';
 import type { ProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
+import { listLiteralEnvFileWarnings } from '../../stackfiles/variables/env-file.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import { checkDatabasesRecognized, warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
 import type { DeployContext, DeployReporter } from '../context.js';
@@ -133,6 +134,7 @@ export async function planDeploy(
   const warnings = [
     ...(request.sources && comparesSources ? listChangedSourceWarnings(stack, history.revisions, request.sources) : []),
     ...(request.warnings ?? []),
+    ...listLiteralEnvFileWarnings(wanted.literalEnvFiles ?? new Map(), `stack ${stack} reads env files as Docker does`),
     ...localValueWarnings,
     ...backupWarnings,
     ...variableWarnings,

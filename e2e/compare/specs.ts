@@ -33,6 +33,11 @@ export const ALLOWED: readonly Allowed[] = [
     reason: 'depends_on is followed here; Docker ignores it',
     when: ({ docker }) => docker === undefined,
   },
+  {
+    field: /^EnvFileDialect$/,
+    reason: 'a new stack reads env files as Compose does, and records that',
+    when: ({ docker }) => docker === undefined,
+  },
 ];
 
 /** Fields for which zero differs from a missing value. For all others, both mean the default. */

@@ -74,11 +74,6 @@ export const DIFFERENCES: readonly Difference[] = [
     plans: [{ project: 'storage', step: 'start', text: /configs\.script: .* cannot run as scripts/ }],
   },
   {
-    row: '`env_file`',
-    facts: [differs('process', 'inherits: quoted variable', 'a b', '"a b"')],
-    plans: [{ project: 'process', step: 'start', text: /Values of short\.env are taken as they are written/ }],
-  },
-  {
     row: '`healthcheck`',
     facts: [differs('order', 'db: events', 'healthy', 'SIGTERM, exit, start, healthy', ['failed check'])],
   },

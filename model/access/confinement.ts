@@ -175,6 +175,7 @@ const SERVICE_RULES: FieldRules<ServiceSpec> = {
   keep_logs_off: allowAny,
 
   environment_recipe: allowAny,
+  env_file_dialect: allowAny,
   /** A stack backup stops and reads each volume that it covers, and may delete the volume's backups. */
   stack_backup: (policy, spec) =>
     policy

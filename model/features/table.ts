@@ -247,8 +247,21 @@ export const FEATURES: readonly Feature[] = [
     ],
   },
   { name: 'renewals of system images', level: 22, indicators: ['SystemImage.checked_at', 'SystemImage.renewal'] },
+  {
+    name: "Compose's syntax in env_file",
+    level: 23,
+    indicators: ['ServiceSpec.env_file_dialect=compose'],
+  },
+  {
+    name: "Compose's syntax for later env files",
+    level: 23,
+    indicators: ['ServiceSpec.env_file_dialect'],
+    mayBeDropped: true,
+  },
 ];
 
+/** From this level on, a service records how its stack reads env files. */
+export const ENV_FILE_DIALECT_LEVEL = 23;
 /** From this level on, the store knows which variables of an imported file were removed. */
 export const REMOVED_VARIABLES_LEVEL = 21;
 /** From this level on, the store records that a copy of a volume says that it was replaced. */

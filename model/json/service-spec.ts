@@ -90,6 +90,7 @@ const SERVICE_EXTENSIONS = [
   'keep_logs_off',
   'stack_backup',
   'environment_recipe',
+  'env_file_dialect',
   'canary',
   'routes',
 ] as const;

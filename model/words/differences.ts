@@ -67,7 +67,8 @@ function diffExplicitUpdateOrder(old: ServiceSpec | null, next: ServiceSpec): Se
 
 /** Reports that the same values come from other variables or env files, as after `stack env import`. */
 function diffEnvironmentSources(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
-  if (!old || isDeepStrictEqual(old.environment_recipe, next.environment_recipe)) return [];
+  const listSources = (spec: ServiceSpec): unknown[] => [spec.environment_recipe, spec.env_file_dialect];
+  if (!old || isDeepStrictEqual(listSources(old), listSources(next))) return [];
   return [{ key: 'environment', old: 'its values', new: 'the same values, from other sources' }];
 }
 

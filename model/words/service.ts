@@ -211,6 +211,7 @@ export const serviceFormat = message<ServiceSpec>({
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? toSetting('false') : [])),
   stack_backup: at('x-backup', stackBackupFormat),
   environment_recipe: hidden, // it would repeat each change of `environment`
+  env_file_dialect: hidden, // no key of a stack file sets it
   routes: at('deploy.x-route', named(getRouteKey, routeFormat)),
   volumes: at(
     'volumes',

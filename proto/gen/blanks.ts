@@ -1,6 +1,6 @@
 // The values of an empty message.
 export const blanks: Readonly<Record<string, () => object>> = {
-  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, quorum: null, environment_recipe: null }),
+  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, quorum: null, environment_recipe: null, env_file_dialect: "docker_stack" }),
   "EndpointSpec": () => ({ ports: [], mode: "vip" }),
   "PortConfig": () => ({ name: "", protocol: "tcp", target_port: 0, published_port: 0, publish_mode: "ingress", host_ip: "" }),
   "Endpoint": () => ({ ports: [], virtual_ips: [] }),

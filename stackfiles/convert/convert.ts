@@ -17,6 +17,7 @@ import type { QuorumInput } from '../../proto/gen/swarm/v1/Quorum.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { convertContainer } from './container.js';
 import { computeExtraAliases } from './container-names.js';
 import { convertLabelSettings } from './label-settings.js';
@@ -52,6 +53,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const explicitOrders = listExplicitOrders(project, stack);
   const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
   const { gaps } = project.source.uses;
+  const { literalEnvFiles } = project.source;
   const plainValues = project.source.stored.listPlainValues();
   const defaultRestartKeys = [...runOnceKeys].filter((key) => project.services[key]?.restart === undefined);
   const inactiveKeys = project.source.inactiveServices;
@@ -72,6 +74,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
     configs,
     ...(plainValues.size > 0 && { plainValues }),
     ...(gaps.length > 0 && { gaps }),
+    ...(literalEnvFiles.size > 0 && { literalEnvFiles }),
     ...(inactiveKeys.length > 0 && { inactiveServices: inactiveKeys.map((key) => `${stack}_${key}`) }),
     ...(original.backup && { inferredBackups: listInferredBackupVolumes(original, stack) }),
     ...(explicitOrders.length > 0 && { chosenOrders: Object.fromEntries(explicitOrders) }),
@@ -138,8 +141,13 @@ function convertService(
     routes: convertRoutes(service, project, stack),
     volumes: convertVolumePolicies(names.key, project, stack),
     stack_backup: convertStackBackup(service, project, stack),
+    ...(project.source.envFileDialect === 'compose' && { env_file_dialect: convertEnvFileDialect(service) }),
   };
 }
+
+/** An older client may replace only a service whose values it would read alike. */
+const convertEnvFileDialect = ({ env_file = [] }: ServiceConfig): ServiceSpec['env_file_dialect'] =>
+  env_file.some((file) => typeof file === 'string') ? 'compose' : 'compose_unused';
 
 /** In the result, 0 `tasks` means all tasks, and a `promote_after` of 0 means that a user promotes the canaries. */
 function convertCanary(config: DeployConfig['x-canary']): CanaryInput | null {

@@ -168,8 +168,8 @@ function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContex
     !stored.isImported(absolutePath) && (!required || storedValues.size > 0) && !context.fileExists(absolutePath);
   const unset = new Map<string, string>();
   const read = (): Map<string, string> =>
-    typeof config === 'string'
-      ? readShortEnvFile(path, node, context, { ...scope, unset })
+    typeof config === 'string' && context.envFileDialect === 'docker'
+      ? readDockerEnvFile(path, node, context, { ...scope, unset })
       : readVariables(path, node, context, { ...scope, unset }, format === 'raw' ? parseEnvFile : parseDotenv);
   const localValues = isMissing || stored.isImported(absolutePath) ? new Map<string, string>() : read();
   for (const [name, value] of [...localValues, ...storedValues]) scope.earlier.set(name, value);
@@ -181,36 +181,32 @@ function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContex
 }
 
 /**
- * Reads the short form as Docker does in stacks: values are literal. Warns if Compose would read them differently. A
- * file that Docker would refuse was written for Compose, so it is read as Compose does.
+ * Reads a file as Docker does in stacks, and records the variables that Compose would read differently. A file that
+ * Docker would refuse was written for Compose, so it is read as Compose does.
  */
-function readShortEnvFile(
+function readDockerEnvFile(
   path: string,
   node: StackNode,
   context: ReadContext,
   scope: EnvFileScope,
 ): Map<string, string> {
-  let isCompose = false;
-  const variables = readVariables(path, node, context, scope, (text, env, earlier) => {
-    const asDocker = parseEnvFile(text, env);
+  return readVariables(path, node, context, scope, (text, env, earlier) => {
+    const [asDocker, asCompose] = [parseEnvFile(text, env), parseDotenv(text, env, earlier)];
     const [dockerError] = asDocker.errors;
-    const asCompose = dockerError && parseDotenv(text, env, earlier);
-    if (!asCompose || asCompose.errors.length > 0) return asDocker;
-    isCompose = true;
-    const reason = `${dockerError.message}, which Docker refuses: the file is read as Compose does`;
-    warnAt({ file: path, line: dockerError.line }, context, reason);
-    return asCompose;
+    if (dockerError && asCompose.errors.length === 0) {
+      const reason = `${dockerError.message}, which Docker refuses: the file is read as Compose does`;
+      warnAt({ file: path, line: dockerError.line }, context, reason);
+      return asCompose;
+    }
+    const file = context.stored.toProjectFile(toAbsolutePath(path, node, context));
+    const overridden = new Set([...Object.keys(scope.own), ...context.stored.getPlaceholders(file).keys()]);
+    const names = [...asDocker.variables]
+      .filter(([name, value]) => !overridden.has(name) && asCompose.variables.get(name) !== value)
+      .map(([name]) => name);
+    if (names.length > 0)
+      context.literalEnvFiles.set(file, new Set([...(context.literalEnvFiles.get(file) ?? []), ...names]));
+    return asDocker;
   });
-  if (isCompose) return variables;
-  const composeSyntax = /^[ \t"']|\$[\w{$]|[ \t](?:#|$)/;
-  const ambiguousNames = [...variables].filter(([, value]) => composeSyntax.test(value)).map(([name]) => name);
-  if (ambiguousNames.length > 0) {
-    context.warnings.add(
-      `Values of ${path} are taken as they are written, with outer spaces, quotes, "$" and "#" (${ambiguousNames.sort().join(', ')}). ` +
-        `Write "- path: ${path}" to have them read as Compose does, and "format: raw" below it to keep them as they are.`,
-    );
-  }
-  return variables;
 }
 
 function readVariables(

@@ -6,7 +6,7 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { findNearestWords, suggestWord } from '../../lib/suggestion.js';
-import type { EnvFileUse } from '../variables/env-file.js';
+import type { EnvFileDialect, EnvFileUse } from '../variables/env-file.js';
 import type { StoredVariables } from '../variables/stored.js';
 import { either, empty, toCaseInsensitivePattern, listOf, numeric, scalar, keywords } from './form.js';
 import type { FieldForm, ValueForm, RecordForm } from './form.js';
@@ -41,6 +41,9 @@ export interface ReadContext {
   stored: StoredVariables;
   /** The env files that each service has used, by the service's YAML node. */
   envFiles: WeakMap<StackNode, EnvFileUse[]>;
+  envFileDialect: EnvFileDialect;
+  /** Collects `ProjectSource.literalEnvFiles`. */
+  literalEnvFiles: Map<string, Set<string>>;
   /** Seccomp profiles, by absolute path. */
   seccompProfiles: Map<string, string>;
   /** Warnings for the user. */

@@ -1,6 +1,13 @@
 /** Parses env files in Docker's simple format, and defines the results that all parsers of env files return. */
+import { formatShortList } from '../../lib/short-list.js';
 import { describeUndecodableValue } from '../../model/variables/values.js';
 import { getVariable, type Environment } from '../origin.js';
+
+/**
+ * How the short form of `env_file` is read. `docker`: values are literal, as in `docker stack deploy`. `compose`: they
+ * may have quotes, comments and variables.
+ */
+export type EnvFileDialect = 'docker' | 'compose';
 
 /** A mistake in an env file. Lines count from 1. */
 export interface EnvFileError {
@@ -62,3 +69,12 @@ export function parseEnvFile(text: string, env: Environment): EnvFile {
   }
   return file;
 }
+
+/** Warns about each file of `ProjectSource.literalEnvFiles`. `reason` says why Docker's dialect applies. */
+export const listLiteralEnvFileWarnings = (files: ReadonlyMap<string, ReadonlySet<string>>, reason: string): string[] =>
+  [...files].map(
+    ([file, names]) =>
+      `${file} gives other values than in Compose for ${formatShortList([...names].sort())}. ` +
+      `Quotes, "$", "#" and outer spaces stay in the values, since ${reason}. ` +
+      `To read the file as Compose does, list it in env_file as "- path: FILE". To keep the values, add "format: raw" below that`,
+  );

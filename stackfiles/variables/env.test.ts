@@ -76,13 +76,34 @@ const quoted: Files = { 'q.env': 'Q="x $Y"\nP=plain' };
 const environment = (keys: string, files: Files = quoted, env = {}) =>
   loadFiles({ 'a.yml': web(keys), ...files }, { env }).project.services['web']?.environment;
 
-test('env_file: the short form takes values literally, and warns where that makes a difference', () => {
+test("env_file: Docker's dialect takes values literally, and notes where that makes a difference", () => {
   assert.deepEqual(environment('env_file: q.env'), { P: 'plain', Q: '"x $Y"' });
-  const [warning] = loadFiles({ 'a.yml': web('env_file: q.env'), ...quoted }).warnings;
-  assert.match(warning ?? '', /^Values of q.env are taken as they are written, .* \(Q\)\./);
-  const spaces = { 'q.env': 'AFTER=a \nBEFORE= b\nINSIDE=a b\nNONE=' };
-  assert.match(loadFiles({ 'a.yml': web('env_file: q.env'), ...spaces }).warnings.join(), / \(AFTER, BEFORE\)\./);
+  const files = { 'q.env': 'AFTER=a \nBEFORE= b\nINSIDE=a b\nNONE=\nHASH=$2y$05$ab\nOPEN="a\nOWN=$A' };
+  const { source } = loadFiles({ 'a.yml': web('env_file: q.env, environment: {OWN: b}'), ...files }).project;
+  assert.deepEqual(source.literalEnvFiles, new Map([['q.env', new Set(['AFTER', 'BEFORE', 'OPEN'])]]));
 });
+
+/** The values are those of `docker compose config` 2.40.1, with DB=db in `.env`. */
+const composeValues: [text: string, expected: Record<string, string>][] = [
+  [
+    'A="${DB}"\nB=\'${DB}\'\nC=$DB\nD=${NO:-d}\nE=$$DB\nF="\\$DB"',
+    { A: 'db', B: '${DB}', C: 'db', D: 'd', E: '$DB', F: '$DB' },
+  ],
+  ['A=x # c\nB=x# c\nC="x # c" # d\nD=#x\nG=""#c', { A: 'x', B: 'x# c', C: 'x # c', D: '#x', G: '' }],
+  [
+    'A="x"\r\nB=y \r\n# c\r\nC=\'z\' # c\r\nD="1\r\n2"\r\nE=\r\nDB\r\n',
+    { A: 'x', B: 'y', C: 'z', D: '1\r\n2', DB: 'db', E: '' },
+  ],
+  ['export A=1\nB = 2\nC: 3\n  D= 4  ', { A: '1', B: '2', C: '3', D: '4' }],
+  ['A=1\nB=${A}2\nDB=own\nC=$DB', { A: '1', B: '12', C: 'db', DB: 'own' }],
+  ['A={"a": "b"}\nB=a"b"\nC=it\'s\nD=a=b', { A: '{"a": "b"}', B: 'a"b"', C: "it's", D: 'a=b' }],
+];
+for (const [text, expected] of composeValues)
+  test(`env_file: Compose's dialect reads ${JSON.stringify(text)}`, () => {
+    const files = { 'a.yml': web('env_file: app.env'), 'app.env': text, '.env': 'DB=db' };
+    const { project, warnings } = loadFiles(files, { envFileDialect: 'compose' });
+    assert.deepEqual([project.services['web']?.environment, warnings], [expected, []]);
+  });
 
 test('env_file: the short form is read like Compose does if Docker would refuse the file', () => {
   const files = { 'q.env': "PORT = '80'  # comment\nexport HASH=$2y$05$ab\nPLAIN=x" };

@@ -10,7 +10,13 @@ import { suggestWord } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { validateStackName, deriveStackName } from '../../../model/stack/name.js';
 import type { Service } from '../../../proto/types.js';
-import { loadStack, loadStackWithStoredVariables, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
+import {
+  loadStack,
+  loadStackWithCluster,
+  type LoadedStack,
+  type LoadInput,
+  type StackLookup,
+} from '../../../stackfiles/load.js';
 import { getVariable } from '../../../stackfiles/origin.js';
 import { StackFileError, type StackFile } from '../../../stackfiles/problems.js';
 import type { App, Io } from '../../app.js';
@@ -98,11 +104,8 @@ export async function createLoadInput(
   return { input, workingDir, found: { ...found, envFile } };
 }
 
-/**
- * `storedOf` returns the variables that the cluster stores for a stack. If it is given, the stack files are
- * interpolated with those variables too.
- */
-type ReadOptions = StackFileFlags & { storedOf?: Parameters<typeof loadStackWithStoredVariables>[1] };
+/** Without `lookup`, the files are read without the cluster. */
+type ReadOptions = StackFileFlags & { lookup?: StackLookup };
 
 /** Loads the stack files that the command line selects, and prints their warnings on stderr. */
 export async function readStack(
@@ -115,7 +118,7 @@ export async function readStack(
     for (const warning of warnings) io.err(`${warning}\n`);
   };
   try {
-    const loaded = options.storedOf ? await loadStackWithStoredVariables(input, options.storedOf) : loadStack(input);
+    const loaded = options.lookup ? await loadStackWithCluster(input, options.lookup) : loadStack(input);
     warn(loaded);
     return { ...loaded, ...location };
   } catch (error) {

@@ -1,5 +1,6 @@
 import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js';
 import { checkPlan } from '../../../client/stack/deploy.js';
+import { fetchEnvFileDialect } from '../../../client/stack/env-file-dialect.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { planDeploy, type RegistryAuthLookup, type DeployRequest } from '../../../client/stack/make-plan.js';
 import { previewVariableChanges } from '../../../client/stack/variables.js';
@@ -48,7 +49,10 @@ export async function buildDeployRequest(
       loadToDeploy(io, operand, {
         ...options,
         isRemote,
-        storedOf: previewStoredVariables,
+        lookup: {
+          fetchEnvFileDialect: (name) => fetchEnvFileDialect(context, name),
+          fetchStoredVariables: previewStoredVariables,
+        },
         settings: Object.fromEntries(variableChanges.map(({ name, value }) => [name, value])),
       }),
   );

@@ -70,8 +70,6 @@ export const PROCESSES: Project = {
     },
     inherits: {
       ...PROCESS,
-      environment: 'tr "\\0" "\\n" </proc/1/environ | grep -v -e ^HOSTNAME= -e ^QUOTED= | sort',
-      'quoted variable': 'echo "$QUOTED"',
       'VOLUME of the image': 'recall /declared',
     },
   },

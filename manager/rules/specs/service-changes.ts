@@ -169,6 +169,7 @@ const UNVERSIONED_FIELDS = [
   'volumes',
   'stack_backup',
   'environment_recipe',
+  'env_file_dialect',
 ] as const;
 
 /**

@@ -13,6 +13,7 @@ import { findDeploySources } from '../../../model/revision/sources.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { StackDefinition } from '../../../proto/types.js';
 import { deploy } from '../../../client/stack/deploy.js';
+import { fetchEnvFileDialect } from '../../../client/stack/env-file-dialect.js';
 import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import { formatDeployProgress } from '../../../client/stack/progress-lines.js';
 import { fetchStackDefinition, prepareRedeploy } from '../../../client/stack/redeploy.js';
@@ -100,27 +101,32 @@ const readStack = (upload: StackUpload, context: WebUiCallContext): Promise<Read
   upload.base === undefined ? readNewFiles(upload, context) : readEdit(upload, context);
 
 /**
- * Reads the files twice if the cluster stores variables for the stack, since the stack's name may be known only after
- * the first read.
+ * Reads the files twice if the stack has stored variables or Docker's dialect of env files, since its name may be known
+ * only after the first read.
  */
 async function readNewFiles(upload: StackUpload, context: WebUiCallContext): Promise<ReadStack> {
   const { clock, call } = context;
-  const firstResult = await readUploadIsolated(upload, clock, call.signal);
+  const firstResult = await readUploadIsolated({ ...upload, envFileDialect: 'compose' }, clock, call.signal);
   const { name } = firstResult.checked;
-  const stored = name === '' ? NO_VARIABLES : await fetchStoredVariables(context, name);
-  if (stored.variables.length === 0) return { ...firstResult, stored };
-  return { ...(await readUploadIsolated({ ...upload, name, stored }, clock, call.signal)), stored };
+  if (name === '') return { ...firstResult, stored: NO_VARIABLES };
+  const [stored, envFileDialect] = await Promise.all([
+    fetchStoredVariables(context, name),
+    fetchEnvFileDialect(context, name),
+  ]);
+  if (stored.variables.length === 0 && envFileDialect === 'compose') return { ...firstResult, stored };
+  return { ...(await readUploadIsolated({ ...upload, name, stored, envFileDialect }, clock, call.signal)), stored };
 }
 
 async function readEdit(upload: StackUpload, context: WebUiCallContext): Promise<ReadStack> {
   const { name: stack } = upload;
-  const [definition, stored] = await Promise.all([
+  const [definition, stored, envFileDialect] = await Promise.all([
     fetchStackDefinition(context, stack),
     fetchStoredVariables(context, stack),
+    fetchEnvFileDialect(context, stack),
   ]);
   if (!definition) throw swarmError('CHECKOUT_NEEDED', { stack, why: 'its files are no longer stored' });
   const result = await readUploadIsolated(
-    { ...upload, stored, original: definition.files },
+    { ...upload, stored, envFileDialect, original: definition.files },
     context.clock,
     context.call.signal,
   );

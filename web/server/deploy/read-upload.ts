@@ -15,7 +15,7 @@ import { convertProject } from '../../../stackfiles/convert/convert.js';
 import { examineStack, formatUnsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
 import { formatProblem, type SourcePosition, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
-import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
+import { parseEnvFile, type EnvFileDialect } from '../../../stackfiles/variables/env-file.js';
 import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
 import { listAbsentSources } from '../../../stackfiles/variables/uses.js';
 import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
@@ -25,6 +25,7 @@ import { UploadedFiles, withUserPaths } from './uploaded-files.js';
 export interface UploadToRead extends StackUpload {
   /** The variables that the cluster stores for the stack. */
   stored?: VariableList;
+  envFileDialect?: EnvFileDialect;
   /** For an edit: how the stored files were read. */
   original?: Omit<StackFiles, 'files' | 'compose_files'>;
 }
@@ -115,7 +116,7 @@ const createFileAccess = (files: UploadedFiles) => ({
 });
 
 function parseUploadedStack(
-  { name, stored, original }: UploadToRead,
+  { name, stored, envFileDialect, original }: UploadToRead,
   composeFiles: StackFile[],
   files: UploadedFiles,
   env: Map<string, string>,
@@ -128,6 +129,7 @@ function parseUploadedStack(
     readData: (path) => files.readBytes(path),
     ...(name !== '' && findNameError(name) === '' && { name }),
     ...(stored && { stored }),
+    ...(envFileDialect && { envFileDialect }),
     toDeploy: true,
     isUploaded: true,
     ...(original && {

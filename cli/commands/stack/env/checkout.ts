@@ -14,11 +14,11 @@ import { DEFAULT_ENV_FILE } from '../../../../model/variables/names.js';
 import { makeServiceSpec } from '../../../../proto/objects.js';
 import { convertProject } from '../../../../stackfiles/convert/convert.js';
 import type { VariablesRequest } from '../../../../client/stack/change-variables.js';
+import { fetchEnvFileDialect } from '../../../../client/stack/env-file-dialect.js';
 import { fetchStoredVariables } from '../../../../client/stack/variables.js';
 import { reviewImport } from '../../../../stackfiles/import/review.js';
 import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
 import type { App } from '../../../app.js';
-import { type Io } from '../../../app.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { collectValues } from '../../../flags/define.js';
 import { createLoadInput, type StackFileFlags } from '../load.js';
@@ -32,12 +32,14 @@ export const addComposeFileOption = (command: Command): Command =>
 
 /** Returns undefined if there are no stack files. */
 export async function readLocalStackFiles(
-  io: Io,
+  app: App,
   stack: string,
   options: StackFileFlags,
 ): Promise<LoadInput | undefined> {
+  const envFileDialect = await fetchEnvFileDialect(createClusterContext(app), stack);
+  const overrides = { name: stack, toBuild: true, envFileDialect };
   try {
-    return (await createLoadInput({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
+    return (await createLoadInput({ ...app.io, err: () => undefined }, options, overrides)).input;
   } catch (error) {
     if (options.composeFile || !(error instanceof SwarmError)) throw error;
     return undefined;

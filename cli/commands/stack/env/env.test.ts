@@ -196,7 +196,8 @@ test('a new password of a database comes with a warning', async (t) => {
 });
 
 test('neither an import nor --generate costs a password by a slip', async (t) => {
-  const { folder, containerOf } = await teamSwarm(t);
+  const { run, folder, containerOf } = await teamSwarm(t);
+  await run('swarm update --defaults 0.23'); // for Docker's dialect of env files
   const files = one('env_file: .env');
   const ana = folder({ ...files, '.env': 'KEY="quoted"\nMODE=live', 'extra.env': 'NEW=1', 'dev.env': 'KEY=dev' });
   await ana('deploy shop');

@@ -21,6 +21,7 @@ import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.j
 import { makeConfig, makeSecret, makeServiceSpec } from '../../../../proto/objects.js';
 import { convertProject } from '../../../../stackfiles/convert/convert.js';
 import { withSwarmDefaults } from '../../../../client/stack/defaults.js';
+import type { LoadInput } from '../../../../stackfiles/load.js';
 import { StackFileError } from '../../../../stackfiles/problems.js';
 import { loadFiles, type Files } from '../../../../stackfiles/testing/files.js';
 import {
@@ -40,10 +41,15 @@ const ROUND = 30;
 const TASK = { Task: { ID: 'id', Name: 'name', Slot: '7' } } as TemplateContext;
 
 /** Returns what nodes would start, and what managers would know. */
-async function observeDeploy(view: StoreView, stack: string, files: Files, stored: VariableList): Promise<unknown> {
+async function observeDeploy(
+  view: StoreView,
+  stack: string,
+  files: Files,
+  input: Pick<LoadInput, 'stored' | 'envFileDialect'>,
+): Promise<unknown> {
   let loaded;
   try {
-    loaded = loadFiles(files, { name: stack, stored, toDeploy: true, toBuild: true });
+    loaded = loadFiles(files, { ...input, name: stack, toDeploy: true, toBuild: true });
   } catch (error) {
     if (error instanceof StackFileError) return error.message;
     throw error;
@@ -97,7 +103,7 @@ async function observeDeploy(view: StoreView, stack: string, files: Files, store
 }
 
 test('an import changes nothing of a deploy but what it names', async (t) => {
-  const { world, folder } = await teamSwarm(t);
+  const { world, run, folder } = await teamSwarm(t);
   const covered = new Set<string>();
   const counts = { named: 0, silent: 0 };
   for (let seed = FIRST_SEED; seed < FIRST_SEED + PROJECTS; seed++) {
@@ -108,6 +114,8 @@ test('an import changes nothing of a deploy but what it names', async (t) => {
     ]);
     for (const slot of slots) covered.add(slot);
     const [stack, dotenv] = [`s${seed}`, writeDotenv(lines.values())];
+    const envFileDialect = seed % 3 === 0 ? 'docker' : 'compose';
+    await run(`swarm update --defaults ${envFileDialect === 'docker' ? '0.23' : 'latest'}`);
     const output = await folder({ ...OTHER_FILES, 'compose.yaml': compose, '.env': dotenv })(
       `env import --stage ${stack}`,
     );
@@ -115,7 +123,12 @@ test('an import changes nothing of a deploy but what it names', async (t) => {
     const named = Array.from(output.matchAll(/^Warning: (\w+) /gm), ([, name = '']) => name);
     const stored = listVariables(world.store.view, stack);
     const observe = (text: string, list: VariableList) =>
-      observeDeploy(world.store.view, stack, { ...OTHER_FILES, 'a.yml': compose, '.env': text }, list);
+      observeDeploy(
+        world.store.view,
+        stack,
+        { ...OTHER_FILES, 'a.yml': compose, '.env': text },
+        { stored: list, envFileDialect },
+      );
     const [before, after] = [await observe(dotenv, NO_VARIABLES), await observe('', stored)];
 
     counts[named.length > 0 ? 'named' : 'silent']++;

@@ -132,7 +132,8 @@ test('a service that others call by an imported address still starts first', asy
 });
 
 test('an import names each variable that a task would get differently, and why', async (t) => {
-  const { folder } = await startSwarm(t);
+  const { run, folder } = await startSwarm(t);
+  await run('swarm update --defaults 0.23'); // for Docker's dialect of env files
   const files = {
     'compose.yaml': 'services: {web: {image: "web:1", env_file: .env}}',
     '.env': 'QUOTED="pl4nted"\nSLOT={{.Task.Slot}}\nSAME=1\n',

@@ -68,7 +68,7 @@ Examples:
             `${path}:${line}: ${key} is built from ${formatShortList(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
         ),
       );
-      const localStackFiles = await readLocalStackFiles(io, stack, options);
+      const localStackFiles = await readLocalStackFiles(app, stack, options);
       const imported_file = parseEnvFilePath(options.as ?? resolveEnvFileName(resolve(io.cwd, path), localStackFiles));
       const variableSettings = [...variables].map(([key, value]): VariableSetting => ({
         name: formatVariableName(imported_file, key),

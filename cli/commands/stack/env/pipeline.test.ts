@@ -11,8 +11,14 @@ const DOTENV = `TAG=latest\nKEY=${PLANTED}\nUNUSED=1\n`;
 const QUIET = /^Target: [^\n]*\nStack shop: \d+ unchanged\n(= .*\n)*$/;
 
 /** A stack that runs with the imported `.env`. */
-async function importedShop(t: TestContext, files: Record<string, string> = SHOP, dotenv = DOTENV) {
+async function importedShop(
+  t: TestContext,
+  files: Record<string, string> = SHOP,
+  dotenv = DOTENV,
+  defaults = 'latest',
+) {
   const team = await teamSwarm(t);
+  await team.run(`swarm update --defaults ${defaults}`);
   const ana = team.folder({ ...files, '.env': dotenv });
   await ana('env import shop');
   await ana('deploy shop');
@@ -57,7 +63,7 @@ test('a refused deploy stores nothing of --set-env', async (t) => {
 });
 
 test('--set-env is refused while a manager is older, which would drop the value', async (t) => {
-  const { shell, world, image } = await importedShop(t);
+  const { shell, world, image } = await importedShop(t, SHOP, DOTENV, '0.23');
   await world.store.update((view) => [
     { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level: 20 } },
   ]);

@@ -52,7 +52,7 @@ Examples:
       };
       return changeVariables(
         app,
-        await unsealWhereRequired(app, await readLocalStackFiles(app.io, stack, options), request),
+        await unsealWhereRequired(app, await readLocalStackFiles(app, stack, options), request),
         options,
       );
     }),

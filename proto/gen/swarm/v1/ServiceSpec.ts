@@ -14,6 +14,24 @@ import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackB
 import type { QuorumInput as _swarm_v1_QuorumInput, Quorum as _swarm_v1_Quorum } from '../../swarm/v1/Quorum.js';
 import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from '../../swarm/v1/EnvironmentRecipe.js';
 
+// Original file: proto/objects.proto
+
+export const _swarm_v1_ServiceSpec_EnvFileDialect = {
+  docker_stack: 'docker_stack',
+  compose: 'compose',
+  compose_unused: 'compose_unused',
+} as const;
+
+export type _swarm_v1_ServiceSpec_EnvFileDialectInput =
+  | 'docker_stack'
+  | 0
+  | 'compose'
+  | 1
+  | 'compose_unused'
+  | 2
+
+export type _swarm_v1_ServiceSpec_EnvFileDialect = typeof _swarm_v1_ServiceSpec_EnvFileDialect[keyof typeof _swarm_v1_ServiceSpec_EnvFileDialect]
+
 export interface ServiceSpecInput {
   'name'?: (string);
   'labels'?: ({[key: string]: string});
@@ -36,6 +54,7 @@ export interface ServiceSpecInput {
   'stack_backup'?: (_swarm_v1_StackBackupPolicyInput | null);
   'quorum'?: (_swarm_v1_QuorumInput | null);
   'environment_recipe'?: (_swarm_v1_EnvironmentRecipeInput | null);
+  'env_file_dialect'?: (_swarm_v1_ServiceSpec_EnvFileDialectInput);
 }
 
 export interface ServiceSpec {
@@ -60,4 +79,5 @@ export interface ServiceSpec {
   'stack_backup': (_swarm_v1_StackBackupPolicy | null);
   'quorum': (_swarm_v1_Quorum | null);
   'environment_recipe': (_swarm_v1_EnvironmentRecipe | null);
+  'env_file_dialect': (_swarm_v1_ServiceSpec_EnvFileDialect);
 }

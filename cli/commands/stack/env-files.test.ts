@@ -1,0 +1,92 @@
+// Tier: promises
+/** A stack keeps the dialect in which its first deploy has read the short form of `env_file`. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { ENV_FILE_DIALECT_LEVEL } from '../../../model/features/table.js';
+import { teamSwarm } from '../../testing/checkout.js';
+
+const [LITERAL, EXPANDED] = ['HOST="${DB}"', 'HOST=db'];
+const WARNING = /^Warning: app\.env gives other values than in Compose for HOST\. .*"- path: FILE"/m;
+
+async function start(t: TestContext, defaults: string) {
+  const team = await teamSwarm(t);
+  const setDefaults = async (version: string) =>
+    assert.equal((await team.run(`swarm update --defaults ${version}`)).code, 0);
+  await setDefaults(defaults);
+  const shop = (keys = 'env_file: app.env') =>
+    team.folder({ 'compose.yaml': `services: {web: {image: "web:1", ${keys}}}`, '.env': 'DB=db', 'app.env': LITERAL });
+  const getSpec = () => must(team.world.store.view.services.byName('shop_web'), 'the service').spec;
+  return { ...team, setDefaults, shop, getSpec, getEnv: () => team.containerOf('shop_web').env.join() };
+}
+
+for (const [first, later, expected] of [
+  ['0.23', 'latest', LITERAL],
+  ['latest', '0.23', EXPANDED],
+] as const)
+  test(`a stack from the defaults ${first} keeps its values under the defaults ${later}`, async (t) => {
+    const { shop, setDefaults, getEnv } = await start(t, first);
+    const checkUnchanged = async () => {
+      const plan = await shop()('plan shop');
+      assert.doesNotMatch(plan, /environment/);
+      assert.deepEqual([getEnv(), WARNING.test(plan)], [expected, expected === LITERAL]);
+    };
+    await shop()('deploy shop');
+    await setDefaults(later);
+    assert.match(await shop()('plan shop'), /Stack shop: \d+ unchanged\n/);
+    await checkUnchanged();
+
+    await shop('command: other')('deploy shop');
+    await shop()('rollback shop');
+    await checkUnchanged();
+
+    await shop()('rm shop');
+    await shop()('rollback shop');
+    await checkUnchanged();
+
+    await shop()('rm shop');
+    await shop()('deploy shop');
+    await checkUnchanged();
+  });
+
+test('the long form switches an older stack, or keeps its values, and ends the warning', async (t) => {
+  const { shop, getEnv } = await start(t, '0.23');
+  await shop()('deploy shop');
+  assert.doesNotMatch(await shop('env_file: [{path: app.env, format: raw}]')('deploy shop'), WARNING);
+  assert.equal(getEnv(), LITERAL);
+  assert.doesNotMatch(await shop('env_file: [{path: app.env}]')('deploy shop'), WARNING);
+  assert.equal(getEnv(), EXPANDED);
+});
+
+test('a new stack reads a later env file as Compose does, and only then refuses older clients', async (t) => {
+  const { shop, world, getEnv, getSpec } = await start(t, 'latest');
+  const previewAsOlderClient = () =>
+    world
+      .api()
+      .preview(
+        { specs: [{ ...getSpec(), env_file_dialect: 'docker_stack' }], remove_services: [], networks: [] },
+        { caller: { kind: 'local' }, signal: t.signal, featureLevel: ENV_FILE_DIALECT_LEVEL - 1 },
+      );
+  await shop('')('deploy shop');
+  await previewAsOlderClient();
+  await shop()('deploy shop');
+  assert.equal(getEnv(), EXPANDED);
+  await assert.rejects(previewAsOlderClient(), { code: 'CALLER_TOO_OLD' });
+});
+
+test("a new stack has Docker's dialect while a manager could not record another", async (t) => {
+  const { shop, world, getEnv } = await start(t, 'latest');
+  await world.store.update((view) => {
+    const object = { ...must(view.cluster(), 'the cluster'), feature_level: ENV_FILE_DIALECT_LEVEL - 1 };
+    return [{ action: 'update', kind: 'cluster', object }];
+  });
+  assert.match(await shop()('deploy shop'), WARNING);
+  assert.equal(getEnv(), LITERAL);
+});
+
+test("stack config has Docker's dialect, and says so", async (t) => {
+  const { shop } = await start(t, 'latest');
+  const output = await shop()('config');
+  assert.match(output, WARNING);
+  assert.match(output, /HOST: '"\$\$\{DB\}"'/);
+});
