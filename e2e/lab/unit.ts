@@ -41,7 +41,7 @@ export const NOT_APPLIED: Readonly<Record<string, string>> = {
 
 /** What systemd gives every service. unit-start.sh adds the variables that depend on the process. */
 const ENVIRONMENT = {
-  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin',
   LANG: 'C.UTF-8',
   USER: 'root',
 };
