@@ -56,7 +56,7 @@ needed=(dockerd:docker.io docker:docker.io 'docker:?exact-name(docker-cli)' ipta
 # for tests only
 [ -z "$lenient" ] || needed+=(prometheus:prometheus tcpdump:tcpdump mmdebstrap:mmdebstrap
   vde_switch:vde-switch wirefilter:vde-wirefilter xz:xz-utils gpg:gpg gpg-agent:gpg-agent gpgv:gpgv
-  mkfs.ext4:e2fsprogs)
+  mkfs.ext4:e2fsprogs qemu-system-x86_64:qemu-system-x86)
 # Ubuntu has Chromium only as a snap. Without it, the tests in a browser are skipped.
 [ -z "$lenient" ] || grep -qsx ID=ubuntu /etc/os-release || needed+=(chromium:chromium)
 

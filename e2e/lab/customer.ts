@@ -13,27 +13,32 @@ const FOLDER = '/var/lib/shop';
 
 export class Customer {
   /** h1, h2 and so on. */
-  readonly servers: readonly Machine[];
+  readonly servers: Machine[] = [];
   /** The last host of the lab. */
   readonly laptop: string;
   readonly #lab: Lab;
   readonly #env: Record<string, string>;
 
-  private constructor(lab: Lab, laptop: string, servers: Machine[], env: Record<string, string>) {
+  private constructor(lab: Lab, laptop: string, env: Record<string, string>) {
     this.#lab = lab;
     this.laptop = laptop;
-    this.servers = servers;
     this.#env = env;
   }
 
   /** The laptop has Docker, Node.js, and the package in the file swarm-ts.tgz. */
   static async of(lab: Lab, debian: MinimalDebian, swarmTs: Buffer): Promise<Customer> {
-    const [laptop = '', ...others] = lab.hosts.map(({ name }) => name).reverse();
+    const [mirror = '', ...others] = lab.hosts.map(({ name }) => name).reverse();
     const ssh = await LabSsh.of(lab);
+    const customer = await Customer.withoutServers(lab, ssh, swarmTs);
+    customer.servers.push(...(await rent(lab, others.reverse(), { debian, ssh, mirror })));
+    return customer;
+  }
+
+  /** Like `of`, and leaves the other hosts as they are. */
+  static async withoutServers(lab: Lab, ssh: LabSsh, swarmTs: Buffer): Promise<Customer> {
+    const laptop = lab.hosts.at(-1)?.name ?? '';
     await makeBare(lab, laptop);
-    const env = { ...(await ssh.client(laptop)), npm_config_prefix: '/usr/local' };
-    const servers = await rent(lab, others.reverse(), { debian, ssh, mirror: laptop });
-    const customer = new Customer(lab, laptop, servers, env);
+    const customer = new Customer(lab, laptop, { ...(await ssh.client(laptop)), npm_config_prefix: '/usr/local' });
     await customer.type('cat >swarm-ts.tgz', swarmTs);
     return customer;
   }

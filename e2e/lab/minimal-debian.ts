@@ -45,7 +45,8 @@ export async function minimalDebian(release = 'bookworm'): Promise<MinimalDebian
   return { root: join(folder, 'root'), repository: join(folder, 'repository') };
 }
 
-async function writeIndex(repository: string): Promise<void> {
+/** Turns a folder into which apt has downloaded packages into a flat repository. */
+export async function writeIndex(repository: string): Promise<void> {
   for (const name of ['partial', 'lock']) rmSync(join(repository, name), { recursive: true, force: true });
   const entries: string[] = [];
   for (const [index, name] of readdirSync(repository).entries()) {
