@@ -90,7 +90,7 @@ export class ResticContainer extends ToolContainer {
     await this.start();
     const archive = await packTarArchive(this.access.files);
     const version = await this.runShell(
-      `tar -x -C ${this.layout.secrets} && pidof sh >/dev/null && restic version`,
+      `${formatCacheRepair(this.layout)}; tar -x -C ${this.layout.secrets} && pidof sh >/dev/null && restic version`,
       () => Readable.from([archive]),
     );
     if (!isSupportedResticVersion(version)) throw this.createUnusableError(`it has ${version}`);
@@ -122,6 +122,13 @@ export class ResticContainer extends ToolContainer {
     };
   }
 }
+
+/**
+ * restic does not sync the file with a cache's version, so a power failure can leave it empty. Every later run would
+ * then fail to open that cache. A missing file is written again.
+ */
+const formatCacheRepair = ({ cache }: ResticContainerLayout): string =>
+  `for file in ${cache}/*/version; do [ -s "$file" ] || rm -f "$file"; done`;
 
 function packTarArchive(files: Record<string, string>): Promise<Buffer> {
   const archive = pack();

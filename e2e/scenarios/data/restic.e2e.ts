@@ -118,6 +118,15 @@ test('restic on a node', async (t) => {
     },
   );
 
+  await t.test('old backups are still removed after a power failure has emptied a file of the cache', async () => {
+    const repository = repositoryIn(folder.target(), 'cached');
+    const keep = { ...KEEP_ALL, last: 1 };
+    await node.backUp(repository, files('small'), CREATE, keep);
+    await inVolume('swarm-restic-cache', 'for file in /v/*/version; do truncate -s 0 "$file"; done');
+    const { backup, warnings } = await node.backUp(repository, files('small'), {}, keep);
+    assert.deepEqual([await node.list(repository), warnings], [[backup], []]);
+  });
+
   await t.test('suspect snapshots remove only each other, and are restored only by their ids', async () => {
     const repository = repositoryIn(folder.target(), 'suspect');
     const keep = { ...KEEP_ALL, last: 1 };
