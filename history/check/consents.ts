@@ -117,7 +117,12 @@ function findScope(
   const previous = commands[commands.indexOf(command) - 1];
   if (!args.includes('--accept-older-data') || !previous) return undefined;
   const named = [...getOutput(previous).replaceAll(/\s+/g, ' ').matchAll(OLDER_DATA)].map(([, source = '']) => source);
-  return allowSources(named, true);
+  // A subpath is named after its volume, as in "VOLUME/SUBPATH".
+  const allows = (server: ContainerRun): boolean =>
+    listData(server).some(({ source, directory }) =>
+      named.some((name) => name === source || `${directory}/`.includes(`:volume/${name}/`)),
+    );
+  return servers.some(allows) ? { allows, isExplicit: true } : undefined;
 }
 
 /**

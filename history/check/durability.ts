@@ -20,7 +20,7 @@ import {
   RESTART_TIME,
   UNFINISHED_WORK_TIME,
 } from './facts.js';
-import { findBrokenPromise, type BrokenPromise } from './promises.js';
+import { findBrokenPromise, findHarmfulAdvice, type BrokenPromise } from './promises.js';
 import { listUnpreventableSharing } from './servers.js';
 import type { Violation } from './violation.js';
 
@@ -87,9 +87,10 @@ export function checkDurability(history: History, site: Site): Violation[] {
   );
   return [
     ...reportLosses(history, site, losses),
-    ...damaged.slice(0, 1).map(({ end, damage }): Violation => ({
+    ...damaged.slice(0, 1).map(({ end, damage, run }): Violation => ({
       rule: 'damaged database',
       site,
+      server: run,
       at: end,
       message: `${site.name}: ${damage}`,
     })),
@@ -100,9 +101,11 @@ export function checkDurability(history: History, site: Site): Violation[] {
 function judgeMiss(history: History, switches: readonly Switch[], miss: Miss): Loss[] {
   const { write, proof, read } = miss;
   const number = { confirmedAt: write.end, heldSince: proof.end, server: proof.run };
-  const objections = switches
-    .filter((each) => isDueToSwitch(each, miss))
-    .map(({ consent }) => findBrokenPromise(history, consent, number, read.run));
+  const consents = switches.filter((each) => isDueToSwitch(each, miss)).map(({ consent }) => consent);
+  const isOwnChoice = consents.some(({ command }) => command && !command.isAdvised);
+  const advice = !isOwnChoice && proof.run && read.run && findHarmfulAdvice(history, proof.run, read.run);
+  if (advice) return [{ ...miss, ...advice }];
+  const objections = consents.map((consent) => findBrokenPromise(history, consent, number));
   if (objections.includes(undefined)) return [];
   return [{ ...miss, ...(objections[0] ?? { rule: 'lost numbers', reason: '' }) }];
 }

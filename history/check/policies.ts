@@ -8,6 +8,7 @@ const EVERY_MINUTE = '* * * * *';
 const UNITS: Readonly<Record<string, Millis>> = { s: SECOND, m: MINUTE, h: HOUR };
 
 interface BackupKeys {
+  readonly method?: string;
   readonly schedule?: string;
 }
 interface VolumeKeys {
@@ -26,6 +27,8 @@ export interface VolumePolicy {
   readonly after: Millis;
   readonly maxAge: Millis;
   readonly hasOwnBackup: boolean;
+  /** Unset if the swarm chooses it, or the volume has no backups. */
+  readonly method: string | undefined;
   readonly isBackedUpEveryMinute: boolean;
 }
 
@@ -55,13 +58,15 @@ export function findVolumePolicy(commands: readonly CommandRecord[], volume: str
       ) ?? [];
     if (!keys) continue;
     const { 'x-on-loss': onLoss, 'x-backup': own } = keys;
+    const backup = own === false ? undefined : (own ?? file['x-backup']);
     const limits = typeof onLoss === 'object' ? onLoss : undefined;
     return {
       onLoss: typeof onLoss === 'object' ? onLoss.action : onLoss,
       after: limits?.after === undefined ? DEFAULT_LOSS_WAIT : parseDuration(limits.after),
       maxAge: limits?.max_age === undefined ? Infinity : parseDuration(limits.max_age),
       hasOwnBackup: Boolean(own),
-      isBackedUpEveryMinute: own !== false && (own ?? file['x-backup'])?.schedule === EVERY_MINUTE,
+      method: backup?.method,
+      isBackedUpEveryMinute: backup?.schedule === EVERY_MINUTE,
     };
   }
   return undefined;

@@ -99,6 +99,8 @@ test('history checker: advice must not give up writes that a host of the swarm s
   assert.deepEqual(judge({ runs, commands: [choice] }), []);
   assert.deepEqual(judge({ runs, commands, faults: [fault('power-loss', 99, 150, 'h2')] }), []);
   assert.deepEqual(judge({ runs, commands, faults: [fault('power-loss', 20, 30, 'h2')] }), ['harmful advice']);
+  const forked = [...runs, database('x', ON_H1, 20, 30)];
+  assert.ok(!judge({ runs: forked, commands }).includes('harmful advice'));
 });
 
 test('history checker: a harmless command succeeds, unless something has disturbed the swarm', () => {

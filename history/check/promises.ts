@@ -1,9 +1,20 @@
 /** The limits of a consent: which numbers must survive although the operator has accepted a loss. */
 import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
-import { getOutput, type CommandRecord, type History, type VolumeRisk } from '../history.js';
+import { getOutput, type CommandRecord, type FaultRecord, type History, type VolumeRisk } from '../history.js';
 import type { Consent, Fallback } from './consents.js';
-import { AFTERMATH, formatCommand, formatTime, isAbsent, isBackup, isUnfinished, listData, overlaps } from './facts.js';
+import {
+  AFTERMATH,
+  formatCommand,
+  formatTime,
+  isAbsent,
+  isBackup,
+  isReadOnly,
+  isRefused,
+  isUnfinished,
+  listData,
+  overlaps,
+} from './facts.js';
 import type { LossRule } from './violation.js';
 
 /** A number that a site has had. */
@@ -23,14 +34,9 @@ export interface BrokenPromise {
 
 const RESTORED_SET = /: backup set \S+ of (\S+)/;
 
-/** Returns undefined if the consent covers the loss of the number. `reader` is the server that lacks it. */
-export function findBrokenPromise(
-  history: History,
-  consent: Consent,
-  number: OwedNumber,
-  reader: ContainerRun | undefined,
-): BrokenPromise | undefined {
-  const { fallback, command } = consent;
+/** Returns undefined if the consent covers the loss of the number. */
+export function findBrokenPromise(history: History, consent: Consent, number: OwedNumber): BrokenPromise | undefined {
+  const { fallback } = consent;
   const backupStart = fallback ? findBackupStart(history, consent, fallback) : -Infinity;
   if (number.heldSince < backupStart)
     return { rule: 'incomplete restore', reason: `the backup began at ${formatTime(history, backupStart)} or later` };
@@ -39,8 +45,6 @@ export function findBrokenPromise(
     const saved = `${fallback.volume} was saved until ${formatTime(history, promise.savedUntil)}`;
     return { rule: 'false promise', reason: `status said at ${formatTime(history, promise.at)} that ${saved}` };
   }
-  if (command?.isAdvised && wasAvoidable(history, command, number.server, reader))
-    return { rule: 'harmful advice', reason: `status advised "swarm ${formatCommand(command)}"` };
   return undefined;
 }
 
@@ -79,33 +83,37 @@ function findPromise(
   return source === 'backup' || hasSecondFault ? undefined : { at, savedUntil };
 }
 
-/**
- * Whether better advice could have kept the writer's data: its host is there, and the other copy has no writes of its
- * own that a choice would have to give up instead.
- */
-function wasAvoidable(
+/** Finds the advised command that has started `reader`, though better advice could have kept what `writer` had. */
+export function findHarmfulAdvice(
   history: History,
-  command: CommandRecord,
-  writer: ContainerRun | undefined,
-  reader: ContainerRun | undefined,
-): boolean {
-  if (!writer || !reader) return false;
-  const lately = { start: command.start - AFTERMATH, end: command.start };
-  if (
-    isAbsent(history, writer.host, lately) ||
-    history.faults.some((fault) => overlaps(fault, lately) && !(fault.isPermanent && fault.host !== writer.host))
-  )
-    return false;
-  const [kept, lost] = [reader, writer].map((run) => listData(run).map(({ directory }) => directory));
-  const rivals = history.runs.filter((run) =>
-    listData(run).some(({ directory }) => kept?.includes(directory) && !lost?.includes(directory)),
-  );
-  return !history.calls.some(
-    ({ request, outcome, server, end }) =>
-      request.type === 'add' &&
-      outcome === 'ok' &&
-      end > writer.start &&
-      end < command.start &&
-      rivals.some(({ id }) => id === server),
+  writer: ContainerRun,
+  reader: ContainerRun,
+): BrokenPromise | undefined {
+  const command = history.commands.findLast((each) => each.start <= reader.start && !isReadOnly(each));
+  if (!command?.isAdvised || isRefused(command) || reader.start > command.end + AFTERMATH) return undefined;
+  if (!isAvailable(history, writer.host, command.start) || hasForked(history, writer, reader)) return undefined;
+  return { rule: 'harmful advice', reason: `status advised "swarm ${formatCommand(command)}"` };
+}
+
+/** Whether `status` could know the host's data. A recovery begins only when the managers have heard of all hosts. */
+function isAvailable(history: History, host: string, at: Millis): boolean {
+  const lately = { start: at >= history.recovery.start ? at : at - AFTERMATH, end: at };
+  const hidesHost = (fault: FaultRecord): boolean => fault.host === host || !fault.isPermanent;
+  return (
+    !isAbsent(history, host, lately) && !history.faults.some((fault) => hidesHost(fault) && overlaps(fault, lately))
   );
 }
+
+/** Whether the reader's copy has got writes of its own since the writer began. Then each choice gives some up. */
+function hasForked({ runs, calls }: History, writer: ContainerRun, reader: ContainerRun): boolean {
+  const [kept, lost] = [listDirectories(reader), listDirectories(writer)];
+  const rivals = runs
+    .filter((run) => run.start < reader.start)
+    .filter((run) => listDirectories(run).some((directory) => kept.includes(directory) && !lost.includes(directory)));
+  return calls.some(
+    ({ request, outcome, server, end }) =>
+      request.type === 'add' && outcome === 'ok' && end > writer.start && rivals.some(({ id }) => id === server),
+  );
+}
+
+const listDirectories = (run: ContainerRun): string[] => listData(run).map(({ directory }) => directory);

@@ -23,7 +23,8 @@ export type Violation = Base &
         readonly read: CallRecord;
       }
     | { readonly rule: 'two servers' | 'displaced server'; readonly first: ContainerRun; readonly second: ContainerRun }
-    | { readonly rule: 'damaged database' | 'invented numbers' | 'no failover'; readonly site: Site }
+    | { readonly rule: 'damaged database'; readonly site: Site; readonly server: ContainerRun | undefined }
+    | { readonly rule: 'invented numbers' | 'no failover'; readonly site: Site }
     | { readonly rule: 'needless refusal' | 'no effect' | 'no backup'; readonly command: CommandRecord }
     | { readonly rule: 'missed schedule'; readonly volume: string }
     | { readonly rule: 'separated volume'; readonly directories: readonly string[] }

@@ -9,9 +9,9 @@ import { MAIN_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import type { Operator } from './operator.js';
 
-const ATTEMPTS = 5;
+const ATTEMPTS = 10;
 /** For work that is still going on, such as an update or a scheduled backup. */
-const RETRY_DELAY: Millis = 20 * SECOND;
+const RETRY_DELAY: Millis = 12 * SECOND;
 
 export async function resumeBackups(operator: Operator, monitor: Monitor): Promise<void> {
   const { commands } = operator;
