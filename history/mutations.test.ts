@@ -1,4 +1,4 @@
-// Tier: rest
+// Tier: promises
 /** Tests the history test: it must find each of the mistakes in sim/mutations/history.ts. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -11,8 +11,8 @@ import type { runJob } from './job.js';
 import { drawPlan } from './plan.js';
 import { listUnknown } from './seed.js';
 
+/** Each mistake names a seed that finds it. If a change has moved that, the search goes on for so many. */
 const SEEDS = 100;
-const OPTIONS = { isReal: false, shrinkAttempts: 0 };
 
 const dir = mkdtempSync(join(tmpdir(), 'swarm-mutation-'));
 after(() => rmSync(dir, { recursive: true, force: true }));
@@ -20,10 +20,12 @@ const loadWith = await plant<{ runJob: typeof runJob }>(dir, historyMutations, '
 
 for (const mutation of historyMutations) {
   test(`history: finds a daemon that ${mutation.title}`, async (t) => {
+    const { only, isPromising = () => true } = mutation;
+    const options = { isReal: false, shrinkAttempts: 0, only };
     const findBreak = async (seed: number, planted?: typeof mutation) =>
-      listUnknown((await loadWith(planted).runJob(seed, OPTIONS)).result).find(({ rule }) => rule === mutation.rule);
+      listUnknown((await loadWith(planted).runJob(seed, options)).result).find(({ rule }) => rule === mutation.rule);
     for (let [seed, played] = [mutation.seed, 0]; played < SEEDS; seed++) {
-      if (!mutation.isPromising(drawPlan(seed))) continue;
+      if (!isPromising(drawPlan(seed, { only }))) continue;
       played++;
       process.send?.({ type: 'waiting', news: true }); // or the runner takes a long search for a hang
       const finding = await findBreak(seed, mutation);

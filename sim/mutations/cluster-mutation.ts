@@ -2,7 +2,7 @@ import type { WorldName } from '../cluster/simulate.js';
 
 /** A change of one expression. */
 export interface Change {
-  readonly file: `${'manager' | 'agent' | 'model' | 'stackfiles'}/${string}.ts`;
+  readonly file: `${'manager' | 'agent' | 'model' | 'stackfiles' | 'sim'}/${string}.ts`;
   /** It must occur exactly once in the compiled file. */
   readonly find: string;
   readonly replace: string;

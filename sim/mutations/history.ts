@@ -6,20 +6,23 @@ import type { ClusterMutation } from './cluster-mutation.js';
 
 export interface HistoryMutation extends Omit<ClusterMutation, 'rules' | 'world'> {
   readonly rule: Violation['rule'];
+  /** The commands and faults that its seeds draw, as with `--only`. So a seed is cheap, and a new one easy to find. */
+  readonly only: readonly string[];
   /** The search skips the seeds whose plans cannot meet the mistake. */
-  readonly isPromising: (plan: Plan) => boolean;
+  readonly isPromising?: (plan: Plan) => boolean;
 }
 
 const SHARING = 'model/directories/sharing.ts';
 
-const draws = ({ weights }: Plan, ...commands: string[]): boolean => commands.every((name) => weights[name]);
 const hasStorage = ({ project }: Plan, type: StorageType): boolean =>
   project.services.some(({ id, storage }) => ['db', 'notes'].includes(id) && storage?.type === type);
-/** Without `types`, its storage may be any. */
 const hasDatabase = ({ project }: Plan, ...types: StorageType[]): boolean =>
-  project.services.some(
-    ({ id, storage }) => id === 'db' && storage && (types.length === 0 || types.includes(storage.type)),
-  );
+  project.services.some(({ id, storage }) => id === 'db' && storage && types.includes(storage.type));
+const hasCustomDatabase = ({ project }: Plan): boolean =>
+  project.services.some(({ id, hasCustomImage }) => id === 'db' && hasCustomImage);
+const hasNotesBackups = ({ project }: Plan): boolean =>
+  project.backup !== 'none' &&
+  project.services.some(({ id, storage, savesAtStop }) => id === 'notes' && storage?.type === 'volume' && !savesAtStop);
 
 export const historyMutations: readonly HistoryMutation[] = [
   {
@@ -28,10 +31,9 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'isRecognized ? kind.name : findServerOfOwnImage(sides)',
     replace: 'isRecognized ? kind.name : undefined',
     rule: 'two servers',
-    isPromising: (plan) =>
-      plan.project.services.some(({ id, hasCustomImage }) => id === 'db' && hasCustomImage) &&
-      draws(plan, 'service create'),
-    seed: 140,
+    only: ['service create'],
+    isPromising: hasCustomDatabase,
+    seed: 11,
   },
   {
     title: "starts a second stack's server on the folder of the first",
@@ -41,8 +43,9 @@ export const historyMutations: readonly HistoryMutation[] = [
       'areOverlapping(a.real, b.real) && ' +
       '!(isHostFolder(a.real) && own.stack && other.stack && own.stack !== other.stack)',
     rule: 'two servers',
-    isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder') && draws(plan, 'second stack'),
-    seed: 52,
+    only: ['second stack'],
+    isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder'),
+    seed: 6,
   },
   {
     title: 'takes a symbolic link for another folder',
@@ -50,8 +53,9 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'locateMount(mount.expanded, node)',
     replace: 'mount.directory',
     rule: 'two servers',
-    isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder') && draws(plan, 'second stack'),
-    seed: 286,
+    only: ['second stack'],
+    isPromising: (plan) => hasDatabase(plan, 'host folder', 'existing project folder'),
+    seed: 6,
   },
   {
     title: 'gives a directory to a waiting server between two tasks of its service',
@@ -59,8 +63,13 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'this.#mayReturn(service, node)',
     replace: 'false',
     rule: 'displaced server',
-    isPromising: (plan) => hasDatabase(plan) && draws(plan, 'service create'),
-    seed: 197,
+    only: ['service create', 'stack backup'],
+    isPromising: (plan) =>
+      hasCustomDatabase(plan) &&
+      hasDatabase(plan, 'volume') &&
+      plan.project.backup === 'stack' &&
+      !plan.project.freezes,
+    seed: 1253,
   },
   {
     title: 'takes a reader for a second server',
@@ -68,6 +77,7 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'isWritable && !isTemporary',
     replace: '!isTemporary',
     rule: 'refused project',
+    only: ['status'],
     isPromising: ({ project }) => project.services.some(({ id }) => id === 'replay'),
     seed: 6,
   },
@@ -78,18 +88,21 @@ export const historyMutations: readonly HistoryMutation[] = [
     replace:
       'task.run ? [] : listWritableMounts(task).filter((each) => !buildWriteRecord(task, each).is_project_folder)',
     rule: 'lost numbers',
-    isPromising: (plan) => hasStorage(plan, 'existing project folder') && draws(plan, 'stack deploy', 'leave'),
-    seed: 3826,
+    only: ['stack deploy', 'leave'],
+    isPromising: (plan) => hasStorage(plan, 'existing project folder') && plan.topology.managers === 1,
+    seed: 1753,
   },
   {
     title: 'rolls back across a renamed volume without asking',
     file: 'manager/rules/directories/older-data.ts',
     find: '!isSwitch(change)',
     replace: '!isSwitch(change) || (change.stored && !listSpecMounts(change.spec).some(isHostFolder))',
-    rule: 'lost numbers',
+    // A second guard keeps the task from starting on the older data, so the site stays down.
+    rule: 'unannounced failures',
+    only: ['stack deploy', 'stack rollback'],
     isPromising: (plan) =>
-      hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && draws(plan, 'stack rollback'),
-    seed: 1177,
+      hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && !plan.edits.includes('changeSubpath'),
+    seed: 2530,
   },
   {
     title: 'forecasts no downtime for a reboot',
@@ -97,8 +110,8 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'affectedTasks === 0',
     replace: "affectedTasks === 0 || action === 'node_stop'",
     rule: 'unannounced failures',
-    isPromising: (plan) => draws(plan, 'node reboot'),
-    seed: 15,
+    only: ['node reboot'],
+    seed: 1,
   },
   {
     title: 'stops the only task of a drained node first, against the forecast',
@@ -106,8 +119,8 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'takeoverTime <= plan.now',
     replace: 'true',
     rule: 'unannounced failures',
-    isPromising: (plan) => draws(plan, 'node update'),
-    seed: 22,
+    only: ['node update'],
+    seed: 4,
   },
   {
     title: 'stops a member while another is down',
@@ -115,8 +128,9 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: 'findUnavailableMember(view, serving, now, stopping)',
     replace: 'undefined',
     rule: 'unannounced failures',
+    only: ['service update', 'stack deploy'],
     isPromising: ({ project }) => project.services.some(({ program }) => program === 'store'),
-    seed: 196,
+    seed: 54,
   },
   {
     title: 'gives each task a new host name',
@@ -124,8 +138,9 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: "hasDefault(cluster, 'stable_hostnames')",
     replace: 'false',
     rule: 'lost numbers',
+    only: ['service update'],
     isPromising: ({ project }) => project.services.some(({ keepsDataUnderHostname }) => keepsDataUnderHostname),
-    seed: 3,
+    seed: 4,
   },
   {
     title: 'leads names only to healthy tasks',
@@ -133,7 +148,39 @@ export const historyMutations: readonly HistoryMutation[] = [
     find: "hasDefault(cluster, 'members_meet')",
     replace: 'false',
     rule: 'refused project',
+    only: ['status'],
     isPromising: ({ project }) => project.services.some(({ meetsBy }) => meetsBy),
-    seed: 21,
+    seed: 68,
+  },
+  {
+    title: 'stores an empty backup, and reports it as good',
+    // The simulator has a model in the place of the agent's backups.
+    file: 'sim/cluster/host/backup-calls.ts',
+    find: 'contentOf(sourceOn(host, source.volume, source.mark))',
+    replace: '{ ...contentOf(sourceOn(host, source.volume, source.mark)), writes: 0n }',
+    rule: 'incomplete restore',
+    only: ['volume restore'],
+    isPromising: (plan) => hasNotesBackups(plan) && !plan.project.freezes,
+    seed: 39,
+  },
+  {
+    title: 'refuses to move a volume to a node that runs other tasks',
+    file: 'manager/rules/placement/move-plan.ts',
+    find: '({ refusals }) => refusals.length === 0',
+    replace: '({ refusals, node }) => refusals.length === 0 && [...view.tasks.byNode(node.id)].length === 0',
+    rule: 'needless refusal',
+    only: ['volume move'],
+    isPromising: (plan) => hasStorage(plan, 'volume'),
+    seed: 9,
+  },
+  {
+    title: 'gives the age of a backup in status as 30 s less than it is',
+    file: 'model/health/data-at-risk.ts',
+    find: 'formatRfc3339(asOf)',
+    replace: 'formatRfc3339(asOf + 30_000)',
+    rule: 'false promise',
+    only: ['volume restore'],
+    isPromising: hasNotesBackups,
+    seed: 3,
   },
 ];

@@ -22,6 +22,7 @@ const FOLDERS = [
   'cli',
   'sim',
   'history',
+  'e2e/history/app',
 ];
 
 export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
