@@ -2,6 +2,7 @@
  * The faults of the product that the test finds, and that are not fixed yet. A seed passes if each of its violations has
  * an entry. Delete an entry with its fix, and keep each so narrow that it hides no other fault.
  */
+import { SECOND } from '../lib/clock.js';
 import type { ContainerRun } from './backend.js';
 import { findData, formatCommand, isReadOnly, listData } from './check/facts.js';
 import { findVolumePolicy } from './check/policies.js';
@@ -12,6 +13,9 @@ export interface KnownFailure {
   readonly description: string;
   readonly matches: (violation: Violation, history: History) => boolean;
 }
+
+/** A report of the monitor is at most so far from any moment. */
+const REPORT_GAP = 15 * SECOND;
 
 type Matcher = KnownFailure['matches'];
 
@@ -107,6 +111,17 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
               findData(writer)?.source === findData(reader)?.source &&
               hasNestedMount(writer) !== hasNestedMount(reader),
           )(violation, history),
+  },
+  'rollback-before-first-save': {
+    description:
+      'A rollback to an earlier volume is not refused while the program has yet to save. Its task stops, and the next waits',
+    matches: (violation, { runs, reports }) =>
+      violation.rule === 'unannounced failures' &&
+      runs.some(({ env }) => env['SITE'] === violation.site.key && 'SAVES_AT_STOP' in env) &&
+      reports.some(
+        ({ at, problems }) =>
+          Math.abs(at - violation.at) <= REPORT_GAP && problems.some(({ rule }) => rule === 'older_data'),
+      ),
   },
   'empty-volume-apart-from-other': {
     description: '"volume use --empty" for one of two volumes of a task leaves it waiting, since no node may have both',

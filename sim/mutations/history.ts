@@ -97,12 +97,12 @@ export const historyMutations: readonly HistoryMutation[] = [
     file: 'manager/rules/directories/older-data.ts',
     find: '!isSwitch(change)',
     replace: '!isSwitch(change) || (change.stored && !listSpecMounts(change.spec).some(isHostFolder))',
-    // A second guard keeps the task from starting on the older data, so the site stays down.
-    rule: 'unannounced failures',
+    also: { file: 'model/directories/older-data.ts', find: '!isGivenUp(finding, consent)', replace: 'false' },
+    rule: 'lost numbers',
     only: ['stack deploy', 'stack rollback'],
     isPromising: (plan) =>
       hasStorage(plan, 'volume') && plan.edits.includes('replaceStorage') && !plan.edits.includes('changeSubpath'),
-    seed: 2530,
+    seed: 4142,
   },
   {
     title: 'forecasts no downtime for a reboot',
