@@ -32,13 +32,13 @@ const matchLoss =
     violation.reader !== undefined &&
     test(violation.writer, violation.reader, history);
 
-/** Matches a backup that should have succeeded, by its output. */
+/** Matches a backup that should have succeeded. */
 const matchFailedBackup =
-  (test: (output: string, history: History) => boolean): Matcher =>
+  (test: (command: CommandRecord, history: History) => boolean): Matcher =>
   (violation, history) =>
     (violation.rule === 'no backup' || violation.rule === 'needless refusal') &&
     violation.command.args[1] === 'backup' &&
-    test(getOutput(violation.command), history);
+    test(violation.command, history);
 
 const findLastChange = ({ commands }: History, before: number): CommandRecord | undefined =>
   commands.findLast((command) => command.start <= before && !isReadOnly(command));
@@ -87,9 +87,15 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
   },
   'split-cache-ends-backups': {
     description: 'A split of a volume with "x-on-loss: empty" makes each later backup of it or its stack fail',
-    matches: matchFailedBackup((output, { commands }) => {
-      const [, volume = ''] = /it was split after its last backup.*"swarm volume use (\S+) NODE"/.exec(output) ?? [];
-      return findVolumePolicy(commands, volume)?.onLoss === 'empty';
+    matches: matchFailedBackup((command, { commands, reports }) => {
+      const output = getOutput(command);
+      const [, named] = /it was split after its last backup.*"swarm volume use (\S+) NODE"/.exec(output) ?? [];
+      // A set waits for a minute before it fails, so scheduled ones may follow each other without a gap.
+      const report = /a scheduled backup of the stack \S+ is under way/.test(output)
+        ? reports.findLast(({ at }) => at <= command.start)
+        : undefined;
+      const split = report?.problems.find(({ rule }) => rule === 'volume_copy_left')?.labels['volume'];
+      return findVolumePolicy(commands, named ?? split ?? '')?.onLoss === 'empty';
     }),
   },
   'freeze-misses-memory': {

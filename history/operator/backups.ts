@@ -1,5 +1,5 @@
 /** The last part of the recovery: the operator makes sure that backups work again. */
-import { SECOND, sleep, type Millis } from '../../lib/clock.js';
+import { MINUTE, SECOND, sleep, type Millis } from '../../lib/clock.js';
 import { listOverdueVolumes, SCHEDULE_TIME } from '../check/backups.js';
 import { RESTART_TIME } from '../check/facts.js';
 import { findVolumePolicy, hasBackupSets } from '../check/policies.js';
@@ -9,7 +9,8 @@ import { MAIN_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import type { Operator } from './operator.js';
 
-const ATTEMPTS = 10;
+/** No attempt begins later. */
+const TIMEOUT: Millis = 2 * MINUTE;
 /** For work that is still going on, such as an update or a scheduled backup. */
 const RETRY_DELAY: Millis = 12 * SECOND;
 
@@ -40,9 +41,11 @@ async function backUp(operator: Operator, line: string): Promise<boolean> {
   const isDecided = (remedy: string): boolean =>
     remedy.split(' ').some((word) => findVolumePolicy(operator.commands, word)?.onLoss === 'empty');
   const applied = new Set<string>();
-  for (let attempt = 1, flag = ''; ; attempt++) {
+  const { clock } = operator.backend;
+  const deadline = clock.now() + TIMEOUT;
+  for (let flag = ''; ;) {
     const record = await operator.run(`${line} ${flag}`);
-    if (record.outcome === 'ok' || attempt === ATTEMPTS) return record.outcome === 'ok';
+    if (record.outcome === 'ok' || record.start >= deadline) return record.outcome === 'ok';
     if (flag === '' && getOutput(record).includes('--accept')) {
       flag = '--accept';
       continue;
@@ -52,6 +55,6 @@ async function backUp(operator: Operator, line: string): Promise<boolean> {
       applied.add(remedy);
       await applyRemedy(operator, remedy);
     }
-    await sleep(operator.backend.clock, RETRY_DELAY);
+    await sleep(clock, RETRY_DELAY);
   }
 }

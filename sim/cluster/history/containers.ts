@@ -9,7 +9,7 @@ import type { Host } from '../host/host.js';
 import { CUSTOM_POSTGRES_IMAGE, POSTGRES_IMAGE } from '../postgres/files.js';
 import { runsPostgres, type Container } from '../postgres/programs.js';
 import type { Surroundings } from '../surroundings.js';
-import { openStore, type NumberStore } from './files.js';
+import { openStore, writeCacheFile, type NumberStore } from './files.js';
 
 export const IMAGES: Images = {
   app: 'acme/app:1',
@@ -109,6 +109,7 @@ export class Containers {
     const addresses = host.engine.listAddresses(container.id).map(stripPrefixLength);
     const [taskId, unmetPeers] = [labels[TASK_LABEL] ?? '', run.env['PEER_HOSTS']?.split(',') ?? []];
     const store = openStore({ host, container, run }, clock);
+    if (run.image === IMAGES.redis && !store) writeCacheFile({ host, container, run }, clock);
     const running = { host, container, run, addresses, taskId, store, isListening: false, unmetPeers };
     this.runs.push(run);
     this.#running.set(container, running);

@@ -39,6 +39,13 @@ function openFolder({ host, container }: Program, path: string): Content {
   return openDirectory(host, must(innermost, 'the mount of a data folder'), path);
 }
 
+/** The managers forget a split copy that is empty, so a cache must leave a file in its volume, as Redis does. */
+export function writeCacheFile(program: Program, clock: Clock): void {
+  for (const { target, isReadOnly, directory } of program.run.mounts)
+    if (!isReadOnly && directory.includes(':volume/'))
+      Object.assign(openFolder(program, target), { writes: toBit(0), modified: clock.now() });
+}
+
 /** Returns undefined for a program without data. */
 export function openStore(program: Program, clock: Clock): NumberStore | undefined {
   const { DATA_DIR, DATA_BY_HOSTNAME, SAVES_AT_STOP } = program.run.env;
