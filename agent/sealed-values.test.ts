@@ -127,6 +127,7 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
   const backupDeps = {
     client,
     clock,
+    commandClock: clock,
     isTaskContainer: (id) => worker.hasContainer(id),
     findRedactor: (id) => worker.findRedactor(id),
   } satisfies Partial<BackupDeps> as unknown as BackupDeps;
