@@ -32,7 +32,11 @@ test('an upgraded swarm says what the failover of a database on shared storage r
   assert.equal(await warn(define('postgres:15'), '0.23'), '');
   assert.equal(await warn(define('postgres:15'), '0.22', false), '');
   assert.equal(await warn(define('postgres:15', { [ON_LOSS_LABEL]: 'empty' }), '0.22'), '');
-  assert.equal(await warn(define('notes:1'), '0.22'), '');
+});
+
+test('it says the same of any single task with data, until it has the defaults of 0.24', async () => {
+  assert.match(await warn(define('notes:1'), '0.23'), /^db: .*second task .*"swarm update --defaults latest"$/);
+  assert.equal(await warn(define('notes:1'), '0.24'), '');
 });
 
 test('an unknown value of the on-loss label is named', () => {
