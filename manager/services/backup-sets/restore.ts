@@ -17,6 +17,7 @@ import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { makeService } from '../../../proto/objects.js';
 import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
+import { isNodeGone } from '../../data/backups/nodes.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { buildVariablesRestore } from '../../rules/objects/variables.js';
@@ -130,7 +131,8 @@ function startVolumeRestores(
       kind: 'restore',
       node_id: nodeId,
       backup: source.backup,
-      replace: true,
+      // Consent while the node is lost does not make its copy stale, should it return with later writes.
+      replace: !isNodeGone(view, record.node_id),
     } as const;
     return {
       action: view.volumes.get(record.id) ? 'update' : 'create',

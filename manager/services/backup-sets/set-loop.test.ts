@@ -126,6 +126,21 @@ test('a restore takes the place of a backup that runs, and of a node that is los
   );
 });
 
+test('the copy of a lost node is split also if that returns during the restore', async () => {
+  const world = await afterRelease();
+  const lost = ['shop_a', 'shop_b'].map((id) => world.cluster.volume(id)).find(({ node_id }) => node_id !== 'h1')!;
+  await world.cluster.setDown(lost.node_id);
+  world.nodes.before = (name) => (name === 'backup-restore' ? MINUTE : undefined);
+  await world.beginRestore();
+  await world.until(() => world.cluster.volume(lost.id).operation?.kind === 'restore');
+  await world.cluster.setNode(lost.node_id, 'ready');
+  assert.match(await world.result(), /^succeeded/);
+  assert.deepEqual(
+    world.cluster.volume(lost.id).copies.map(({ state }) => state),
+    ['split'],
+  );
+});
+
 test('a restore labels the volumes with their stack, although no mount has the label', async () => {
   const world = await afterRelease();
   await world.beginRestore();
