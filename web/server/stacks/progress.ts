@@ -82,7 +82,8 @@ export async function streamDeployProgress(
     });
     if (result.interrupted) return;
     if (!result.revision) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
-    channel.write({ ...buildProgress(result.revision, result), obstacle: '', warnings: result.warnings });
+    const late = result.lateFailure === undefined ? [] : [`A task has failed after the deploy: ${result.lateFailure}`];
+    channel.write({ ...buildProgress(result.revision, result), obstacle: '', warnings: [...late, ...result.warnings] });
   } finally {
     cancel?.();
   }
