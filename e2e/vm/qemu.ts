@@ -11,14 +11,14 @@ export function canUseKvm(): boolean {
   return trySystemCall(open, () => false);
 }
 
-/**
- * Westmere has AES and all that Node.js needs. Later models add vector instructions, which are slow to emulate. The
- * kernel must not use CMPXCHG16B, after which QEMU 7.2 may leave wrong flags.
- */
-const EMULATION = ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Westmere,cx16=off'];
+/** Westmere has AES and all that Node.js needs. Later models add vector instructions, which are slow to emulate. */
+const EMULATION = ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Westmere'];
 const KVM = ['-accel', 'kvm', '-cpu', 'host'];
-/** The mitigations flush the TLB at each system call, which is very slow under emulation. */
-const KERNEL_ARGUMENTS = 'root=/dev/vda ro console=ttyS0 quiet systemd.show_status=yes mitigations=off';
+/**
+ * The mitigations flush the TLB at each system call, which is very slow under emulation. The kernel's allocator must not
+ * use CMPXCHG16B, after which QEMU 7.2 may leave wrong flags. The processor keeps that instruction, which HAProxy needs.
+ */
+const KERNEL_ARGUMENTS = 'root=/dev/vda ro console=ttyS0 quiet systemd.show_status=yes mitigations=off clearcpuid=cx16';
 
 /** Returns the command of a machine with two cores and 2 GiB, whose console is the standard output. */
 export function formatQemuCommand({ image, kernel, initrd }: DebianDisk, address: string): string[] {

@@ -1,5 +1,6 @@
 /** A small project that uses each feature whose code depends on the host. All its services run busybox. */
 import { dirname } from 'node:path';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Customer } from '../lab/customer.js';
 import { shellWord, until } from '../lab/run.js';
 import { printedIn } from '../scenarios/printed.js';
@@ -55,7 +56,9 @@ export class Shop {
   /** Waits until the site answers through the node, and returns the notes. */
   async awaitNotes(host: string, folder: string): Promise<string[]> {
     const answers = async (): Promise<boolean> => (await this.#user.try(formatVisit(host, folder, ''))).code === 0;
-    await until(`the site answers through ${host}`, answers, { everyMs: 1_000 });
+    await until(`the site answers through ${host}`, answers, { everyMs: 1_000 }).catch(async (cause: unknown) => {
+      throw new Error(`the site does not answer:\n${await this.swarm('status').catch(getErrorMessage)}`, { cause });
+    });
     return this.visit(host, folder);
   }
 }
