@@ -4,7 +4,7 @@
  */
 import { SECOND } from '../lib/clock.js';
 import type { ContainerRun } from './backend.js';
-import { findData, formatCommand, isReadOnly, listData } from './check/facts.js';
+import { findData, formatCommand, isReadOnly, isRefusedForBackup, listData } from './check/facts.js';
 import { findVolumePolicy } from './check/policies.js';
 import type { LossRule, Violation } from './check/violation.js';
 import { getOutput, type CommandRecord, type History } from './history.js';
@@ -91,9 +91,7 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       const output = getOutput(command);
       const [, named] = /it was split after its last backup.*"swarm volume use (\S+) NODE"/.exec(output) ?? [];
       // A set waits for a minute before it fails, so scheduled ones may follow each other without a gap.
-      const report = /a scheduled backup of the stack \S+ is under way/.test(output)
-        ? reports.findLast(({ at }) => at <= command.start)
-        : undefined;
+      const report = isRefusedForBackup(command) ? reports.findLast(({ at }) => at <= command.start) : undefined;
       const split = report?.problems.find(({ rule }) => rule === 'volume_copy_left')?.labels['volume'];
       return findVolumePolicy(commands, named ?? split ?? '')?.onLoss === 'empty';
     }),

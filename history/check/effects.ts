@@ -2,7 +2,16 @@
 import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import { getOutput, type CommandRecord, type Effect, type History } from '../history.js';
-import { AFTERMATH, changesSwarm, formatCommand, isBackup, isRefused, isUnfinished, listRunning } from './facts.js';
+import {
+  AFTERMATH,
+  changesSwarm,
+  formatCommand,
+  isBackup,
+  isRefused,
+  isRefusedForBackup,
+  isUnfinished,
+  listRunning,
+} from './facts.js';
 import type { Violation } from './violation.js';
 
 /** After a fault, or work that a command has left to the managers, `status` must have said that all is well again. */
@@ -20,8 +29,7 @@ function isUndisturbed({ faults, commands, reports }: History, command: CommandR
 }
 
 /** The backup that the operator asks for is being made already. */
-const isSecondBackup = (command: CommandRecord): boolean =>
-  isBackup(command) && /^Error: a scheduled backup of .* is under way/m.test(getOutput(command));
+const isSecondBackup = (command: CommandRecord): boolean => isBackup(command) && isRefusedForBackup(command);
 
 function hasEffect(history: History, { start }: CommandRecord, effect: Effect, at: Millis): boolean {
   if (effect.type === 'move') {

@@ -1,8 +1,13 @@
 /** The operator does what `swarm status` says. */
-import { getOutput } from '../history.js';
+import { SECOND, sleep, type Millis } from '../../lib/clock.js';
+import { isRefusedForBackup } from '../check/facts.js';
+import { getOutput, type CommandRecord, type Intent } from '../history.js';
 import { MAIN_STACK } from '../project/stack-file.js';
 import { join, removeNode } from './hosts.js';
 import type { Operator } from './operator.js';
+
+const ATTEMPTS = 10;
+const RETRY_DELAY: Millis = 7 * SECOND;
 
 /** With an operand or a flag. Without one, the text only names a command. */
 const COMMAND = /"swarm ((?:node|route|service|stack|task|volume) [\w-]+ [^"]+)"/g;
@@ -26,11 +31,14 @@ export function listRemedies(status: string): string[] {
 export const readRemedies = async (operator: Operator): Promise<string[]> =>
   listRemedies(getOutput(await operator.run('status')));
 
-/** Later remedies of a problem are alternatives for other cases, and NODE leaves the choice to a person. */
+/**
+ * Later remedies of a problem are alternatives for other cases. NODE leaves the choice to a person, and
+ * `--accept-older-data` comes with a sentence on what it gives up.
+ */
 function isFirstAdvice({ commands }: Operator, line: string): boolean {
   const status = commands.findLast(({ args }) => args[0] === 'status');
   const problems = status ? getOutput(status).split('\n\n') : [];
-  return !/\bNODE\b/.test(line) && problems.some((problem) => listRemedies(problem)[0] === line);
+  return !/\bNODE\b|--accept-older-data/.test(line) && problems.some((problem) => listRemedies(problem)[0] === line);
 }
 
 /** If the remedy leaves the node open, the operator tries each until one works. */
@@ -55,6 +63,14 @@ export async function applyRemedy(operator: Operator, line: string): Promise<voi
   if (/^(stack|service) /.test(line)) operator.isFileDeployed = false;
   const isAdvised = isFirstAdvice(operator, line);
   const variants = /\bNODE\b/.test(line) ? operator.nodes.map((host) => line.replace(/\bNODE\b/, host)) : [line];
-  for (const variant of variants)
-    if ((await operator.runWithConsent(variant, true, { isAdvised })).outcome === 'ok') return;
+  for (const variant of variants) if ((await runAfterBackup(operator, variant, { isAdvised })).outcome === 'ok') return;
+}
+
+/** A scheduled backup refuses other work on its data, and ends by itself. */
+async function runAfterBackup(operator: Operator, line: string, intent: Intent): Promise<CommandRecord> {
+  for (let attempt = 1; ; attempt++) {
+    const record = await operator.runWithConsent(line, true, intent);
+    if (attempt === ATTEMPTS || !isRefusedForBackup(record)) return record;
+    await sleep(operator.backend.clock, RETRY_DELAY);
+  }
 }

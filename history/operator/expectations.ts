@@ -66,9 +66,13 @@ export function listReleaseEffects(before: Project, after: Project): Effect[] {
 /** Returns undefined unless the last change was a harmless deploy. */
 export function listRollbackEffects({ commands, harmlessDeploy, project }: Operator): Effect[] | undefined {
   const last = commands.findLast((command) => !isReadOnly(command));
-  return harmlessDeploy && harmlessDeploy.record === last
-    ? listReleaseEffects(project, harmlessDeploy.before)
-    : undefined;
+  if (!harmlessDeploy || harmlessDeploy.record !== last) return undefined;
+  // A rollback keeps the current numbers of replicas.
+  const services = harmlessDeploy.before.services.map((service) => ({
+    ...service,
+    replicas: project.services.find(({ name }) => name === service.name)?.replicas ?? service.replicas,
+  }));
+  return listReleaseEffects(project, { ...harmlessDeploy.before, services });
 }
 
 /**

@@ -155,7 +155,10 @@ class SimulatedBackend implements History.Backend {
     'node reboot': (app, _host, args) => {
       const host = this.#requireResponsive(this.getHost(args.at(-1) ?? ''));
       const fault = { type: 'power-loss', host: host.hostname, choice: 0 } as const;
-      return rebootHost(app, host, () => void this.clock.after(BOOT_TIME, this.#faults.inject(host, fault)));
+      return rebootHost(app, host, () => {
+        this.#containers.shutDown(host);
+        this.clock.after(BOOT_TIME, this.#faults.inject(host, fault));
+      });
     },
     // All simulated hosts run this release with its defaults, so an upgrade only restarts the daemon.
     upgrade: (_app, host) => {

@@ -84,6 +84,11 @@ export class Containers {
       if (container.state === 'running' && !this.#running.has(container)) this.#start(host, container);
   }
 
+  /** A host that shuts down signals its programs, and they save their data. */
+  shutDown(host: Host): void {
+    for (const each of this.running) if (each.host === host) each.store?.close?.();
+  }
+
   #meetPeers(member: RunningContainer): boolean {
     if (member.unmetPeers.some((name) => this.#canReach(member, name))) member.unmetPeers = [];
     return member.unmetPeers.length === 0;
