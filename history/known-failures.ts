@@ -85,6 +85,18 @@ export const KNOWN_FAILURES: Readonly<Record<string, KnownFailure>> = {
       return isFirstAfterJoin && writer.host === reader.host && findPolicy(history, writer)?.onLoss === 'restore';
     }),
   },
+  'return-to-one-of-two-volumes': {
+    description:
+      'After two volumes were restored together, status offers the return to only one, so that rows lose their files',
+    matches: matchLoss(['harmful advice'], (writer, reader, history) => {
+      const sources = new Set(listData(writer).map(({ source }) => source));
+      const returns = history.commands.filter(
+        ({ args: [, verb, volume = ''], isAdvised, start }) =>
+          isAdvised && verb === 'use' && sources.has(volume) && start > writer.start && start < reader.start,
+      );
+      return sources.size === 2 && returns.length === 1 && findPolicy(history, writer)?.onLoss === 'restore';
+    }),
+  },
   'split-cache-ends-backups': {
     description: 'A split of a volume with "x-on-loss: empty" makes each later backup of it or its stack fail',
     matches: matchFailedBackup((command, { commands, reports }) => {

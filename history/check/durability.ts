@@ -18,6 +18,7 @@ import {
   listSiteRuns,
   overlaps,
   RESTART_TIME,
+  toBit,
   UNFINISHED_WORK_TIME,
 } from './facts.js';
 import { findBrokenPromise, findHarmfulAdvice, type BrokenPromise } from './promises.js';
@@ -48,8 +49,6 @@ interface Switch {
   /** The start of the server with the other data. Undefined: the site has not switched. */
   readonly at: Millis | undefined;
 }
-
-const toBit = ({ request }: CallRecord): bigint => (request.type === 'add' ? 1n << BigInt(request.number) : 0n);
 
 /** A read has only numbers that a visitor has sent to this site. A failed add may have taken effect. */
 export function checkReads({ calls, sites }: History, site: Site): Violation[] {
@@ -103,7 +102,7 @@ function judgeMiss(history: History, switches: readonly Switch[], miss: Miss): L
   const number = { confirmedAt: write.end, heldSince: proof.end, server: proof.run };
   const consents = switches.filter((each) => isDueToSwitch(each, miss)).map(({ consent }) => consent);
   const isOwnChoice = consents.some(({ command }) => command && !command.isAdvised);
-  const advice = !isOwnChoice && proof.run && read.run && findHarmfulAdvice(history, proof.run, read.run);
+  const advice = !isOwnChoice && findHarmfulAdvice(history, number, write, read);
   if (advice) return [{ ...miss, ...advice }];
   const objections = consents.map((consent) => findBrokenPromise(history, consent, number));
   if (objections.includes(undefined)) return [];

@@ -3,7 +3,15 @@ import { posix } from 'node:path';
 import { MINUTE, SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun, RunMount } from '../backend.js';
 import { POSTGRES_TARGET } from '../project/project.js';
-import { getOutput, type CommandRecord, type FaultRecord, type History, type Interval, type Site } from '../history.js';
+import {
+  getOutput,
+  type CallRecord,
+  type CommandRecord,
+  type FaultRecord,
+  type History,
+  type Interval,
+  type Site,
+} from '../history.js';
 
 /** For the work that follows a fault, such as a failover, and for that of a command which has not waited. */
 export const AFTERMATH: Millis = 30 * SECOND;
@@ -19,6 +27,8 @@ const WORK = /^(Creating|Updating|Removing|Rolling back|Copying) |^(?!Error|Warn
 export const formatTime = ({ start }: History, at: Millis): string => `${((at - start) / SECOND).toFixed(1)} s`;
 export const formatCommand = ({ args }: CommandRecord): string => args.join(' ');
 export const describeRun = (run: ContainerRun): string => `${run.service} on ${run.host} (${findData(run)?.directory})`;
+
+export const toBit = ({ request }: CallRecord): bigint => (request.type === 'add' ? 1n << BigInt(request.number) : 0n);
 
 export const overlaps = (a: Interval, b: Interval): boolean => a.start <= b.end && b.start <= a.end;
 export const getLife = ({ start, end = Infinity }: ContainerRun): Interval => ({ start, end });

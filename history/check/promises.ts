@@ -1,7 +1,14 @@
 /** The limits of a consent: which numbers must survive although the operator has accepted a loss. */
 import type { Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
-import { getOutput, type CommandRecord, type FaultRecord, type History, type VolumeRisk } from '../history.js';
+import {
+  getOutput,
+  type CallRecord,
+  type CommandRecord,
+  type FaultRecord,
+  type History,
+  type VolumeRisk,
+} from '../history.js';
 import type { Consent, Fallback } from './consents.js';
 import {
   AFTERMATH,
@@ -12,7 +19,7 @@ import {
   isReadOnly,
   isRefused,
   isUnfinished,
-  listData,
+  toBit,
   overlaps,
 } from './facts.js';
 import type { LossRule } from './violation.js';
@@ -83,15 +90,18 @@ function findPromise(
   return source === 'backup' || hasSecondFault ? undefined : { at, savedUntil };
 }
 
-/** Finds the advised command that has started `reader`, though better advice could have kept what `writer` had. */
+/** Finds the advised command that has started the reader, though better advice could have kept what the writer had. */
 export function findHarmfulAdvice(
   history: History,
-  writer: ContainerRun,
-  reader: ContainerRun,
+  { server: writer }: OwedNumber,
+  write: CallRecord,
+  read: CallRecord,
 ): BrokenPromise | undefined {
+  const reader = history.runs.find(({ id }) => id === read.server);
+  if (!writer || !reader) return undefined;
   const command = history.commands.findLast((each) => each.start <= reader.start && !isReadOnly(each));
   if (!command?.isAdvised || isRefused(command) || reader.start > command.end + AFTERMATH) return undefined;
-  if (!isAvailable(history, writer.host, command.start) || hasForked(history, writer, reader)) return undefined;
+  if (!isAvailable(history, writer.host, command.start) || hasForked(history, writer, write, read)) return undefined;
   return { rule: 'harmful advice', reason: `status advised "swarm ${formatCommand(command)}"` };
 }
 
@@ -104,16 +114,14 @@ function isAvailable(history: History, host: string, at: Millis): boolean {
   );
 }
 
-/** Whether the reader's copy has got writes of its own since the writer began. Then each choice gives some up. */
-function hasForked({ runs, calls }: History, writer: ContainerRun, reader: ContainerRun): boolean {
-  const [kept, lost] = [listDirectories(reader), listDirectories(writer)];
-  const rivals = runs
-    .filter((run) => run.start < reader.start)
-    .filter((run) => listDirectories(run).some((directory) => kept.includes(directory) && !lost.includes(directory)));
-  return calls.some(
-    ({ request, outcome, server, end }) =>
-      request.type === 'add' && outcome === 'ok' && end > writer.start && rivals.some(({ id }) => id === server),
-  );
+/** Whether the read has numbers of another server that the writer's copy never had. Then each choice gives some up. */
+function hasForked({ calls }: History, writer: ContainerRun, write: CallRecord, read: CallRecord): boolean {
+  let [own, others] = [0n, 0n];
+  for (const call of calls) {
+    const { site, outcome, server, end, numbers = 0n } = call;
+    if (site !== read.site || outcome !== 'ok' || end >= read.end) continue;
+    if (server === writer.id || (numbers & toBit(write)) !== 0n) own |= numbers | toBit(call);
+    else if (server !== read.server) others |= toBit(call);
+  }
+  return ((read.numbers ?? 0n) & others & ~own) !== 0n;
 }
-
-const listDirectories = (run: ContainerRun): string[] => listData(run).map(({ directory }) => directory);
