@@ -18,6 +18,11 @@ const TOLERATED: readonly { pattern: RegExp; reason: string }[] = [
     reason: 'An emulated host is late at times. That costs it no task.',
   },
   {
+    pattern:
+      /^node: .*Cannot find device \\"sw-\w+\\".*"msg":"changing the networks failed: reading their present state"/,
+    reason: 'A change can meet a bridge that has just been removed. The node then repairs its networks at once.',
+  },
+  {
     pattern: /^kernel: (tsc|TSC|clocksource|hrtimer|mtrr|sched|sched_clock|workqueue|kauditd_printk_skb)\b/,
     reason: 'The kernel notices that its processor is emulated, and that its clocks are uneven.',
   },
