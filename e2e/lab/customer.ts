@@ -1,10 +1,11 @@
 /** Rented servers, and a machine with swarm-ts from which a user reaches them. */
 import type { ChildProcess } from 'node:child_process';
+import { stripVTControlCharacters } from 'node:util';
 import { makeBare } from './bare.js';
 import type { Lab } from './lab.js';
 import type { Machine } from './machine.js';
 import type { MinimalDebian } from './minimal-debian.js';
-import { patiently } from './patience.js';
+import { hear, patiently, show } from './patience.js';
 import { rent } from './rented.js';
 import { shellWord, type Result } from './run.js';
 import { LabSsh } from './ssh.js';
@@ -70,9 +71,11 @@ export class Customer {
     let [screen, answered] = ['', 0];
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       screen += text;
+      hear(() => text.split('\n'));
       for (; answered < screen.split('[y/N]').length - 1; answered++) child.stdin?.write(`${answer}\r`);
     });
-    const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
+    const hide = show(() => `the terminal:\n${stripVTControlCharacters(screen)}`);
+    const ended = new Promise<void>((resolve) => child.once('close', () => resolve())).finally(hide);
     const shows = (pattern: RegExp): Promise<void> =>
       new Promise((resolve, reject) => {
         const look = (): void => void (pattern.test(screen) && resolve());
