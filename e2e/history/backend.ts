@@ -65,8 +65,8 @@ export function createRealBackend({
       const release = topology.isOutdated
         ? await releaseOf(PREVIOUS_RELEASE.commit)
         : mistake && plantMistake(mistake, scratch);
-      return await withLab({ ...options, disks: { imageStore } }, async (lab) => {
-        const { backend, close } = openBackend(lab, images);
+      return await withLab({ ...options, disks: { imageStore } }, async (lab, ending) => {
+        const { backend, close } = openBackend(lab, images, ending);
         try {
           for (const host of topology.hosts) lab.install(host, release);
           await formSwarm(backend, topology, initFlags);
@@ -84,7 +84,11 @@ export function createRealBackend({
 
 export const withRealBackend: WithBackend = createRealBackend();
 
-function openBackend(lab: Lab, images: readonly Image[]): { backend: RealBackend; close: () => Promise<void> } {
+function openBackend(
+  lab: Lab,
+  images: readonly Image[],
+  ending: AbortSignal,
+): { backend: RealBackend; close: () => Promise<void> } {
   const hosts = new Map(
     lab.hosts.map(({ name }) => {
       const watcher = new EngineWatcher(lab, name, images);
@@ -92,6 +96,7 @@ function openBackend(lab: Lab, images: readonly Image[]): { backend: RealBackend
     }),
   );
   const watchers = [...hosts.values()].map(({ watcher }) => watcher);
+  for (const watcher of watchers) ending.addEventListener('abort', () => watcher.close());
   const visitor = new Visitor(lab, (container) =>
     formatRunId(container, Math.max(...watchers.map((watcher) => watcher.countRuns(container)))),
   );
