@@ -33,7 +33,7 @@ interface Options extends Selection {
   times?: number;
   /** Whether the scenarios that ask for it get current software (e2e-setups.ts). */
   withCurrentSoftware?: boolean;
-  /** Scenarios that run alone wait for it. */
+  /** Only scenarios that run alone start before it has ended. */
   otherWork?: Promise<unknown>;
 }
 

@@ -120,13 +120,13 @@ test('run-tests: a run that continues leaves out only the files that have passed
   assert.deepEqual(run(prepared).tally, all);
 });
 
-test('run-tests: files that run alone start one by one, after all others and after the other work', (t) => {
+test('run-tests: files that run alone start one by one, and the others after them and after the other work', (t) => {
   const text = "console.log('begins'); test('fine', () => undefined);";
   const files = { 'a.mjs': text, 'b.mjs': text, 'c.mjs': text };
   const options: Options = (paths) => ({ alone: paths.slice(0, 2), perCore: { always: 9, most: 9 }, verbose: true });
   const [events = ''] = run(prepare(t, files, options)).output.split('slowest');
   const order = events.match(/begins|\w(?=\.mjs)|work/g)?.join(' ');
-  assert.equal(order, 'begins c work begins a work begins b');
+  assert.equal(order, 'begins a begins b work begins c');
 });
 
 test('run-tests: a file with a setup gets its variables, and its failure names the command', (t) => {

@@ -28,9 +28,9 @@ export interface Setup {
 export interface TestRun {
   /** Compiled test files. Each runs in a process of its own. */
   files: string[];
-  /** Those of the files that run one by one, after the others and after `otherWork`. */
+  /** Those of the files that run one by one, before the others. */
   alone?: readonly string[];
-  /** What else this process runs at the same time. */
+  /** Runs beside the files in `alone`. The other files wait for it. */
   otherWork?: Promise<unknown> | undefined;
   /** By file. */
   setups?: Readonly<Record<string, Setup>>;
@@ -107,11 +107,9 @@ export async function runTests(run: TestRun): Promise<Tally> {
     journal?.add(getTestFileName(path));
   };
   const runTogether = (paths: string[]) => runAll(paths, new Room(availableParallelism(), perCore), start, onEnd);
+  for (const path of files.filter((each) => alone.includes(each))) await runTogether([path]);
+  await otherWork;
   await runTogether(files.filter((path) => !alone.includes(path)));
-  for (const path of files.filter((each) => alone.includes(each))) {
-    await otherWork;
-    await runTogether([path]);
-  }
   // A failure skips the rest of its scenario, and reporting those tests too would bury it.
   if (!skipsFail || tally.failed > 0) tally.skipped = skips.length;
   else

@@ -27,11 +27,14 @@ const toTally = (status: number | null): Tally => (status === 0 ? NOTHING : { ..
 const shell = (line: string) => (): Promise<Tally> =>
   Promise.resolve(toTally(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
 
-/** Scenarios wait for a part of their time. The long simulations, one for every two cores, use that time. */
+/**
+ * An emulated machine uses one core, and the unit tests use the rest. They must not run beside the other scenarios,
+ * whose many hosts leave them so little processor time that calls between real managers time out.
+ */
 async function together(selection: Selection): Promise<Tally> {
-  const simulations = unit(selection, { always: 0.5, most: 0.5 });
-  const scenarios = e2e({ ...selection, withCurrentSoftware: true, otherWork: simulations });
-  const [a, b] = await Promise.all([simulations, scenarios]);
+  const unitTests = unit(selection, { always: 0.5, most: 1.5 });
+  const scenarios = e2e({ ...selection, withCurrentSoftware: true, otherWork: unitTests });
+  const [a, b] = await Promise.all([unitTests, scenarios]);
   return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 

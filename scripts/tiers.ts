@@ -6,8 +6,8 @@
  *   // Promise: You can lose a manager
  *   // Failure: kill -9 of the only manager
  *
- * Two more lines say how a scenario runs: without another file beside it, and in the second tier on the software that
- * users have today (e2e-setups.ts):
+ * Two more lines say how a scenario runs: without another scenario beside it, and in the second tier on the software
+ * that users have today (e2e-setups.ts):
  *
  *   // Runs: alone
  *   // Software: current
