@@ -3,7 +3,6 @@ import { dirname } from 'node:path';
 import { getErrorMessage } from '../../lib/errors.js';
 import type { Customer } from '../lab/customer.js';
 import { shellWord, until } from '../lab/run.js';
-import { printedIn } from '../scenarios/printed.js';
 
 export const SECRET = 'the key';
 
@@ -65,10 +64,3 @@ export class Shop {
 
 const formatVisit = (host: string, folder: string, note: string): string =>
   `curl -fsS --noproxy '*' -m 120 -H 'Host: shop.test' ${shellWord(`http://${host}/cgi-bin/notes?${folder}&${note}`)}`;
-
-/** Returns the commands that the README gives for real hosts, with the lab's names of hosts. */
-export const readReadmeCommands = (): string[] =>
-  printedIn('../../README.md', 'in your Docker Compose project:')
-    .replace(/host-(\d)/g, 'h$1')
-    .trimEnd()
-    .split('\n');

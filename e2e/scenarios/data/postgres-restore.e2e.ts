@@ -1,7 +1,4 @@
-// Tier: promises
-// Software: current
-// Promise: Tasks stay with their data
-// Failure: a table is dropped, a migration drops it again, and the host of PostgreSQL is destroyed under writes
+// Tier: rest
 import test from 'node:test';
 import { mishaps } from './postgres-stories.js';
 

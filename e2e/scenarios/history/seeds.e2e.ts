@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 /** A few seeds of the history test on real engines. `npm run history -- --real` runs any number. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Lab } from '../../lab/lab.js';

@@ -1,6 +1,4 @@
-// Tier: promises
-// Promise: The swarm survives the loss of a host
-// Failure: swarmd, dockerd or containerd hangs on a host whose containers still work
+// Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';

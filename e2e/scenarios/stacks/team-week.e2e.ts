@@ -1,7 +1,4 @@
-// Tier: promises
-// Software: current
-// Promise: Work from a laptop or a pipeline
-// Failure: a migration fails, and somebody removes production
+// Tier: rest
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
