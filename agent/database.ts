@@ -1,4 +1,5 @@
 /** Where the agent stores its records: LevelDB on the host's disk, or the simulator's replacement. */
+import { rm } from 'node:fs/promises';
 import { Level } from 'level';
 import { must } from '../lib/assert.js';
 import { findDamagedTable } from '../lib/level-tables.js';
@@ -12,6 +13,8 @@ export interface AgentDatabase {
   put(key: string, value: Uint8Array, options: { sync: boolean }): Promise<void>;
   batch(operations: DatabaseOperation[]): Promise<void>;
   clear(): Promise<void>;
+  /** Deletes the files of a closed database, even if they are damaged. */
+  destroy(): Promise<void>;
   iterator(range?: { gt: string; lt: string }): AsyncIterable<[key: string, value: Uint8Array]>;
 }
 
@@ -52,6 +55,9 @@ class CheckedDatabase implements AgentDatabase {
   }
   clear(): Promise<void> {
     return this.#db.clear();
+  }
+  destroy(): Promise<void> {
+    return rm(this.#path, { recursive: true, force: true });
   }
   iterator(range: { gt?: string; lt?: string } = {}): AsyncIterable<[key: string, value: Uint8Array]> {
     return this.#db.iterator(range);

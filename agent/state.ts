@@ -3,7 +3,6 @@
  * work without a manager. Changes are batched while a write is in progress, and writes are not synced to disk: if a
  * power failure loses a status, the agent recovers it from the engine.
  */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
@@ -62,7 +61,7 @@ export class AgentState {
       log.error({ err: getErrorMessage(error) }, 'cannot read the record of tasks: beginning a new one');
     }
     await db.close();
-    await rm(path, { recursive: true, force: true });
+    await db.destroy();
     return { tasks: [], state: new AgentState(new BatchWriter(db, { isOpen: false }), options) };
   }
 

@@ -75,3 +75,20 @@ test('record store: writes at the end what did not fit on the disk before', asyn
   );
   await next.close();
 });
+
+test('record store: removes the records through its database, which may be elsewhere than its path', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'record-store-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const store = new NetworkRecordStore({
+    stateDir: join(folder, 'unused'),
+    nodeId: 'n1',
+    records: new NetworkRecordIndex(),
+    log: silentLog,
+    databases: () => createDiskDatabase(join(folder, 'records')),
+  });
+  await store.open();
+  await store.close();
+  assert.deepEqual(await readdir(folder), ['records']);
+  await store.remove();
+  assert.deepEqual(await readdir(folder), []);
+});

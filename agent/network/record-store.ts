@@ -8,7 +8,6 @@
  * Only records of the kind `pair` are synced, since only this node knows them. Each holds the "stage" of the connection
  * between this node and one peer: whether it uses WireGuard or plain VXLAN. The initial stage, `new`, is not stored.
  */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -81,7 +80,7 @@ export class NetworkRecordStore {
       this.#log.error({ err: damageError.message }, 'cannot read the record of networks: beginning a new one');
     }
     await this.#db.close();
-    await rm(this.#path, { recursive: true, force: true });
+    await this.#db.destroy();
     this.#writer = new BatchWriter(this.#db, { isOpen: false });
     return createEmptyNetworkChanges();
   }
@@ -98,7 +97,7 @@ export class NetworkRecordStore {
   }
   /** Deletes the records. Call it after `close`. */
   async remove(): Promise<void> {
-    await rm(this.#path, { recursive: true, force: true });
+    await this.#db.destroy();
   }
 
   async #read(): Promise<NetworkChanges> {

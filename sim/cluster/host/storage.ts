@@ -59,6 +59,7 @@ export function agentDatabases(): DatabaseFactory {
       put: (key, value) => done(records.set(key, value)),
       batch: (operations) => done(operations.map(write)),
       clear: () => done(void records.clear()),
+      destroy: () => done(void records.clear()),
       async *iterator({ gt, lt } = { gt: '', lt: '\uffff' }) {
         await Promise.resolve();
         yield* sorted(records, (key) => key > gt && key < lt);
