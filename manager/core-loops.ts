@@ -1,4 +1,5 @@
 import { FeatureLevelLoop } from './cluster/features/level-loop.js';
+import { DatabaseRecorder } from './data/volumes/database-recorder.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
 import { UpgradeGateLoop } from './services/app-upgrades/gate-loop.js';
@@ -42,6 +43,7 @@ export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new RunReconciler(options),
   new TaskReaper(options),
   new VolumeTracker(options),
+  new DatabaseRecorder(options),
   new Scheduler(options),
   new RebalanceOnJoin(options),
   new RebootLoop(options),

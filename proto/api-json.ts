@@ -159,6 +159,7 @@ const NEVER_SHOWN = new Set([
   'expects_image',
   'data_epoch',
   'data_switch',
+  'database_mounts',
   'accept_older_data',
   'accept_empty_data',
   'write_records',

@@ -156,6 +156,7 @@ export type { EndpointSpec } from './gen/swarm/v1/EndpointSpec.js';
 export type { HealthConfig } from './gen/swarm/v1/HealthConfig.js';
 export type { HostPath } from './gen/swarm/v1/HostPath.js';
 export type { DataSwitch } from './gen/swarm/v1/DataSwitch.js';
+export type { DatabaseMount } from './gen/swarm/v1/DatabaseMount.js';
 export type { WriteRecord } from './gen/swarm/v1/WriteRecord.js';
 export type { ManagerStatus } from './gen/swarm/v1/ManagerStatus.js';
 export type { Mount } from './gen/swarm/v1/Mount.js';

@@ -85,7 +85,7 @@ const listMissing = (specs: readonly ServiceSpec[], others: readonly ServiceSpec
 
 function toDataUser(spec: ServiceSpec): DataUser {
   const task = buildFirstSlotTask(spec);
-  const workload = toWorkload(task, spec);
+  const workload = toWorkload(task, { spec });
   const isFolder = ({ named, source }: WorkloadMount): boolean =>
     isHostFolder(named) || workload.container.project_mounts.some(({ volume }) => volume === source);
   const dataMounts = workload.mounts.filter(

@@ -11,14 +11,15 @@ import type { TaskError } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
 import { hasUnconfirmedEnd, mayStillWrite } from '../task/writing.js';
 import type { MountingTask } from '../volume/names.js';
+import { areOverlapping, formatDirectory, isOnSharedStorage, type DirectoryMount } from './directory.js';
 import {
-  areOverlapping,
-  findDatabaseByFiles,
-  formatDirectory,
-  isOnSharedStorage,
-  type DirectoryMount,
-} from './directory.js';
-import { adviseOnSharing, toWorkload, type Workload, type WorkloadMount } from './sharing.js';
+  adviseOnSharing,
+  findDatabase,
+  toWorkload,
+  type Workload,
+  type WorkloadMount,
+  type WorkloadService,
+} from './sharing.js';
 import { hasState, mayHaveExclusiveData } from './state.js';
 import { classifyStorage } from './storage.js';
 
@@ -48,14 +49,15 @@ export interface SharedWriter {
   isDatabase: boolean;
 }
 
-/** `spec` is the current specification of the task's service, unless that was removed. */
+/** `service` is that of the task, unless it was removed. */
 export function listExclusiveMounts(
   task: MountingTask,
-  spec: ServiceSpec | undefined,
+  service: WorkloadService | undefined,
   nodes: readonly Node[],
   cluster: Pick<Cluster, 'spec'> | undefined,
 ): ExclusiveMount[] {
-  const workload = toWorkload(task, spec);
+  const workload = toWorkload(task, service);
+  const spec = service?.spec;
   const labels = spec?.labels ?? task.service_labels;
   return workload.mounts.flatMap((mount) => {
     if ((!mount.mayConflict && !mount.isSharedWriter) || !mayBeShared(mount)) return [];
@@ -79,7 +81,7 @@ export const mayBeShared = ({ expanded }: DirectoryMount): boolean =>
 /** Replicas on one directory are made for that, unless their image or command shows a server. */
 export const hasDatabase = ({ server }: Workload, mount: WorkloadMount, nodes: readonly Node[]): boolean =>
   (mount.dataPath !== undefined && !server?.kind.mayBeCache) ||
-  (mount.isSoleTask && nodes.some((node) => findDatabaseByFiles(mount, node) !== undefined));
+  (mount.isSoleTask && findDatabase(mount, nodes) !== undefined);
 
 function readOnLoss(
   { source }: WorkloadMount,
@@ -108,7 +110,7 @@ export function listKeptDirectories(task: Task, view: SharedWriterView): SharedW
   const node = view.nodes.get(task.node_id);
   if (!node || task.spec.container_spec.mounts.length === 0 || !hasUnconfirmedEnd(task)) return [];
   const service = view.services.byName(task.service_name);
-  const kept = listExclusiveMounts(task, service?.spec, [...view.nodes.values()], view.cluster()).filter(
+  const kept = listExclusiveMounts(task, service, [...view.nodes.values()], view.cluster()).filter(
     (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
   );
   return kept
@@ -125,7 +127,7 @@ function hasFailedOver({ task, mount }: SharedWriter, service: Service | undefin
     slot === task.slot && node_id !== task.node_id && running_since !== '' && created_at > task.created_at;
   return [...view.tasks.byService(service?.id ?? task.service_id)]
     .filter(isSuccessor)
-    .flatMap((successor) => toWorkload(successor, service?.spec).mounts)
+    .flatMap((successor) => toWorkload(successor, service).mounts)
     .some(({ directory }) => areOverlapping(directory, mount.directory));
 }
 

@@ -29,7 +29,7 @@ function describe(name: string, { mounts = [`db:${DATA}`], stack = 'shop', spec,
     labels: { [STACK_LABEL]: stack, ...spec?.labels },
     task_template: { container_spec: { image: 'postgres:15', ...container, mounts: parsed } },
   });
-  return toWorkload(buildFirstSlotTask(made), made);
+  return toWorkload(buildFirstSlotTask(made), { spec: made });
 }
 
 const node = makeNode({
@@ -154,6 +154,11 @@ test('directories: a copy of an unknown program is a guess, and anything less is
     "another image at a database's path": [{}, { image: 'example/db' }],
     'variables of a database': [app({ env: ['MONGO_INITDB_DATABASE=a'] }), app({ env: ['MONGO_INITDB_DATABASE=a'] })],
     'a data folder': [app(at('/srv/data', '/data')), staging(at('/srv/data', '/data'))],
+    'another target': [app(at('/srv/data', '/data')), staging(at('/srv/data', '/var/lib/app'))],
+    'private uploads': [
+      app({ mounts: ['/srv/data:/var/lib/app', 'a:/var/lib/app/uploads'] }),
+      staging({ mounts: ['/srv/data:/var/lib/app', 'b:/var/lib/app/uploads'] }),
+    ],
   });
   const media = (own: string): Side => ({ mounts: ['/srv/media:/data', `${own}:/config`] });
   check('unknown', {
@@ -170,6 +175,11 @@ test('directories: a copy of an unknown program is a guess, and anything less is
     "a client from the server's image": [{}, { args: ['sh', '-c', 'while :; do pg_dump -U postgres; done'] }],
     pages: [app(at('/srv/html', '/usr/share/html')), staging(at('/srv/html', '/usr/share/html'))],
     'a single file': [app(at('/srv/app.conf', '/config')), staging(at('/srv/app.conf', '/config'))],
+    'media below /var/lib': [app(at('media', '/data')), staging(at('media', '/var/lib/app/media'))],
+    'shared media and private uploads': [
+      app({ mounts: ['media:/var/lib/app/media', 'a:/var/lib/app/uploads'] }),
+      staging({ mounts: ['media:/var/lib/app/media', 'b:/var/lib/app/uploads'] }),
+    ],
     'state of its own': [app(media('a')), staging(media('b'))],
   });
 });

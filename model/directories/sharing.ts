@@ -4,7 +4,7 @@
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Cluster, ContainerSpec, Node, ServiceSpec, Task, WriteRecord } from '../../proto/types.js';
+import type { Cluster, ContainerSpec, Node, Service, Task } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
@@ -14,6 +14,7 @@ import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import type { MountingTask } from '../volume/names.js';
 import { isStandby } from '../volume/standby.js';
+import { findMountDatabase } from './database-mounts.js';
 import {
   areOverlapping,
   findDatabaseByFiles,
@@ -35,7 +36,7 @@ import {
   recognizeContainerServer,
   type DatabaseServer,
 } from './servers.js';
-import { hasState } from './state.js';
+import { hasState, isContentFolder } from './state.js';
 
 /** A workload is an existing task, or the task that would be created from a specification. */
 export interface Workload {
@@ -67,6 +68,8 @@ export interface WorkloadMount extends DirectoryMount {
    * Undefined if the data is not in this mount.
    */
   dataPath: string | undefined;
+  /** The database whose files the service is known to have there, on whichever node. */
+  database: string | undefined;
 }
 
 export interface MountOverlap {
@@ -87,11 +90,12 @@ export interface MountOverlap {
 
 type WorkloadTask = MountingTask & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
-/**
- * `spec` is the current specification of the task's service, if known. A database's standby never counts as a
- * conflicting writer.
- */
-export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
+/** A stored service, or only the specification of a planned one. */
+export type WorkloadService = Pick<Service, 'spec'> & Partial<Pick<Service, 'database_mounts'>>;
+
+/** `service` is that of the task, if known. A database's standby never counts as a conflicting writer. */
+export function toWorkload(task: WorkloadTask, service?: WorkloadService): Workload {
+  const { spec, database_mounts: databaseMounts = [] } = service ?? {};
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
   const directoryMounts = listDirectoryMounts(task);
@@ -113,6 +117,7 @@ export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
       isSharedWriter: isLongRunningWriter && isShared,
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server.dataPaths, target, container),
+      database: findMountDatabase(databaseMounts, mount.named, target),
     };
   });
   return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
@@ -137,39 +142,27 @@ interface OverlapSide {
   node: Node | undefined;
   /** The mount's directory, without symbolic links. */
   real: DataDirectory;
-  remoteRecords: readonly WriteRecord[];
 }
 type OverlapSides = readonly [OverlapSide, OverlapSide];
 
 /**
  * Returns the pairs of mounts that lead to the same files. `node`, on which `other` runs, says where symbolic links
- * lead, and which directories have a database's files. It knows that only after a task has run there, so
- * `remoteRecords` has what other nodes have recorded about the same data.
+ * lead, and which directories have a database's files.
  */
-export function findMountOverlaps(
-  own: Workload,
-  other: Workload,
-  node?: Node,
-  remoteRecords: readonly WriteRecord[] = [],
-): MountOverlap[] {
-  const otherSides = listSides(other, node, remoteRecords);
-  return listSides(own, node, remoteRecords).flatMap((a) =>
+export function findMountOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
+  const otherSides = listSides(other, node);
+  return listSides(own, node).flatMap((a) =>
     otherSides
       .filter((b) => areOverlapping(a.real, b.real))
       .map((b) => ({ ...classifyOverlap([a, b]), own: a.mount, other: b.mount })),
   );
 }
 
-const listSides = (
-  workload: Workload,
-  node: Node | undefined,
-  remoteRecords: readonly WriteRecord[] = [],
-): OverlapSide[] =>
+const listSides = (workload: Workload, node: Node | undefined): OverlapSide[] =>
   workload.mounts.map((mount) => ({
     workload,
     mount,
     node,
-    remoteRecords,
     real: node && isHostFolder(mount.directory) ? locateMount(mount.expanded, node) : mount.directory,
   }));
 
@@ -199,18 +192,14 @@ function findServerOfOwnImage(sides: OverlapSides): string | undefined {
     (hasDefaultCommand(container) &&
       (isDatabasePath(mount.target) || findServerDataPath(named?.name ?? '', container) !== undefined));
   if (named && sides.every(runsNamed)) return named.name;
-  const database = sides
-    .map((side) => findDatabaseByFiles(side.mount, side.node) ?? findRemoteDatabase(side))
-    .find(Boolean);
+  const database = sides.map((side) => findDatabase(side.mount, side.node ? [side.node] : [])).find(Boolean);
   if (database === undefined || !haveSameCommand(own.container, other.container)) return undefined;
   return sides.some((side) => isSidecar(side, database, [own.service, other.service])) ? undefined : database;
 }
 
-/** A record of another service may be that of an earlier volume with the same name. */
-const findRemoteDatabase = ({ workload, mount, remoteRecords }: OverlapSide): string | undefined =>
-  remoteRecords.find(
-    (record) => record.database !== '' && record.service === workload.service && isSameDirectory(record, mount.named),
-  )?.database;
+/** Returns the database whose files are in the mount, as its service or one of the nodes knows. */
+export const findDatabase = (mount: WorkloadMount, nodes: readonly Node[]): string | undefined =>
+  mount.database ?? nodes.map((node) => findDatabaseByFiles(mount, node)).find(Boolean);
 
 /**
  * Whether a third service runs on the directory, and is more likely its server: this workload overrides its image's
@@ -247,26 +236,28 @@ function guessOverlap(sides: OverlapSides): MountOverlap['verdict'] {
     return sides.every(mayBeServer) ? 'copy' : 'shared';
   }
   if (!haveSameCommand(x, y)) return sides.every(({ mount }) => mount.dataPath === undefined) ? 'shared' : 'unknown';
-  const isCopy = a.mount.target === b.mount.target && sides.every(({ mount }) => mount.isSoleTask);
+  // The targets may differ, since the copy may come from another version of the stack file.
+  const isCopy = sides.every(({ mount }) => mount.isSoleTask);
   return isCopy && isOnlyState(a, b) && isOnlyState(b, a) ? 'copy' : 'unknown';
 }
 
 /** A program that also has a private state directory keeps its state there, and media in the shared one. */
 function isOnlyState({ workload, mount, node }: OverlapSide, other: OverlapSide): boolean {
   const otherSides = listSides(other.workload, other.node);
+  const isState = ({ expanded, target }: WorkloadMount): boolean =>
+    hasState('copy', expanded) && !isContentFolder(target);
   const isPrivateState = (side: OverlapSide): boolean =>
-    hasState('copy', side.mount.expanded) && !otherSides.some(({ real }) => areOverlapping(real, side.real));
+    isState(side.mount) && !otherSides.some(({ real }) => areOverlapping(real, side.real));
   const isFile = node !== undefined && findHostPathEntry(node, mount.directory.path)?.content === 'file';
-  return hasState('copy', mount.expanded) && !isFile && !listSides(workload, node).some(isPrivateState);
+  return isState(mount) && !isFile && !listSides(workload, node).some(isPrivateState);
 }
 
 const hasDataMount = ({ mounts }: Workload): boolean => mounts.some(({ dataPath }) => dataPath !== undefined);
 
-/** Whether the workload may be a database server: by its image or command, or by the files on one of the nodes. */
+/** Whether the workload may be a database server: by its image or command, or by its files. */
 export const hasServerData = ({ mounts }: Workload, nodes: readonly Node[] = []): boolean =>
   mounts.some(
-    (mount) =>
-      mount.mayConflict && (mount.dataPath !== undefined || nodes.some((node) => findDatabaseByFiles(mount, node))),
+    (mount) => mount.mayConflict && (mount.dataPath !== undefined || findDatabase(mount, nodes) !== undefined),
   );
 
 /**

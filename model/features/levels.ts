@@ -186,3 +186,5 @@ export const PARTIAL_SETS_LEVEL = 23;
 export const JOINT_BACKUPS_LEVEL = 23;
 /** From this level on, a node can tell how much of a backup is logs. */
 export const LOG_SIZES_LEVEL = 23;
+/** From this level on, a service records which of its mounts have a database's files. */
+export const DATABASE_MOUNTS_LEVEL = 23;

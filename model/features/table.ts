@@ -291,6 +291,7 @@ export const FEATURES: readonly Feature[] = [
     mayBeDropped: true,
   },
   { name: 'following a git branch', level: 23, indicators: ['Change.stack_follow'] },
+  { name: 'the records of databases', level: 23, indicators: ['Service.database_mounts'] },
   { name: 'the commits of revisions', level: 23, indicators: ['StackRevision.commit'] },
   {
     name: 'rehearsals of upgrades',

@@ -32,6 +32,22 @@ export const pathExists = (state: HostPathState | undefined): boolean =>
 export const getHostPathState = (node: Node, path: string): HostPathState =>
   findHostPathEntry(node, path) ?? UNKNOWN_PATH_STATE;
 
+/**
+ * Returns a function that completes a node's entries, for the comparison of two servers' folders. A path on which the
+ * node has not reported is assumed to lead to the shared folder that one of `nodes` has there. A task may be assigned to
+ * a silent node, and start when that returns.
+ */
+export function assumeSharedPaths(nodes: Iterable<Node>): (node: Node) => Node {
+  const entries = [...nodes].flatMap(({ host_paths }) => host_paths.filter(({ shared }) => shared));
+  const sharedEntries = [...new Map(entries.map((entry) => [entry.path, entry])).values()];
+  return (node) => {
+    const assumed = sharedEntries.filter(({ path }) => getHostPathState(node, path).content === 'unknown');
+    if (assumed.length === 0) return node;
+    const others = node.host_paths.filter(({ path }) => !assumed.some((entry) => entry.path === path));
+    return { ...node, host_paths: [...others, ...assumed] };
+  };
+}
+
 /** Whether a task has written to the path on the node, perhaps under another name that leads there by a symbolic link. */
 export function isWrittenByAnyName(node: Node, path: string): boolean {
   const realPath = getHostPathState(node, path).real_path || path;

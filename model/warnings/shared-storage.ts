@@ -26,7 +26,7 @@ export async function listSharedFailoverWarnings(
   const safest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS, on_loss: 'wait' } } as const;
   const nodes = await collectItems((await api.listNodes({ filters: {} }, call)).nodes);
   return specs.flatMap((spec) =>
-    listExclusiveMounts(buildFirstSlotTask(spec), spec, nodes, safest)
+    listExclusiveMounts(buildFirstSlotTask(spec), { spec }, nodes, safest)
       .filter((each) => waitsForLostHost(each, safest) && !waitsForLostHost(each, cluster))
       .map((each) => `${spec.name}: ${describeFailover(each, cluster)}`),
   );

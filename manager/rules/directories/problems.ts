@@ -30,6 +30,7 @@ import {
 import { hasDefaultCommand } from '../../../model/directories/programs.js';
 import { classifyStorage } from '../../../model/directories/storage.js';
 import { hasSameDirectories } from '../../../model/directories/write-records.js';
+import { assumeSharedPaths } from '../../../model/host-paths/entries.js';
 import { occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
@@ -78,14 +79,13 @@ export function* findSharingProblems(
 ): PausableWork<DataProblem[]> {
   const isRelevant = (spec: ServiceSpec): boolean =>
     spec.task_template.container_spec.mounts.length > 0 && hasReplicas(spec);
-  const proposed = yield* mapInSteps(specs.filter(isRelevant), (spec) => predictServiceAfterChange(view, spec));
+  const nodes = [...view.nodes.values()].map(assumeSharedPaths(view.nodes.values()));
+  const proposed = yield* mapInSteps(specs.filter(isRelevant), (spec) => predictServiceAfterChange(view, spec, nodes));
   if (proposed.length === 0) return [];
   const replaced = new Set([...remove_services, ...specs.map(({ name }) => name)]);
   const others = [...view.services.values()].filter(({ spec }) => isRelevant(spec) && !replaced.has(spec.name));
   const symlinkPaths = new Set(
-    [...view.nodes.values()].flatMap(({ host_paths }) =>
-      host_paths.flatMap(({ path, real_path }) => (real_path === '' ? [] : path)),
-    ),
+    nodes.flatMap(({ host_paths }) => host_paths.flatMap(({ path, real_path }) => (real_path === '' ? [] : path))),
   );
   const mayOverlap = (a: readonly DirectoryMount[], b: readonly DirectoryMount[]): boolean =>
     a.some(({ directory: x }) =>
@@ -97,7 +97,7 @@ export function* findSharingProblems(
   const mounted = proposed.flatMap(({ workload }) => workload.mounts);
   const overlapping = yield* mapInSteps(others, ({ id, spec }) =>
     mayOverlap(mounted, listDirectoryMounts(buildFirstSlotTask(spec, id)))
-      ? [predictServiceAfterChange(view, spec)]
+      ? [predictServiceAfterChange(view, spec, nodes)]
       : [],
   );
   const unchanged = overlapping.flat();
@@ -129,10 +129,11 @@ export function* findSharingProblems(
 /** A stopped service counts, since it keeps its directories. */
 const hasReplicas = ({ mode }: ServiceSpec): boolean => mode.replicated?.replicas !== 0;
 
-function predictServiceAfterChange(view: StoreView, spec: ServiceSpec): ServiceAfterChange {
+function predictServiceAfterChange(view: StoreView, spec: ServiceSpec, nodes: readonly Node[]): ServiceAfterChange {
   const stored = view.services.byName(spec.name);
-  const describe = (one: ServiceSpec): Workload => toWorkload(buildFirstSlotTask(one, stored?.id), one);
-  const allowed = listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
+  const describe = (one: ServiceSpec): Workload =>
+    toWorkload(buildFirstSlotTask(one, stored?.id), { ...stored, spec: one });
+  const allowed = listAllowedNodes(spec, { nodes });
   const tasks = stored && hasSameDirectories(stored.spec, spec) ? [...view.tasks.byService(stored.id)] : [];
   const currentNodes = allowed.filter(({ id }) => tasks.some((task) => task.node_id === id && occupiesNode(task)));
   return {

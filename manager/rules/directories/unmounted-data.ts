@@ -118,7 +118,7 @@ function listServerTargets(spec: ServiceSpec): string[] | undefined {
   const task = buildFirstSlotTask(spec);
   const server = recognizeContainerServer(task.spec.container_spec);
   if (!server || server.isGuess || server.kind.mayBeCache) return undefined;
-  return toWorkload(task, spec).mounts.flatMap(({ target, dataPath }) => (dataPath === undefined ? [] : target));
+  return toWorkload(task, { spec }).mounts.flatMap(({ target, dataPath }) => (dataPath === undefined ? [] : target));
 }
 
 /**

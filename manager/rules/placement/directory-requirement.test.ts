@@ -114,12 +114,13 @@ test('directories: a server waits until the node of another one has said where i
   assert.equal(c.shown('staging'), 'pending: directory_in_use');
 });
 
-test('directories: so does a task with the same image as the other, which may have a server', async () => {
+test("directories: so does a task with the same image as another, whose folder has a database's files", async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;
   hosts.put('files', ['h2:/srv/db', 'h2:/srv/files']);
   hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
   await c.deploy('db', server('/srv/db', { image: 'built/db' }));
+  await report(c, 'h2', { service: 'db', path: '/srv/db', target: '/data', in_use: true, database: 'PostgreSQL' });
   hosts.silent.add('h2');
   await c.deploy('staging', server('/srv/link', { image: 'built/db' }));
   await c.deploy('git', server('/srv/files', { image: 'built/git' }));
@@ -137,6 +138,18 @@ test('directories: an app does not wait for that beside its worker, which has an
   await c.deploy('app', server('/srv/slow', { image: 'built/app' }));
   await c.settle(15_000);
   assert.deepEqual([c.shown('worker'), c.shown('app')], ['running on h2', 'running on h2']);
+});
+
+test('directories: nor beside the same program, whose folder has no database', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/blog']);
+  hosts.put('unknown', ['h2:/srv/slow']);
+  await c.deploy('blog', server('/srv/blog', { image: 'built/app' }));
+  await report(c, 'h2', { service: 'blog', path: '/srv/blog', target: '/data', in_use: true });
+  await c.deploy('shop', server('/srv/slow', { image: 'built/app' }));
+  await c.settle(15_000);
+  assert.deepEqual([c.shown('blog'), c.shown('shop')], ['running on h2', 'running on h2']);
 });
 
 test('directories: replicas of a server get a node each, and an update stops the old task first', async () => {
@@ -313,16 +326,93 @@ for (const [name, onLoss, replaceData] of [
     assert.deepEqual([c.shown('db'), c.shown('postgres')], ['running on h2', 'pending: directory_in_use']);
   });
 
-test('directories: a server that only its files reveal is still known after a restore on another node', async () => {
-  const { cluster: c } = await Hosts.start();
-  await c.deploy('db', server('data', { image: 'app:1' }));
-  await report(c, 'h1', { service: 'db', volume: 'data', target: '/data', in_use: true, database: 'PostgreSQL' });
-  await c.deploy('copy', server('data', { image: 'app:1' }));
-  await c.setDown('h1');
+const custom = (source: string, more: SpecOverrides = {}): SpecOverrides => server(source, { image: 'app:1', ...more });
+const FOUND = { service: 'db', volume: 'data', target: '/data', in_use: true, database: 'PostgreSQL' };
+async function restoreOnH2(c: VolumeCluster): Promise<void> {
   await c.begin('restore');
   await c.end('h2');
+}
+/** Returns the states of the services' tasks without their nodes, sorted. */
+const listStates = (c: VolumeCluster, ...names: string[]): string[] =>
+  names
+    .flatMap((name) =>
+      c
+        .shown(name)
+        .replaceAll(/ on h\d/g, '')
+        .split(', '),
+    )
+    .sort();
+const ONE_SERVER = ['pending: directory_in_use', 'running'];
+
+for (const [name, loseRecord] of [
+  ['a restore on another node', (c) => c.setDown('h1').then(() => restoreOnH2(c))],
+  ['the removal of its node and a restore', (c) => removeNode(c, 'h1').then(() => restoreOnH2(c))],
+  ['the removal of its node and an empty start', (c) => removeNode(c, 'h1').then(() => useEmpty(c))],
+  ['its node has found the volume empty', (c) => report(c, 'h1', { ...FOUND, database: '' })],
+  ['its node has lost its journal', (c) => report(c, 'h1')],
+  [
+    'a move, and the removal of the old copy',
+    async (c) => {
+      await c.begin('move');
+      await c.hold();
+      await c.end('h2');
+      await report(c, 'h1');
+    },
+  ],
+] as [string, (c: VolumeCluster) => Promise<void>][])
+  test(`directories: a server that only its files reveal is still known after ${name}`, async () => {
+    const { cluster: c } = await Hosts.start();
+    await c.setOnLoss('wait');
+    await c.deploy('db', custom('data'));
+    await report(c, 'h1', FOUND);
+    await c.deploy('copy', custom('data'));
+    await loseRecord(c);
+    await c.settle(60_000);
+    assert.deepEqual([...listStates(c, 'db'), c.shown('copy')], ['running', 'pending: directory_in_use']);
+  });
+
+test('directories: such a server is still known after its node has left a network file system', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h1:/mnt/db', 'h2:/mnt/db', 'h3:/mnt/db'], { shared: true });
+  await c.deploy('db', custom('/mnt/db'));
+  const { node_id } = c.task('db');
+  await report(c, node_id, { ...FOUND, volume: '', path: '/mnt/db' });
+  await c.deploy('copy', custom('/mnt/db'));
+  await removeNode(c, node_id);
   await c.settle(60_000);
-  assert.deepEqual([c.shown('db'), c.shown('copy')], ['running on h2', 'pending: directory_in_use']);
+  assert.deepEqual([...listStates(c, 'db'), c.shown('copy')], ['running', 'pending: directory_in_use']);
+});
+
+test('directories: such a server is still known under a new name, and when it is created again', async () => {
+  for (const name of ['postgres', 'db']) {
+    const { cluster: c } = await Hosts.start();
+    await c.setOnLoss('wait');
+    await c.deploy('db', custom('data'));
+    await report(c, 'h1', FOUND);
+    await c.deploy('copy', custom('data'));
+    await c.setDown('h1');
+    await c.remove('db');
+    if (name === 'db') await c.remove('copy');
+    await restoreOnH2(c);
+    await c.deployAll({ [name]: custom('data'), copy: custom('data') });
+    await c.settle(60_000);
+    assert.deepEqual(listStates(c, name, 'copy'), ONE_SERVER, name);
+  }
+});
+
+test("directories: only a mount at a database's usual path is still known with a new volume", async () => {
+  for (const target of [DATA, '/data']) {
+    const { cluster: c } = await Hosts.start();
+    const mount = (source: string): SpecOverrides => ({
+      task_template: { container_spec: { image: 'app:1', mounts: [{ type: 'volume', source, target }] } },
+    });
+    await c.deploy('db', mount('data'));
+    await report(c, 'h1', { ...FOUND, target });
+    await c.deployAll({ db: mount('restored'), copy: mount('restored') });
+    await c.settle(60_000);
+    assert.deepEqual(listStates(c, 'db', 'copy'), target === DATA ? ONE_SERVER : ['running', 'running']);
+  }
 });
 
 test('directories: a server that only its files reveal is still known on another node of a network file system', async () => {

@@ -3,7 +3,6 @@
  * may still write there. Pure.
  */
 import { isHostFolder, isOnSharedStorage, isSameDirectory } from '../../../model/directories/directory.js';
-import { haveSameCommand, haveSameImage } from '../../../model/directories/programs.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/write-records.js';
 import {
   createSharedWriterError,
@@ -25,7 +24,7 @@ import {
 } from '../../../model/directories/sharing.js';
 import { classifyStorage } from '../../../model/directories/storage.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
-import { getHostPathState } from '../../../model/host-paths/entries.js';
+import { assumeSharedPaths, getHostPathState } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -37,7 +36,6 @@ import { mayHaveContainer } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
 import type { NodeInfo } from './node-info.js';
-import { listRemoteRecords } from './remote-records.js';
 import { findAwaitedWriter } from './shared-writer.js';
 
 /**
@@ -72,7 +70,7 @@ function getWorkload(task: Task, view: StoreView): Workload {
   const service = view.services.get(task.service_id);
   const cached = workloadCache.get(task);
   if (cached && cached.service === service) return cached.workload;
-  const workload = toWorkload(task, service?.spec);
+  const workload = toWorkload(task, service);
   workloadCache.set(task, { service, workload });
   return workload;
 }
@@ -84,8 +82,8 @@ export class DirectoryRequirement implements PlacementRequirement {
   readonly #workload: Workload;
   readonly #view: StoreView;
   readonly #mayConflict: boolean;
+  #completePaths: ((node: Node) => Node) | undefined;
   #volumeHolders: DirectoryHolder[] | undefined;
-  #remoteRecords: WriteRecord[] | undefined;
   #remoteTasks: Task[] | undefined;
   #remoteWriters: { holder: DirectoryHolder; other: Node }[] | undefined;
   #awaited: { writer: SharedWriter | undefined } | undefined;
@@ -135,8 +133,8 @@ export class DirectoryRequirement implements PlacementRequirement {
 
   /**
    * Returns why the task must wait for the node to report where one of its host folders leads, or "". The folder may be
-   * a symlink to the data folder of another service's server. The task waits only if the node has reported on such a
-   * folder, which shows that it can report on this one too.
+   * a symlink to the data folder of another service's server. The task waits only if that would be a conflict, and the
+   * node has reported on the other folder, which shows that it can report on this one too.
    */
   #describeUnresolved(info: NodeInfo): string {
     const isUnknown = ({ directory }: WorkloadMount): boolean =>
@@ -146,16 +144,14 @@ export class DirectoryRequirement implements PlacementRequirement {
       (mount) => sources.includes(mount.directory.path) && isUnknown(mount),
     );
     for (const own of unresolved) {
-      // A server in an image of any name is recognized only by its files, so image and command are all that is known.
-      const mayBeSameServer = (other: Workload, { dataPath }: WorkloadMount): boolean => {
-        const [a, b] = [this.#workload.container, other.container];
-        const knownServers = [own.dataPath, dataPath].filter((path) => path !== undefined).length;
-        return knownServers === 2 || (haveSameImage(a, b) && (knownServers === 1 || haveSameCommand(a, b)));
+      const wouldConflict = (other: Workload, { directory, expanded }: WorkloadMount): boolean => {
+        const linked = { ...this.#workload, mounts: [{ ...own, directory, expanded }] };
+        return findMountOverlaps(linked, other, info.node).some((overlap) => isConflict(overlap, this.#view.cluster()));
       };
       const other = [...info.listTasksWithMounts()]
         .map((task) => getWorkload(task, this.#view))
         .filter(({ service }) => service !== this.#workload.service)
-        .find((one) => listWrittenFolders(one).some((mount) => !isUnknown(mount) && mayBeSameServer(one, mount)));
+        .find((one) => listWrittenFolders(one).some((mount) => !isUnknown(mount) && wouldConflict(one, mount)));
       if (other)
         return `node ${getNodeName(info.node)} has not said yet whether ${own.directory.path} leads to the data of ${other.service}`;
     }
@@ -172,7 +168,7 @@ export class DirectoryRequirement implements PlacementRequirement {
       ...this.#listTasksOnNode(info).flatMap((task) => this.#compareTask(task, info.node)),
       ...this.#findLastWriters(info.node),
       ...this.#findOnTrueCopies(),
-      ...this.#findOnOtherNodes(info.node),
+      ...this.#findOnOtherNodes(this.#withSharedPaths(info.node)),
     ];
     return holders.find(({ isLeaving }) => !isLeaving) ?? holders[0];
   }
@@ -202,8 +198,7 @@ export class DirectoryRequirement implements PlacementRequirement {
     // Each node has a tmpfs volume of its own, so a task would not wait there, but leave the volume's other users.
     const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
       own.mayConflict && own.isSoleTask && other.mayConflict && classifyStorage(own.expanded).kind !== 'memory';
-    this.#remoteRecords ??= listRemoteRecords(this.#workload, this.#view);
-    return findMountOverlaps(this.#workload, workload, node, this.#remoteRecords)
+    return findMountOverlaps(this.#workload, workload, node && this.#withSharedPaths(node))
       .filter((overlap) => isConflict(overlap, this.#view.cluster()) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));
   }
@@ -306,6 +301,10 @@ export class DirectoryRequirement implements PlacementRequirement {
     return listRecords(node).some(({ service, volume }) => volume === name && service === this.#task.service_name);
   }
 
+  #withSharedPaths(node: Node): Node {
+    return (this.#completePaths ??= assumeSharedPaths(this.#view.nodes.values()))(node);
+  }
+
   #findOnOtherNodes(node: Node): DirectoryHolder[] {
     if (!this.#workload.mounts.some((mount) => isOnSharedStorage(mount, [node]))) return [];
     const view = this.#view;
@@ -315,7 +314,7 @@ export class DirectoryRequirement implements PlacementRequirement {
         mayHaveContainer(task, view) &&
         this.#compareTask(task, view.nodes.get(task.node_id)).length > 0,
     );
-    const nodes = [...view.nodes.values()];
+    const nodes = [...view.nodes.values()].map((other) => this.#withSharedPaths(other));
     this.#remoteWriters ??= nodes.flatMap((other) =>
       this.#findLastWriters(other, nodes).map((holder) => ({ holder, other })),
     );
@@ -323,7 +322,7 @@ export class DirectoryRequirement implements PlacementRequirement {
       isSharedStorage(holder.overlap, [node], [other]) ? holder : [],
     );
     const running = this.#remoteTasks.flatMap((task) => {
-      const otherNodes = task.node_id === node.id ? [] : [view.nodes.get(task.node_id) ?? []].flat();
+      const otherNodes = nodes.filter(({ id }) => id === task.node_id && id !== node.id);
       const holders = otherNodes.length > 0 ? this.#compareTask(task, otherNodes[0]) : [];
       return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], otherNodes));
     });
@@ -346,7 +345,7 @@ const serviceWorkloadCache = new WeakMap<Service, Workload>();
 
 function getServiceWorkload(service: Service): Workload {
   const workload =
-    serviceWorkloadCache.get(service) ?? toWorkload(buildFirstSlotTask(service.spec, service.id), service.spec);
+    serviceWorkloadCache.get(service) ?? toWorkload(buildFirstSlotTask(service.spec, service.id), service);
   serviceWorkloadCache.set(service, workload);
   return workload;
 }

@@ -9,11 +9,11 @@ import {
   type SharedWriter,
 } from '../../../model/directories/shared-writers.js';
 import { findMountOverlaps, isConflict, toWorkload, type Workload } from '../../../model/directories/sharing.js';
+import { assumeSharedPaths } from '../../../model/host-paths/entries.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { hasTerminated, isOnLostNode } from '../tasks/task.js';
-import { listRemoteRecords } from './remote-records.js';
 
 /** Considers tasks that are being stopped, and those on nodes that are down. The latter come first. */
 export function findAwaitedWriter(task: Task, workload: Workload, view: StoreView): SharedWriter | undefined {
@@ -39,19 +39,18 @@ function needsExclusiveAccess(task: Task, { mounts }: Workload, view: StoreView)
   const nodes = [...view.nodes.values()];
   return (
     mounts.some((mount) => mount.mayConflict && mount.isSoleTask && isOnSharedStorage(mount, nodes)) ||
-    listExclusiveMounts(task, view.services.get(task.service_id)?.spec, nodes, view.cluster()).length > 0
+    listExclusiveMounts(task, view.services.get(task.service_id), nodes, view.cluster()).length > 0
   );
 }
 
 /** The copy of a removed service is that service under a new name. */
 function findConflictingWriter(other: Task, workload: Workload, view: StoreView): SharedWriter | undefined {
   const service = view.services.get(other.service_id);
-  const conflicts = findMountOverlaps(
-    workload,
-    toWorkload(other, service?.spec),
-    view.nodes.get(other.node_id),
-    listRemoteRecords(workload, view),
-  ).filter((overlap) => isConflict(overlap, view.cluster()) || (overlap.verdict === 'copy' && !service));
+  const stored = view.nodes.get(other.node_id);
+  const node = stored && assumeSharedPaths(view.nodes.values())(stored);
+  const conflicts = findMountOverlaps(workload, toWorkload(other, service), node).filter(
+    (overlap) => isConflict(overlap, view.cluster()) || (overlap.verdict === 'copy' && !service),
+  );
   if (conflicts.length === 0) return undefined;
   return listKeptDirectories(other, view).find(({ mount }) =>
     conflicts.some((conflict) => isSameDirectory(conflict.other.directory, mount.directory)),

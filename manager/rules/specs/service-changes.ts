@@ -5,12 +5,13 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { withCurrentPolicies } from '../../../model/revision/kept-policies.js';
 import { withSpecRouteLabel } from '../../../model/route/service-routes.js';
 import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import { isJob, getServiceMode } from '../../../model/service/mode.js';
 import { findReplicaLimitProblem, computeAllowedReplicas } from '../../../model/service/replica-limits.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { differsOnlyInPolicies, withCurrentPolicies } from '../../../model/volume/policy.js';
+import { differsOnlyInPolicies } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
 import { buildStatusAfterRollback } from '../tasks/track-record.js';
@@ -103,13 +104,15 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
     // Only fields that create no new version have changed, so the update in progress continues. Otherwise nothing would
     // monitor the tasks that it created, or report a rollback.
     const { previous_spec: previous } = stored;
-    const earlier = previous && unversioned.volumes ? withCurrentPolicies(spec, previous) : previous;
-    const previous_spec = earlier && {
-      ...earlier,
+    const earlier = previous && {
+      ...previous,
       ...unversioned,
-      labels: withSpecRouteLabel(earlier, unversioned.labels ?? earlier.labels),
-      volumes: earlier.volumes,
+      labels: withSpecRouteLabel(previous, unversioned.labels ?? previous.labels),
+      volumes: previous.volumes,
+      stack_backup: previous.stack_backup,
     };
+    const changesPolicies = 'volumes' in unversioned || 'stack_backup' in unversioned;
+    const previous_spec = earlier && changesPolicies ? withCurrentPolicies(spec, earlier) : earlier;
     return { spec, previous_spec, update_status: stored.update_status };
   }
   if (!isSameMessage(spec, stored.spec))

@@ -10,14 +10,17 @@ import {
   type DockerEvent,
 } from '../../../../model/timeline/docker-events.js';
 import { isSameMessage } from '../../../../proto/objects.js';
+import type { Service } from '../../../../proto/types.js';
 import type { StoreEvent } from '../../../store/types.js';
 import { toUserVisibleEvent } from './resources.js';
 
+/** Whether the managers have written one of their own records, which changes nothing that clients can see. */
+const isBookkeeping = (old: Service, next: Service): boolean =>
+  !isSameMessage([old.pulled_images, old.database_mounts], [next.pulled_images, next.database_mounts]);
+
 export function toDockerEvent(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;
-  // A write of `pulled_images`, which is the managers' own bookkeeping, changes nothing that clients can see.
-  if (kind === 'service' && action === 'update' && !isSameMessage(write.old.pulled_images, object.pulled_images))
-    return undefined;
+  if (kind === 'service' && action === 'update' && isBookkeeping(write.old, object)) return undefined;
   if (kind === 'service')
     return buildDockerEvent(
       action,

@@ -15,8 +15,10 @@ export interface RestoreStackRequestInput {
   'drop_constraints'?: (boolean);
   'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
+  'accept_empty_data'?: (boolean);
   '_accept_older_data'?: "accept_older_data";
   '_allow_partial'?: "allow_partial";
+  '_accept_empty_data'?: "accept_empty_data";
 }
 
 export interface RestoreStackRequest {
@@ -33,4 +35,5 @@ export interface RestoreStackRequest {
   'drop_constraints': (boolean);
   'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
+  'accept_empty_data'?: (boolean);
 }

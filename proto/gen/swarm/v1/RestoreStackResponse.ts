@@ -26,6 +26,7 @@ export interface RestoreStackResponseInput {
   'operation_id'?: (string);
   'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
   'older_data'?: (string)[];
+  'empty_data'?: (string)[];
 }
 
 export interface RestoreStackResponse {
@@ -37,4 +38,5 @@ export interface RestoreStackResponse {
   'operation_id': (string);
   'downtimes': (_swarm_v1_ServiceDowntime)[];
   'older_data': (string)[];
+  'empty_data': (string)[];
 }

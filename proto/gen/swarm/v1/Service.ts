@@ -13,6 +13,7 @@ import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _sw
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from '../../swarm/v1/FormerRoutes.js';
 import type { PulledImageInput as _swarm_v1_PulledImageInput, PulledImage as _swarm_v1_PulledImage } from '../../swarm/v1/PulledImage.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
+import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from '../../swarm/v1/DatabaseMount.js';
 import type { AppUpgradeInput as _swarm_v1_AppUpgradeInput, AppUpgrade as _swarm_v1_AppUpgrade } from '../../swarm/v1/AppUpgrade.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -43,6 +44,7 @@ export interface ServiceInput {
   'pulled_images'?: (_swarm_v1_PulledImageInput)[];
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
+  'database_mounts'?: (_swarm_v1_DatabaseMountInput)[];
   'restored_hostnames'?: ({[key: string]: string});
   'app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
   'former_app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
@@ -75,6 +77,7 @@ export interface Service {
   'pulled_images': (_swarm_v1_PulledImage)[];
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
+  'database_mounts': (_swarm_v1_DatabaseMount)[];
   'restored_hostnames': ({[key: string]: string});
   'app_upgrade': (_swarm_v1_AppUpgrade | null);
   'former_app_upgrade': (_swarm_v1_AppUpgrade | null);
