@@ -50,6 +50,6 @@ function describeContainer({ name, image, command, env, mounts }: RunningContain
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;
   const own = records.flatMap((record) => (record.service === task.service_name ? { ...record, node: '' } : []));
-  const [olderData] = listUnaccepted(findOlderData(task, { own }), task);
+  const [olderData] = listUnaccepted(findOlderData(task, { own, dataEpoch: task.data_epoch }), task);
   if (olderData) throw swarmError('OLDER_DATA', { changes: describeOlderData(olderData) });
 }

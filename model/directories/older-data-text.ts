@@ -8,12 +8,14 @@ import type { NodeWriteRecord, OlderDataMount } from './older-data.js';
 import { formatLocation, isWritten } from './write-records.js';
 
 /** Names both directories and their ages. Without `now`, the times are absolute, so the text can be stored. */
-export function describeOlderData({ service, mount, older, newer }: OlderDataMount, now?: Millis): string {
+export function describeOlderData(olderData: OlderDataMount, now?: Millis): string {
+  const { service, mount, older, newer, isLostMount } = olderData;
   const from = older
     ? describeUse({ ...older, ...mount }, now)
     : `${formatLocation(mount)} (not written since the switch)`;
   const writer = newer.service === service ? 'it' : newer.service;
-  return `${service} would get older data from the ${from}, though ${writer} has since used the ${describeUse(newer, now)}`;
+  const lack = isLostMount ? ` at ${newer.target}, a mount that it would lack` : '';
+  return `${service} would get older data from the ${from}, though ${writer} has since used the ${describeUse(newer, now)}${lack}`;
 }
 
 function describeUse(record: NodeWriteRecord, now: Millis | undefined): string {
@@ -40,8 +42,8 @@ function adviseOnProjectVolume({ older, newer }: OlderDataMount): string[] {
   ];
 }
 
-const adviseOnCache = ({ mount, newer, isData }: OlderDataMount): string[] =>
-  isData && newer.database === '' && !newer.is_project_folder ? adviseOnCacheTarget(mount.target) : [];
+const adviseOnCache = ({ mount, newer, isData, isLostMount }: OlderDataMount): string[] =>
+  isData && !isLostMount && newer.database === '' && !newer.is_project_folder ? adviseOnCacheTarget(mount.target) : [];
 
 export const adviseOnCacheTarget = (target: string): string[] =>
   isStatePath(target) ? [] : [`If these files are only a cache, add ${formatSetting('x-cache-volumes', [target])}`];

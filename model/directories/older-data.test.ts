@@ -18,7 +18,13 @@ function wrote(service: string, volume: string, epoch: number, until?: number, m
 }
 
 /** `mounts`: as "VOLUME:TARGET[:ro]" or "VOLUME:TARGET:DEVICE". The records of "db" are the service's own. */
-function find(mounts: string[], writes: NodeWriteRecord[], env: string[] = [], args: string[] = []) {
+function find(
+  mounts: string[],
+  writes: NodeWriteRecord[],
+  env: string[] = [],
+  args: string[] = [],
+  dataEpoch?: number,
+) {
   const parsed = mounts.map((text) => {
     const [source = '', target = '', option = ''] = text.split(':');
     const volume_options = option.startsWith('/') ? { driver_config: { options: { o: 'bind', device: option } } } : {};
@@ -26,7 +32,7 @@ function find(mounts: string[], writes: NodeWriteRecord[], env: string[] = [], a
   });
   const spec = makeServiceSpec({ name: 'db', task_template: { container_spec: { mounts: parsed, env, args } } });
   const [own, others] = [true, false].map((isOwn) => writes.filter(({ service }) => (service === 'db') === isOwn));
-  return findOlderData(buildFirstSlotTask(spec), { own: own!, others: others! });
+  return findOlderData(buildFirstSlotTask(spec), { own: own!, others: others!, dataEpoch });
 }
 const judge = (...input: Parameters<typeof find>): string =>
   find(...input)
@@ -92,6 +98,74 @@ test('older data: the records of another service give only a guess', () => {
   assert.equal(judge(['old:/db'], [wrote('pg', 'old', 1, 1), wrote('pg', 'new', 2)]), 'new guessed');
   assert.equal(judge(['copy:/db'], [wrote('loader', 'copy', 5, 1), wrote('db', 'new', 2)]), 'new guessed');
   assert.equal(judge(['other:/db'], [wrote('pg', 'other', 1), wrote('db', 'new', 2)]), 'new guessed');
+});
+
+test('older data: a change of the target does not hide a return', () => {
+  const renamed = [wrote('pg', 'old', 1, 1), wrote('db', 'new', 2)];
+  assert.equal(judge(['old:/other'], renamed), 'new guessed');
+  const tried = wrote('db', 'old', 0, 2, { start_epoch: 2 });
+  assert.equal(judge(['old:/other'], [renamed[0]!, tried, wrote('db', 'new', 3)]), 'new served');
+  const failed = wrote('db', 'failed', 0, 2, { start_epoch: 2 });
+  const moved = wrote('db', 'new', 3, undefined, { target: '/other' });
+  assert.equal(judge(['old:/db'], [OLD, failed, moved]), 'new served,failed unwritten');
+  assert.equal(judge(['old:/db'], [OLD, failed, { ...moved, epoch: 2 }]), 'failed unwritten');
+});
+
+test("older data: another service's directory may be added, or replace one while it is in use", () => {
+  const abandoned = wrote('pg', 'old', 1, 1);
+  assert.equal(judge(['old:/other', 'new:/db'], [abandoned, wrote('db', 'new', 2)]), '');
+  const dropped = wrote('db', 'dropped', 2, 3, { target: '/dropped' });
+  assert.equal(judge(['old:/other', 'new:/db'], [abandoned, dropped, wrote('db', 'new', 3)]), '');
+  assert.equal(judge(['old:/other'], [wrote('pg', 'old', 1), wrote('db', 'new', 2)]), '');
+});
+
+test("older data: another service's directory does not replace a cache or logs at another target", () => {
+  const filled = wrote('import', 'old', 1, 1);
+  const logs = (epoch: number) => wrote('db', 'logs', epoch, undefined, { target: '/var/log/app' });
+  assert.equal(judge(['old:/import', 'new:/db'], [filled, wrote('db', 'new', 2), logs(2)]), '');
+  assert.equal(judge(['old:/db'], [filled, wrote('db', 'old', 0, 2, { start_epoch: 2 }), logs(3)]), '');
+});
+
+test('older data: a store that has lost the addition or the removal of a nested mount shows it by its epoch', () => {
+  const uploads = (epoch: number, target = '/db/uploads') => wrote('db', 'uploads', epoch, 3, { target });
+  const outer = wrote('db', 'old', 2, 3);
+  const [flat, nested] = [['old:/db'], ['old:/db', 'uploads:/db/uploads']];
+  assert.equal(judge(flat, [outer, uploads(2)], [], [], 1), 'uploads served');
+  assert.equal(judge(['old:/moved'], [outer, uploads(2)], [], [], 1), 'uploads served');
+  assert.equal(judge(nested, [outer, uploads(1)], [], [], 1), 'old served');
+
+  assert.equal(judge(flat, [outer, uploads(2)], [], [], 2), '');
+  assert.equal(judge(flat, [outer, uploads(2, '/db/tmp')], [], [], 1), '');
+  assert.equal(judge(flat, [wrote('db', 'old', 3), uploads(2)], [], [], 1), '');
+  assert.equal(judge(nested, [outer, uploads(2)], [], [], 1), '');
+});
+
+test('older data: a store that has lost a mount beside the others shows it by its epoch', () => {
+  const files = (epoch: number, target = '/uploads') => wrote('db', 'files', epoch, 3, { target });
+  const rows = wrote('db', 'old', 2, 3);
+  assert.equal(judge(['old:/db'], [rows, files(2)], [], [], 1), 'files served');
+  const besideCache = find(['old:/cache'], [{ ...rows, target: '/cache' }, files(2)], [], [], 1);
+  assert.equal(listUnaccepted(besideCache, { data_epoch: 1, data_switch: null }).length, 1);
+  const replaced = wrote('db', 'first', 1, 1, { target: '/uploads' });
+  assert.equal(judge(['old:/db', 'first:/uploads'], [rows, replaced, files(2)], [], [], 1), 'files served');
+
+  assert.equal(judge(['old:/db'], [rows, files(2)], [], [], 2), '');
+  assert.equal(judge(['old:/db'], [rows, files(2, '/var/log/app')], [], [], 1), '');
+  assert.equal(judge(['old:/db'], [rows, { ...files(0), start_epoch: 2 }], [], [], 1), '');
+  assert.equal(judge(['old:/db'], [wrote('db', 'old', 3), files(2)], [], [], 1), '');
+});
+
+test('older data: the mounts of a removed service that had the former name hold no service that has outlasted it', () => {
+  const mounts = [{ type: 'volume' as const, source: 'old', target: '/db' }];
+  const task = buildFirstSlotTask(makeServiceSpec({ name: 'db', task_template: { container_spec: { mounts } } }));
+  const countHolds = (until: number | undefined, otherUntil: number | undefined): number => {
+    const other = [wrote('pg', 'old', 2, otherUntil), wrote('pg', 'files', 2, otherUntil, { target: '/uploads' })];
+    const findings = findOlderData(task, { own: [wrote('db', 'old', 1, until), ...other], dataEpoch: 1 });
+    return listUnaccepted(findings, { data_epoch: 1, data_switch: null }).length;
+  };
+  assert.deepEqual([countHolds(undefined, undefined), countHolds(undefined, 3), countHolds(4, 3)], [0, 0, 0]);
+  // After a rename that restored managers have lost, the stored name is the one that has stopped first.
+  assert.deepEqual([countHolds(1, undefined), countHolds(1, 3)], [1, 1]);
 });
 
 test('older data: a directory is its device, its data folder and its node, and not its name', () => {

@@ -1,6 +1,7 @@
 /** Finds the mounts that would give a service older data than it last wrote, and says how certain that is. */
 import { groupBy } from '../../lib/group-by.js';
 import type { Service, WriteRecord } from '../../proto/types.js';
+import { isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
 import type { MountingTask } from '../volume/names.js';
 import { arePathsNested, isHostFolder } from './directory.js';
@@ -63,6 +64,8 @@ export interface OlderDataMount {
   evidence: WriteEvidence;
   /** False for a cache or deployed code. Then a warning is enough. */
   isData: boolean;
+  /** The service had `newer` in addition to `mount`, and the store has lost that. */
+  isLostMount?: boolean;
 }
 
 export interface ServiceWrites {
@@ -72,9 +75,11 @@ export interface ServiceWrites {
   others?: readonly NodeWriteRecord[];
   /** Whether the service has used a directory of which there is no record. Nodes keep records only since 0.19.0. */
   hasUsed?: (mount: TrackedMount, newer: NodeWriteRecord) => boolean;
+  /** The data epoch of the stored service. Later writes show a switch that the store has lost. */
+  dataEpoch?: number | undefined;
 }
 
-type Finding = Pick<OlderDataMount, 'older' | 'newer' | 'evidence'>;
+type Finding = Pick<OlderDataMount, 'older' | 'newer' | 'evidence' | 'isLostMount'>;
 
 const compareByStart = (a: WriteRecord, b: WriteRecord): number =>
   getStartEpoch(a) - getStartEpoch(b) || compareByTime(a, b);
@@ -93,9 +98,11 @@ const compareByRelevance = (a: OlderDataMount, b: OlderDataMount): number =>
   compareByTime(b.newer, a.newer);
 
 /** Returns every pair of a mount and a directory that has followed it. For each mount, the strongest comes first. */
-export function findOlderData(task: MountingTask, { own, others = [], hasUsed }: ServiceWrites): OlderDataMount[] {
+export function findOlderData(task: MountingTask, writes: ServiceWrites): OlderDataMount[] {
+  const { own, others = [], hasUsed, dataEpoch = Infinity } = writes;
   const mounts = listTrackedMounts(task);
   const othersByService = [...groupBy(others, ({ service }) => service).values()];
+  const underOwnName = own.filter(({ service }) => service === task.service_name);
   const findForMount = (mount: TrackedMount): Finding[] => {
     const originals = own.filter((record) => isOriginal(task, mount, record));
     const older = findLastUse(own, mount) ?? findLatestWrite(originals, compareByStart);
@@ -110,12 +117,37 @@ export function findOlderData(task: MountingTask, { own, others = [], hasUsed }:
     const followed = othersByService
       .flatMap((records) => followOtherService(records, older, mount, mounts))
       .filter((finding) => !isVisible(finding));
+    const unmatched = listUnmatchedRecords(mounts, own);
+    // That another service has filled the directory does not show that it takes the place of a cache.
+    const unmatchedData = unmatched.filter(
+      (record) => record.database !== '' || holdsData(task, record.target, isHostFolder(record)),
+    );
     if (!older)
-      return [...left.flatMap((newer) => judgeFirstUse(newer, foreign, hasUsed?.(mount, newer))), ...followed];
+      return [
+        ...left.flatMap((newer) => judgeFirstUse(newer, foreign, hasUsed?.(mount, newer))),
+        ...unmatchedData.flatMap((newer) => judgeFirstUseElsewhere(newer, foreign, own)),
+        ...followed,
+      ];
     const judge = (records: NodeWriteRecord[]): Finding[] => records.flatMap((newer) => judgeReturn(older, newer));
     const atTarget = judge(left);
-    const later = atTarget.length > 0 || !isWritten(older) ? atTarget : judge(listUnmatchedRecords(mounts, own));
-    return [...later, ...followed];
+    // A directory that was added beside the one at the target has not replaced it.
+    const isLater = (record: NodeWriteRecord): boolean =>
+      atTarget.every(({ newer }) => getStartEpoch(newer) < getStartEpoch(record));
+    const successors = isWritten(older) ? unmatched : unmatchedData;
+    const elsewhere = isWritten(older) || foreign ? judge(successors.filter(isLater)) : [];
+    // A service that was added later under a former name has worked beside this one, and has not replaced it.
+    const ownUse = findLastUse(underOwnName, mount);
+    const isOutlasted = (record: NodeWriteRecord): boolean =>
+      record.service !== task.service_name && ownUse !== undefined && compareByTime(ownUse, record) >= 0;
+    // The rule about empty data judges a user's change that undoes these, but it never sees a restore of the managers.
+    const judgeLostSwitch = (records: NodeWriteRecord[], isLostMount: boolean): Finding[] =>
+      records.flatMap((newer) => {
+        const evidence = weighWrites(newer, dataEpoch);
+        return evidence && !newer.isExpendable && !isOutlasted(newer) ? { older, newer, evidence, isLostMount } : [];
+      });
+    const added = judgeLostSwitch(listAddedMounts(task, mounts, older, own), true);
+    const outer = judgeLostSwitch(listOuterSuccessors(mount, mounts, older, own), false);
+    return [...atTarget, ...elsewhere, ...added, ...outer, ...followed];
   };
   return mounts
     .filter(({ isWritable }) => isWritable)
@@ -175,6 +207,37 @@ const listUnmatchedRecords = (
       !mounts.some((mount) => arePathsNested(mount.target, record.target)),
   );
 
+/**
+ * Returns the directories with data that the task lacks, although the service had them during its last use of `older`.
+ * One whose target has an earlier directory again is a return to that directory.
+ */
+const listAddedMounts = (
+  task: MountingTask,
+  mounts: readonly TrackedMount[],
+  older: NodeWriteRecord,
+  own: readonly NodeWriteRecord[],
+): NodeWriteRecord[] =>
+  own.filter(
+    (record) =>
+      getStartEpoch(record) === getStartEpoch(older) &&
+      !isMounted(record, mounts) &&
+      !mounts.some((mount) => mount.isWritable && mount.target === record.target && findLastUse(own, mount)) &&
+      (record.database !== '' || holdsData(task, record.target, isHostFolder(record))),
+  );
+
+/** Returns the outer directories that have taken the writes to the mount since it was removed. */
+function listOuterSuccessors(
+  { target }: TrackedMount,
+  mounts: readonly TrackedMount[],
+  older: NodeWriteRecord,
+  own: readonly NodeWriteRecord[],
+): NodeWriteRecord[] {
+  return mounts
+    .flatMap((other) => (target !== other.target && isWithin(target, other.target) && findLastUse(own, other)) || [])
+    .filter((record) => getStartEpoch(record) > getStartEpoch(older))
+    .filter((record) => !own.some((other) => other.target === target && getStartEpoch(other) >= getStartEpoch(record)));
+}
+
 /** Compares two records of a service by their epochs, which do not depend on the nodes' clocks. */
 function judgeReturn(older: NodeWriteRecord, newer: NodeWriteRecord): Finding[] {
   const leftAt = getStartEpoch(older);
@@ -206,6 +269,19 @@ function judgeFirstUse(newer: NodeWriteRecord, older: NodeWriteRecord | undefine
   return isEarlier ? [{ older, newer, evidence: 'guessed' }] : [];
 }
 
+/**
+ * At another target, the directory may be an addition. It counts only if nobody writes to it any more, and the service
+ * leaves what it has written last.
+ */
+function judgeFirstUseElsewhere(
+  newer: NodeWriteRecord,
+  older: NodeWriteRecord | undefined,
+  own: readonly NodeWriteRecord[],
+): Finding[] {
+  const isLast = own.filter(isWritten).every((record) => getStartEpoch(record) <= getStartEpoch(newer));
+  return older && isLast && compareByTime(older, newer) < 0 ? judgeFirstUse(newer, older) : [];
+}
+
 /** A service that has left the directory for another may be this one, renamed without a deploy that shows it. */
 function followOtherService(
   records: readonly NodeWriteRecord[],
@@ -220,7 +296,8 @@ function followOtherService(
     .flatMap((finding) => (finding.evidence === 'unwritten' ? [] : { ...finding, evidence: 'guessed' }));
 }
 
-const isData = (task: MountingTask, mount: TrackedMount, { newer }: Finding): boolean =>
+const isData = (task: MountingTask, mount: TrackedMount, { newer, isLostMount = false }: Finding): boolean =>
+  isLostMount ||
   isConvertedOriginal({ mount, newer }) ||
   newer.database !== '' ||
   holdsData(task, mount.target, isHostFolder(mount) && isHostFolder(newer));

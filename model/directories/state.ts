@@ -1,4 +1,5 @@
 /** Defines when a mount has state. The rules differ in how much evidence they need, and `LEVEL_NEEDED` shows how. */
+import { posix } from 'node:path';
 import type { Mount } from '../../proto/types.js';
 import { mayHaveData } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
@@ -47,6 +48,9 @@ export const holdsData = (task: MountingTask, target: string, areHostFolders: bo
 
 /** Where web servers and media libraries read their files. Two writers there do each other no harm. */
 const CONTENT_PATH = /(^|[/_.-])(www|html|htdocs|public|static|assets|media|uploads?)(\/|$)/;
+
+/** Unlike a path that only lies below such a folder, it has no state even under /var/lib. */
+export const isContentFolder = (target: string): boolean => CONTENT_PATH.test(posix.basename(target));
 
 /** Whether a volume at this target usually has only the pages with which the engine has filled it from the image. */
 export const isStaticPath = (target: string): boolean =>

@@ -188,6 +188,29 @@ test('older data: the nodes remember a rename for managers that have lost it', a
   assert.deepEqual(shop.listRefused([app('db', 'first')]), ['user', 'rollback']);
 });
 
+test('older data: a task waits if restored managers have lost a mount beside its volume', async () => {
+  const shop = await Shop.start();
+  const before = app('web', 'rows', { labels: {} });
+  const after = structuredClone(before);
+  const { mounts } = after.task_template.container_spec;
+  mounts.push({ ...mounts[0]!, source: 'files', target: '/uploads' });
+  await shop.run(before, 'served');
+  const { spec, data_epoch, data_switch } = shop.cluster.view.services.byName('web')!;
+  await shop.run(after, 'served');
+  const stored = shop.cluster.view.services.byName('web')!;
+  const spec_version = { index: stored.spec_version.index + 1 };
+  const object = { ...stored, spec, spec_version, previous_spec: null, data_epoch, data_switch };
+  await shop.cluster.change({ action: 'update', kind: 'service', object });
+  await shop.cluster.settle(60_000);
+  assert.equal(shop.cluster.task('web').status.reason_code, 'older_data');
+  assert.match(shop.plan(before), /has since used the volume files .* mount the volume files at \/uploads\./);
+  assert.deepEqual(shop.listRefused([after]), []);
+
+  await shop.write(before, { acceptsOlderData: true });
+  await shop.cluster.settle(60_000);
+  assert.match(shop.cluster.shown('web'), /^running on h\d$/);
+});
+
 test('older data: a host folder that was moved to another node is another directory, unless it is shared', async () => {
   for (const shared of [false, true]) {
     const shop = await Shop.start();

@@ -93,7 +93,8 @@ function findInSpec(view: StoreView, change: ServiceChange): OlderDataMount[] {
     stored?.spec === spec ? [] : listWritesOfUsers(view, mounts).filter(({ service }) => !names.has(service));
   const hasUsed = (mount: TrackedMount, newer: NodeWriteRecord): boolean =>
     !isSameLocation({ ...mount, data_folder: '' }, newer) && wasUsed(view, spec.name, mount, newer);
-  const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), { own, others, hasUsed }).filter(
+  const writes = { own, others, hasUsed, dataEpoch: stored?.data_epoch };
+  const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), writes).filter(
     ({ mount, newer }) => !leadsToRecordedFolder(view, mount, newer),
   );
   const isRecorded = ({ mount }: OlderDataMount): boolean =>
@@ -136,9 +137,10 @@ export function findOvertakenSwitch(view: StoreView, stored: Service): OlderData
 
 export function describeUnacceptedData(olderData: OlderDataMount, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
+  const place = olderData.isLostMount ? `at ${olderData.newer.target}` : 'in its place';
   const keepNewerAdvice =
     stack === undefined
-      ? `mount the ${formatLocation(olderData.newer)} in its place`
+      ? `mount the ${formatLocation(olderData.newer)} ${place}`
       : `deploy the current file of stack ${stack} again`;
   const acceptOlderAdvice = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
   return `${describeOlderData(olderData)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
@@ -310,7 +312,9 @@ export function hasDataToAccept(view: StoreView, stored: Service): boolean {
   const byNode = groupBy(listOwnWrites(view, stored.spec, ''), ({ node }) => node);
   return (
     findUnacceptedData(view, stored).length > 0 ||
-    [...byNode.values()].some((own) => listUnaccepted(findOlderData(task, { own }), stored).length > 0)
+    [...byNode.values()].some(
+      (own) => listUnaccepted(findOlderData(task, { own, dataEpoch: stored.data_epoch }), stored).length > 0,
+    )
   );
 }
 
