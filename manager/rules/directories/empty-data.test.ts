@@ -70,6 +70,16 @@ test('empty data: the whole stack is compared, whatever else the change renames'
   assert.equal(listProblems(shop, [service('db', ['old:/data'])]), '');
 });
 
+test('empty data: a service that gets an earlier name back leaves the present data', async () => {
+  const shop = await startShop(service('db', ['first:/data']));
+  await shop.cluster.remove('db');
+  await shop.run(service('store', ['second:/data']), 'served');
+  assert.match(
+    listProblems(shop, [service('db', ['third:/data'])], { remove_services: ['store'] }),
+    /The data stays in the volume second of store /,
+  );
+});
+
 test('empty data: a removal, an added volume and a cache ask nothing', async () => {
   const web = ['files:/data', 'pages:/app/cache'];
   const marked = (source: string): ServiceSpec =>
@@ -220,6 +230,22 @@ test('empty data: the removal of a nested mount also asks if the service is rena
   assert.doesNotMatch(listProblems(shop, [moved], removal), /^empty_data/m);
 });
 
+test('empty data: a nested mount hides nothing of a helper or an earlier name, but it does of a later one', async () => {
+  const nested = (name: string) => service(name, ['data:/data', 'up:/data/up']);
+  const flat = (name: string, image = 'app:1') => service(name, ['data:/data'], { image });
+  const withHelper = await startShop(nested('web'), flat('report', 'tool:1'));
+  assert.equal(listProblems(withHelper, [nested('site')], { remove_services: ['web', 'report'] }), '');
+
+  const renameBack = async (first: ServiceSpec, second: ServiceSpec): Promise<string> => {
+    const shop = await startShop(first);
+    await shop.cluster.remove('web');
+    await shop.run(second, 'served');
+    return listProblems(shop, [nested('web')], { remove_services: ['site'] });
+  };
+  assert.equal(await renameBack(flat('web'), nested('site')), '');
+  assert.match(await renameBack(nested('web'), flat('site')), /^empty_data web: .* hides the files /);
+});
+
 test('empty data: a nested mount that becomes writable hides nothing', async () => {
   const web = (mode: string) => service('web', ['data:/data', `up:/data/up:${mode}`]);
   assert.equal(listProblems(await startShop(web('ro')), [web('rw')]), '');
@@ -317,6 +343,26 @@ test('empty data: an automatic rollback may leave only what a release has writte
       checkStackRollback(shop.moment, { specs: [flat], remove_services: [] }, { stack: 'shop', revision: 1 });
     if (evidence === 'changed') check();
     else assert.throws(check, { code: 'ROLLBACK_NEEDS_CONSENT', message: /rollback --accept-empty-data shop 1"$/ });
+  }
+});
+
+test('empty data: an automatic rollback does not leave what a release before the failed one has written', async () => {
+  const flat = service('web', ['data:/data']);
+  const nested = (assets: string) => service('web', ['data:/data', 'up:/data/up', `${assets}:/app/public`]);
+  for (const evidence of ['changed', 'served'] as const) {
+    const shop = await startShop(flat);
+    if (evidence === 'changed') shop.cluster.ends = () => 'failed';
+    await shop.run(nested('static1'), evidence);
+    const epoch = evidence === 'served' ? shop.cluster.task('web').data_epoch : 0;
+    shop.cluster.ends = () => 'failed';
+    await shop.run(nested('static2'), 'changed');
+    await shop.report('up', { epoch });
+    const { view } = shop.cluster;
+    assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), evidence === 'changed');
+    const check = () =>
+      checkStackRollback(shop.moment, { specs: [flat], remove_services: [] }, { stack: 'shop', revision: 1 });
+    if (evidence === 'changed') check();
+    else assert.throws(check, { code: 'ROLLBACK_NEEDS_CONSENT', message: /the volume up on/ });
   }
 });
 

@@ -6,6 +6,7 @@ import { isOriginal, type NodeWriteRecord } from '../../../model/directories/old
 import { holdsData } from '../../../model/directories/state.js';
 import {
   containsLocation,
+  getStartEpoch,
   isSameLocation,
   isWritten,
   type TrackedMount,
@@ -63,13 +64,16 @@ function findUserInOtherStack(view: StoreView, spec: ServiceSpec, mount: Tracked
 
 /** Returns the directory that was at the mount's target, or else any data that the stack leaves. */
 function chooseLeftDirectory(
-  { spec, dropped }: MountChange,
+  { spec, stored, dropped }: MountChange,
   mount: TrackedMount,
   unused: readonly DroppedDirectory[],
 ): DroppedDirectory | undefined {
   const task = buildFirstSlotTask(spec);
   // The service's own dropped directories count even if a helper, such as a backup service, still mounts them.
-  const candidates = [...dropped, ...unused].filter((old) => !isOriginal(task, mount, old));
+  // But a service that returns under an earlier name takes over from the one that the stack has now.
+  const isOfOther = ({ service }: DroppedDirectory): boolean => service !== spec.name;
+  const predecessors = stored ? [] : unused.filter(isOfOther);
+  const candidates = [...predecessors, ...dropped, ...unused].filter((old) => !isOriginal(task, mount, old));
   // Two host folders may be two releases of code, unless a task has written to the first.
   const mayBeCode = (old: DroppedDirectory): boolean => isHostFolder(mount) && isHostFolder(old) && !old.hasChanged;
   const replaced = candidates.find(
@@ -122,13 +126,45 @@ export function findCoveredFolder(
   if (!holdsData(task, mount.target, false) || isReproducibleVolume(task, spec, mount.volume)) return undefined;
   const folder = posix.relative(outer.target, mount.target);
   if (isSameLocation({ ...outer, path: posix.join(outer.path, folder) }, mount)) return undefined;
-  const [left] = predecessors.flatMap(({ spec: { name }, before }) => {
+  const uses = predecessors.flatMap(({ spec: { name }, before }) => {
     // A read-only mount or a tmpfs has covered the folder too.
     const storedMounts = view.services.byName(name)?.spec.task_template.container_spec.mounts ?? [];
     const targets = [...before, ...storedMounts].map(({ target }) => cleanPath(target));
     return before
-      .filter((old) => continuesDirectory(spec, outer, old) && !targets.includes(posix.join(old.target, folder)))
-      .flatMap((old) => findWrittenDirectory(view, name, old, actor) ?? []);
+      .filter((old) => continuesDirectory(spec, outer, old))
+      .map((old): OuterUse => ({ name, old, isCovered: targets.includes(posix.join(old.target, folder)) }));
   });
+  const stack = readStackLabel(spec.labels);
+  const [left] = uses
+    .filter((use) => !use.isCovered && !uses.some((other) => other.isCovered && outranks(view, stack, other, use)))
+    .flatMap(({ name, old }) => findWrittenDirectory(view, name, old, actor) ?? []);
   return left && { kind: 'covered', spec, mount, left };
+}
+
+/** How a service has mounted the outer directory. `isCovered`: it had another mount at the folder in question. */
+interface OuterUse {
+  name: string;
+  old: TrackedMount;
+  isCovered: boolean;
+}
+
+/**
+ * Whether `covered` tells where the folder's files are, rather than `open`: that is of an earlier version, or of a
+ * helper that has only mounted the outer directory beside it.
+ */
+function outranks(view: StoreView, stack: string, covered: OuterUse, open: OuterUse): boolean {
+  const names = [covered.name, open.name];
+  const getLastEpoch = ({ name, old }: OuterUse): number =>
+    Math.max(
+      0,
+      ...listDirectoryWrites(view, old).flatMap((each) => (each.service === name ? getStartEpoch(each) : [])),
+    );
+  return (
+    covered.name !== open.name &&
+    (getLastEpoch(covered) > getLastEpoch(open) ||
+      names.every((name) => view.services.byName(name)) ||
+      view.stackRevisions
+        .byStack(stack)
+        .some(({ services }) => names.every((name) => services.some((each) => each.name === name))))
+  );
 }
