@@ -1,5 +1,5 @@
 /** The flags and questions with which a user accepts that a service gets older data, or starts without its data. */
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { DATA_CONSENTS, type DataConsent } from '../../client/consent.js';
 import type { App } from '../app.js';
@@ -10,12 +10,9 @@ const QUESTIONS = {
   acceptEmptyData: 'Go on without that data?',
 } satisfies Record<keyof DataConsent, string>;
 
-export const createOlderDataOption = (): Option =>
-  new Option('--accept-older-data', 'Go on even if a service gets older data than it has last written');
-
 export const addDataConsentOptions = (command: Command): Command =>
   command
-    .addOption(createOlderDataOption())
+    .option('--accept-older-data', 'Go on even if a service gets older data than it has last written')
     .option('--accept-empty-data', 'Go on even if a service leaves its data behind, and starts without it');
 
 /**

@@ -52,6 +52,7 @@ async function withSet(
   replaces: (request: RestoreStackRequest) => boolean,
   older_data: string[] = [],
   set = SET,
+  empty_data: string[] = [],
 ) {
   const world = await shopWith();
   const begun: RestoreStackRequest[] = [];
@@ -66,8 +67,9 @@ async function withSet(
         { kind: 'volume', name: 'data', action: replaces(request) ? 'replace' : 'create', detail: '1kB on h1' },
       ],
       downtimes: [],
-      warnings: ['the volume cache is not in the set', ...older_data],
+      warnings: ['the volume cache is not in the set', ...older_data, ...empty_data],
       older_data,
+      empty_data,
       replaces: replaces(request),
       operation_id: begins ? 'op' : '',
     });
@@ -200,4 +202,12 @@ test('backup sets: a restore onto older data outside the set begins with that lo
   const { losses, warnings, command } = await act(tab, RESTORE);
   assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accept_older_data], [loss, false, true]);
   assert.match(command, / --accept-older-data$/);
+});
+
+test('backup sets: a restore that leaves data behind begins with that loss, and has its consent', async (t) => {
+  const loss = 'shop_db: it would run without its data at /data/uploads';
+  const { tab, begun } = await withSet(t, () => true, [], SET, [loss]);
+  const { losses, warnings, command } = await act(tab, RESTORE);
+  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accept_empty_data], [loss, false, true]);
+  assert.match(command, / --accept-empty-data$/);
 });

@@ -1,8 +1,8 @@
 /**
  * `swarm stack restore`: restores a stack from a backup set. The set is read from a backup target, by default the one
  * that the key `x-backup` of the stack file names, or else any with a recovery key. The managers refuse a restore after
- * which services would run on older data. `runWithConsentPrompts` then asks the user to allow that
- * (`DataConsent`), and repeats the request.
+ * which services would run on older data, or without a part of their data. `runWithConsentPrompts` then asks the user
+ * to allow that (`DataConsent`), and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -18,7 +18,7 @@ import { createYesOption } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
-import { createOlderDataOption, runWithConsentPrompts } from '../data-consent.js';
+import { addDataConsentOptions, runWithConsentPrompts } from '../data-consent.js';
 import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
@@ -50,8 +50,8 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--allow-partial', 'Restore a set that lacks volumes. Each gets its last earlier backup, if it has one')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
     .addOption(createYesOption('Do not ask before replacing services and data').implies({ replace: true }))
-    .option('--replace', 'An earlier name of --yes')
-    .addOption(createOlderDataOption())
+    .option('--replace', 'An earlier name of --yes');
+  addDataConsentOptions(command)
     .addHelpText(
       'after',
       `

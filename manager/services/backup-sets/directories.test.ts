@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
+import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
 import { Hosts, mounting } from '../../testing/host-path-cluster.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { checkRestoreDirectories } from './directories.js';
+import type { RestoredVolumePlacement } from './plan-volumes.js';
 
 const inStack = (stack: string) => ({ labels: { [STACK_LABEL]: stack } });
 
@@ -14,8 +17,10 @@ async function restore(
   hosts: Hosts,
   spec: SpecOverrides,
   request: Partial<RestoreStackRequest> = {},
+  restored: string[] = [],
 ): Promise<string[]> {
-  const plan = { stack: 'shop', services: [makeService({ spec: specOf('shop_db', spec) })], volumes: [] };
+  const volumes = restored.map((name) => ({ record: { name } }) as RestoredVolumePlacement);
+  const plan = { stack: 'shop', services: [makeService({ spec: specOf('shop_db', spec) })], volumes };
   const { signal } = new AbortController();
   return (await checkRestoreDirectories(hosts.options, request as RestoreStackRequest, plan, signal)).warnings;
 }
@@ -44,4 +49,41 @@ test('a set does not start a second server on a volume that another stack has ta
   };
   await hosts.cluster.deploy('new_db', server('new'));
   await assert.rejects(restore(hosts, server('shop')), { code: 'VOLUME_HAS_SERVER' });
+});
+
+test('a set that lacks a later mount needs consent if the service keeps data outside the set', async () => {
+  const uploads = { type: 'volume', source: 'uploads', target: '/data/uploads' } as const;
+  const withMounts = (...mounts: MountInput[]): SpecOverrides => ({
+    ...inStack('shop'),
+    task_template: { container_spec: { image: 'app:1', mounts } },
+  });
+  for (const [type, source] of [
+    ['bind', '/srv/db'],
+    ['volume', 'db'],
+  ] as const) {
+    const hosts = await Hosts.start();
+    const database = { type, source, target: '/data' };
+    await hosts.cluster.deploy('shop_db', withMounts(database, uploads));
+    const node = hosts.cluster.view.nodes.get('h1')!;
+    const epoch = hosts.cluster.view.services.byName('shop_db')!.data_epoch ?? 0;
+    const write = { service: 'shop_db', stack: 'shop', epoch, path: '/', last_write: formatRfc3339(0) };
+    const write_records = [
+      { ...write, target: '/data', ...(type === 'bind' ? { path: source } : { volume: source }) },
+      { ...write, target: uploads.target, volume: uploads.source },
+    ];
+    const object = makeNode({ ...node, description: { ...node.description, write_records } });
+    await hosts.cluster.change({ action: 'update', kind: 'node', object });
+
+    const earlier = withMounts(database);
+    // Earlier defaults only warn.
+    assert.match((await restore(hosts, earlier)).join(), /without its data/);
+    const cluster = hosts.cluster.view.cluster()!;
+    const spec = { ...cluster.spec, defaults: LATEST_DEFAULTS };
+    await hosts.cluster.change({ action: 'update', kind: 'cluster', object: { ...cluster, spec } });
+    await assert.rejects(restore(hosts, earlier), { code: 'EMPTY_DATA' });
+    for (const request of [{ dry_run: true }, { accept_empty_data: true }])
+      assert.match((await restore(hosts, earlier, request)).join(), /without its data at .* volume uploads on h/);
+    assert.deepEqual(await restore(hosts, withMounts(database, uploads)), []);
+    if (type === 'volume') assert.deepEqual(await restore(hosts, earlier, {}, [source]), []);
+  }
 });

@@ -1,27 +1,39 @@
 /**
- * Checks the plan for restoring a stack from a backup set, before any service stops. Two rules protect data directories
- * (volumes or host folders in which a database keeps its files): no second database server may start on a directory,
- * and no service may switch to a directory with older data unless the user has agreed to that (`accept_older_data`).
+ * Checks the plan for restoring a stack from a backup set, before any service stops. Three rules protect volumes and
+ * host folders: no second database server may start on a directory, and without the user's consent no service may
+ * switch to a directory with older data (`accept_older_data`), or go on with a part of its data (`accept_empty_data`).
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
+import { describeLeftData, isDoubt, type LeftData } from '../../../model/directories/empty-data.js';
 import { describeOlderData } from '../../../model/directories/older-data-text.js';
+import { listWritableMounts, type TrackedMount } from '../../../model/directories/write-records.js';
+import { isReproducibleVolume } from '../../../model/project/mounts.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 import type { HostPathQueryOptions } from '../../data/host-paths/query-nodes.js';
 import { withFreshHostPaths } from '../../data/host-paths/preview.js';
+import { findLeftData, needsEmptyDataConsent } from '../../rules/directories/empty-data.js';
+import type { ProposedServices } from '../../rules/directories/former-name.js';
+import { isDataMount } from '../../rules/directories/mount-changes.js';
 import { findSwitchToOlderData, needsConsent, resolveChanges } from '../../rules/directories/older-data.js';
 import { findSharingProblems } from '../../rules/directories/problems.js';
-import type { Store } from '../../store/types.js';
+import { findWrittenDirectory } from '../../rules/directories/written-directories.js';
+import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import type { StackRestorePlan } from './restore-plan.js';
 
-/** `olderData` are the warnings that need consent. Throws VOLUME_HAS_SERVER, and OLDER_DATA unless it is a dry run. */
+/**
+ * `olderData` and `emptyData` are the warnings that need consent. Throws VOLUME_HAS_SERVER, and unless it is a dry run,
+ * OLDER_DATA and EMPTY_DATA.
+ */
 export async function checkRestoreDirectories(
   options: HostPathQueryOptions & { store: Pick<Store, 'view'> },
-  { dry_run, accept_older_data }: RestoreStackRequest,
+  { dry_run, test, copy_name, accept_older_data, accept_empty_data }: RestoreStackRequest,
   { stack, services, volumes }: Pick<StackRestorePlan, 'services' | 'volumes'> & { stack: string },
   signal: AbortSignal,
-): Promise<{ warnings: string[]; olderData: string[] }> {
+): Promise<{ warnings: string[]; olderData: string[]; emptyData: string[] }> {
   const specs = services.map(({ spec }) => spec);
   /** A view of the cluster store, with what the nodes report now about the host paths of these services. */
   const view = await withFreshHostPaths(options, options.store.view, specs, signal);
@@ -36,20 +48,44 @@ export async function checkRestoreDirectories(
 
   const now = options.clock.now();
   const removed = remove_services.filter((name) => !specs.some((spec) => spec.name === name));
-  const after = resolveChanges(view, { specs, remove_services: removed });
+  const proposed = { specs, remove_services: removed };
+  const restored = new Set(volumes.map(({ record }) => record.name));
+  const after = resolveChanges(view, proposed);
   const switchesToOlderData = after.changes.flatMap((change) => findSwitchToOlderData(after.view, change));
   // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
   // not contain needs a separate confirmation (consent).
   const needingConfirmation = switchesToOlderData.filter(
-    (dataSwitch) =>
-      needsConsent(view, dataSwitch) && !volumes.some(({ record }) => record.name === dataSwitch.mount.volume),
+    (dataSwitch) => needsConsent(view, dataSwitch) && !restored.has(dataSwitch.mount.volume),
   );
   const olderData = needingConfirmation.map((dataSwitch) => describeOlderData(dataSwitch, now));
   if (olderData.length > 0 && !dry_run && !accept_older_data)
     throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
+
+  const leftData = test || copy_name ? [] : findSeparatedData(view, proposed, restored);
+  const emptyData = leftData.filter((finding) => needsEmptyDataConsent(view, finding)).map(describeLeftData);
+  if (emptyData.length > 0 && !dry_run && !accept_empty_data)
+    throw swarmError('EMPTY_DATA', { changes: emptyData.join('. ') });
   const warnings = [
     ...sharingProblems.map(({ text }) => text),
     ...switchesToOlderData.map((dataSwitch) => describeOlderData(dataSwitch, now)),
+    ...leftData.map(describeLeftData),
   ];
-  return { warnings, olderData };
+  return { warnings, olderData, emptyData };
+}
+
+/**
+ * Finds the data that a service leaves behind while it keeps other data that the restore does not replace, and that may
+ * refer to it. A service whose data all returns to the time of the set lacks nothing.
+ */
+function findSeparatedData(view: StoreView, proposed: ProposedServices, restored: ReadonlySet<string>): LeftData[] {
+  const isRestored = (spec: ServiceSpec, { volume }: TrackedMount): boolean =>
+    restored.has(volume) || isReproducibleVolume(buildFirstSlotTask(spec), spec, volume);
+  const keepsPresentData = (spec: ServiceSpec): boolean =>
+    listWritableMounts(buildFirstSlotTask(spec)).some((mount) => {
+      const kept = isRestored(spec, mount) ? undefined : findWrittenDirectory(view, spec.name, mount, 'user');
+      return kept !== undefined && (kept.isDatabase || kept.hasChanged || isDataMount(spec, mount));
+    });
+  return findLeftData(view, proposed, 'user')
+    .filter((finding) => finding.kind === 'unmounted' || !isRestored(finding.spec, finding.mount))
+    .filter(({ kind, spec }) => !isDoubt(kind) && keepsPresentData(spec));
 }

@@ -184,6 +184,7 @@ export class BackupSetApi {
       replaces: replaces || writerWarnings.length > 0,
       warnings: [...warnings, ...writerWarnings, ...plan.warnings, ...directories.warnings, ...walWarnings],
       older_data: directories.olderData,
+      empty_data: directories.emptyData,
       downtimes: predictRestoreDowntimes(view, listStackServices(view, stack)),
       operation_id: '',
     };

@@ -83,12 +83,16 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       // The plan shows what a partial set lacks as a loss, so confirming it is the consent.
       if (isPartialSet(backupSet) && preview.stack === backupSet.stack) request.allow_partial = true;
       const { revisions } = await fetchStackHistory(context, preview.stack, { withServices: false });
+      const losses = listDataLosses([
+        ...preview.older_data.map((text) => ({ kind: 'older_data' as const, text })),
+        ...preview.empty_data.map((text) => ({ kind: 'empty_data' as const, text })),
+      ]);
       // The text of a loss tells ages, so it must not be among the warnings, which are part of the plan's basis.
-      const warnings = preview.warnings.filter((warning) => !preview.older_data.includes(warning));
+      const warnings = preview.warnings.filter((warning) => !losses.some(({ text }) => text === warning));
       const services = listMirroredStackServices(preview.stack, mirror.state);
       const plan = withDataLosses(
         buildRestorePlan(request, { ...preview, warnings, set: backupSet }, services, revisions),
-        listDataLosses(preview.older_data.map((text) => ({ kind: 'older_data', text }))),
+        losses,
         preview.stack,
       );
       return {
