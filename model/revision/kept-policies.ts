@@ -1,12 +1,65 @@
 /**
- * Warns that a rollback does not restore the volume and backup policies of the earlier revision, but keeps the current
- * ones (so that it never stops the backups). Users set the policies with `x-` keys in the stack file: `x-standby` gives
- * a PostgreSQL database a standby server, `x-backup` schedules backups, `x-on-loss` says what tasks do if the volume's
- * node is lost, and `x-shared` lets several tasks use the volume at once.
+ * Decides which volume and backup policies a service has after a rollback, and warns about them. A rollback keeps the
+ * current ones, so that it does not stop the backups, unless they cannot apply to the earlier version.
  */
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
-import { listNamedVolumeSources } from '../volume/policy.js';
+import { wantsRehearsals } from '../app-upgrade/rehearsal.js';
+import { classifyStorage } from '../directories/storage.js';
+import { DEFAULT_AUTO_RESTORE } from '../volume/auto-restore.js';
+import { findBackupObstacle, findStandbyObstacle, lacksBackupsToRestore } from '../volume/policy-requirements.js';
+import { hasExplicitPolicy, listNamedVolumeSources } from '../volume/policy.js';
+
+/**
+ * Returns `earlier` with the stack backup policy of `current`, and with the current policies of the volumes that both
+ * mount. A volume whose driver options make it another kind of storage counts as another volume. If both specifications
+ * are valid, so is the result.
+ */
+export function withCurrentPolicies(current: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
+  const isSameVolume = ({ source }: VolumePolicy): boolean =>
+    findStorageKind(current, source) === findStorageKind(earlier, source);
+  const returning = earlier.volumes.filter((policy) => !isSameVolume(policy));
+  const needsStackBackup = wantsRehearsals(earlier) || returning.some(reliesOnStackBackup);
+  const merged = {
+    ...earlier,
+    volumes: [...current.volumes.filter(isSameVolume), ...returning],
+    stack_backup: current.stack_backup ?? (needsStackBackup ? earlier.stack_backup : null),
+  };
+  const volumes = merged.volumes.flatMap((policy) => {
+    const possible = withPossibleStandby(merged, withPossibleBackups(merged, policy, earlier));
+    return possible === policy || hasExplicitPolicy(possible) ? [possible] : [];
+  });
+  return { ...merged, volumes };
+}
+
+function findStorageKind({ task_template }: ServiceSpec, source: string): string | undefined {
+  const mount = task_template.container_spec.mounts.find((each) => each.type === 'volume' && each.source === source);
+  return mount && classifyStorage(mount).kind;
+}
+
+const findPolicy = ({ volumes }: ServiceSpec, source: string): VolumePolicy | undefined =>
+  volumes.find((policy) => policy.source === source);
+
+const reliesOnStackBackup = ({ on_loss, backup }: VolumePolicy): boolean =>
+  backup ? backup.same_dump : on_loss === 'restore';
+
+/** Falls back to the backups of `earlier`. If that leaves nothing to restore, tasks wait for a lost node. */
+function withPossibleBackups(spec: ServiceSpec, policy: VolumePolicy, earlier: ServiceSpec): VolumePolicy {
+  const fallback = { ...policy, backup: findPolicy(earlier, policy.source)?.backup ?? null };
+  const chosen = [policy, fallback].find((each) => findBackupObstacle(withPolicy(spec, each), each) === undefined) ?? {
+    ...policy,
+    backup: null,
+  };
+  return lacksBackupsToRestore(spec, chosen) ? { ...chosen, on_loss: 'wait', ...DEFAULT_AUTO_RESTORE } : chosen;
+}
+
+const withPossibleStandby = (spec: ServiceSpec, policy: VolumePolicy): VolumePolicy =>
+  findStandbyObstacle(withPolicy(spec, policy), policy) === undefined ? policy : { ...policy, standby: false };
+
+const withPolicy = (spec: ServiceSpec, policy: VolumePolicy): ServiceSpec => ({
+  ...spec,
+  volumes: spec.volumes.map((each) => (each.source === policy.source ? policy : each)),
+});
 
 const STACK_FILE_KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
   standby: 'x-standby',
@@ -24,26 +77,36 @@ export function listKeptPolicyWarnings(target: readonly ServiceSpec[], current: 
     if (!live) return [];
     const mounted = listNamedVolumeSources(live.task_template);
     const sources = listNamedVolumeSources(earlier.task_template).filter((source) => mounted.includes(source));
+    const result = withCurrentPolicies(live, { ...earlier, mode: live.mode });
     return [
-      ...sources.flatMap((source) => listVolumeWarnings(source, earlier, live)),
-      ...describeKeptPolicy('x-backup of the stack', earlier.stack_backup, live.stack_backup),
+      ...sources.flatMap((source) => listVolumeWarnings(source, earlier, live, result)),
+      ...describePolicy('x-backup of the stack', earlier.stack_backup, live.stack_backup, result.stack_backup),
     ];
   });
   return [...new Set(warnings)];
 }
 
-function listVolumeWarnings(source: string, ...specs: [earlier: ServiceSpec, live: ServiceSpec]): string[] {
-  const [earlier, live] = specs.map(({ volumes }) => volumes.find((policy) => policy.source === source));
+function listVolumeWarnings(
+  source: string,
+  ...specs: [earlier: ServiceSpec, live: ServiceSpec, result: ServiceSpec]
+): string[] {
+  const [earlier, live, result] = specs.map((spec) => findPolicy(spec, source));
   return (Object.keys(STACK_FILE_KEYS) as (keyof typeof STACK_FILE_KEYS)[]).flatMap((field) =>
-    describeKeptPolicy(`${STACK_FILE_KEYS[field]} of volume ${source}`, earlier?.[field], live?.[field]),
+    describePolicy(`${STACK_FILE_KEYS[field]} of volume ${source}`, earlier?.[field], live?.[field], result?.[field]),
   );
 }
 
 /** `inherit` is the default of `on_loss`, and means the cluster's setting. */
 const isSet = (value: unknown): boolean => Boolean(value) && value !== 'inherit';
 
-function describeKeptPolicy(key: string, earlier: unknown, live: unknown): string[] {
+function describePolicy(key: string, earlier: unknown, live: unknown, result: unknown): string[] {
   if (!isSet(live))
-    return isSet(earlier) ? [`a rollback does not bring back ${key}. Deploy a stack file that has the key`] : [];
+    return isSet(earlier) && !isSet(result)
+      ? [`a rollback does not bring back ${key}. Deploy a stack file that has the key`]
+      : [];
+  if (!isSameMessage([result], [live]))
+    return [
+      `a rollback ${isSet(result) ? 'replaces' : 'ends'} the current ${key}, which cannot apply to the earlier version`,
+    ];
   return isSameMessage([earlier], [live]) ? [] : [`a rollback keeps the current ${key}. Only a deploy changes the key`];
 }

@@ -46,3 +46,16 @@ test('a login never goes to another registry', () => {
   for (const { task_template: earlier } of [spec(), spec(login('of a'))])
     assert.deepEqual(withCurrentRegistryLogin(live, earlier), earlier);
 });
+
+test('a standby stays although the earlier version had two replicas, since those do not return', () => {
+  const database = (more: ServiceSpecInput) =>
+    makeServiceSpec({
+      task_template: {
+        container_spec: { mounts: [{ type: 'volume', source: 'db', target: '/data' }] },
+        networks: [{ target: 'net' }],
+      },
+      ...more,
+    });
+  const live = database({ ...replicas(1), volumes: [{ source: 'db', standby: true }] });
+  assert.deepEqual(buildRollbackSpec(database(replicas(2)), live), live);
+});

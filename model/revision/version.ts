@@ -6,7 +6,7 @@ import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { isSameRegistry, selectRegistryLogin } from '../image/registry-login.js';
 import { normalizeTaskSpec } from '../task/normalize-spec.js';
-import { withCurrentPolicies } from '../volume/policy.js';
+import { withCurrentPolicies } from './kept-policies.js';
 
 /** Returns the specification without the fields that are not part of its version. */
 export function toVersionSpec(spec: ServiceSpec): ServiceSpec {
@@ -32,11 +32,11 @@ export const isSameTaskTemplate = (a: TaskSpec, b: TaskSpec): boolean =>
  */
 export function buildRollbackSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
   const { force_update } = live.task_template;
-  return {
-    ...withCurrentPolicies(live, earlier),
+  return withCurrentPolicies(live, {
+    ...earlier,
     mode: earlier.mode.replicated ? live.mode : earlier.mode,
     task_template: { ...withCurrentRegistryLogin(live.task_template, earlier.task_template), force_update },
-  };
+  });
 }
 
 /**

@@ -52,35 +52,20 @@ export const differsOnlyInPolicies = (before: ServiceSpec, after: ServiceSpec): 
 
 const pickPolicies = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
 
-/**
- * Returns `earlier` with the stack backup policy of `current`, and with the current policies of the volumes that both
- * mount.
- */
-export function withCurrentPolicies(current: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
-  const mounted = listNamedVolumeSources(current.task_template);
-  const earlierOnly = earlier.volumes.filter(({ source }) => !mounted.includes(source));
-  const volumes = [...filterMountedPolicies(current.volumes, earlier.task_template), ...earlierOnly];
-  return { ...earlier, volumes, stack_backup: current.stack_backup };
-}
-
-/**
- * Returns a stand-in for the task in slot 1 of a service, with the fields that volume names depend on. The task need
- * not exist.
- */
-export const buildFirstSlotTask = ({ name, labels, task_template }: ServiceSpec, id = name): MountingTask => ({
+/** Returns a stand-in for the task in a slot, with the fields that volume names depend on. The task need not exist. */
+export const buildSlotTask = ({ name, labels, task_template }: ServiceSpec, slot: number, id = name): MountingTask => ({
   service_id: id,
   service_name: name,
   service_labels: labels,
-  slot: 1,
+  slot,
   spec: task_template,
 });
 
-/** Like `buildFirstSlotTask`, for each slot of the service. */
-export const buildSlotTasks = (spec: ServiceSpec): MountingTask[] =>
-  Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, index) => ({
-    ...buildFirstSlotTask(spec),
-    slot: index + 1,
-  }));
+export const buildFirstSlotTask = (spec: ServiceSpec, id?: string): MountingTask => buildSlotTask(spec, 1, id);
+
+/** Like `buildSlotTask`, for each slot of the service. */
+export const buildSlotTasks = (spec: ServiceSpec, id?: string): MountingTask[] =>
+  Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, index) => buildSlotTask(spec, index + 1, id));
 
 export const UNTRACKED_REASONS = {
   driver: 'it has a driver or driver options, so its data is not in the folder of an engine',

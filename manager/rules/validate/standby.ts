@@ -1,13 +1,5 @@
 /** Validates services whose volume has `x-standby`, which keeps a synchronous replica of a database on another node. */
-import { listUnsharedFolders } from '../../../model/host-paths/binds.js';
-import { formatSetting } from '../../../model/service/label-settings.js';
-import { listClusterNetworks } from '../../../model/network/needs.js';
-import { isReproducibleVolume } from '../../../model/project/mounts.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
-import { isJob } from '../../../model/service/mode.js';
-import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
-import { findUntrackedReason } from '../../../model/volume/policy.js';
-import { findUnmetStandbyRequirement } from '../../../model/volume/standby-requirements.js';
+import { findStandbyObstacle } from '../../../model/volume/policy-requirements.js';
 import { shouldHaveStandby } from '../../../model/volume/standby.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -19,50 +11,12 @@ const MANAGERS_MIN = 3;
 
 export const requestsStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
 
-/**
- * Throws if the service cannot have a standby for a volume that asks for one. `isInPod`: its tasks join another
- * service's network namespace. `otherVolumes`: its other local volumes whose data cannot be recreated.
- * `untrackedReason`: why the managers do not track which node has the volume. `isShared`: several tasks may use the
- * volume at once. `mayStartEmpty`: after the loss of its node, the service may start on an empty volume.
- * `backupMethod`: the way in which the volume is backed up.
- */
+/** Throws if the service cannot have a standby for a volume that asks for one. */
 export function checkStandby(spec: ServiceSpec): void {
-  const { mode, autoscale, task_template: task } = spec;
-  const { command, args, mounts } = task.container_spec;
-  for (const { source, shared_by_tasks, on_loss } of spec.volumes.filter(({ standby }) => standby)) {
-    const reason =
-      findUnmetStandbyRequirement({
-        isSingle: !mode.global && !isJob(spec) && !autoscale && (mode.replicated?.replicas ?? 1) <= 1,
-        isInPod: task.network_owner !== '',
-        hasOverlay: listClusterNetworks(task).length > 0,
-        entrypoint: command,
-        args,
-        labels: spec.labels,
-        isReadOnly: mounts.every((mount) => mount.source !== source || mount.read_only),
-        hasSubpath: mounts.some((mount) => mount.source === source && mount.volume_options?.subpath),
-        otherVolumes: listLocalVolumes(task).filter(
-          (name) => name !== source && !isReproducibleVolume({ spec: task }, spec, name),
-        ),
-        untrackedReason: findUntrackedReason(spec, source),
-        isShared: shared_by_tasks,
-        mayStartEmpty: on_loss === 'empty',
-        backupMethod: getEffectiveVolumePolicy(spec, source)?.backup?.method,
-      }) ?? findHostFolderProblem(spec);
-    if (reason !== undefined) throw specError(`volume ${source} cannot have x-standby: ${reason}`);
+  for (const policy of spec.volumes) {
+    const reason = findStandbyObstacle(spec, policy);
+    if (reason !== undefined) throw specError(`volume ${policy.source} cannot have x-standby: ${reason}`);
   }
-}
-
-/**
- * Returns why a writable bind mount rules out a standby, or undefined. Such a mount ties the service to its node, so
- * the standby could never take over. A label can declare that the folder of any node will do.
- */
-function findHostFolderProblem(spec: ServiceSpec): string | undefined {
-  const [folder] = listUnsharedFolders(spec);
-  return (
-    folder &&
-    `the service may write to ${folder} on its host, so it would wait for that node. Mount the path read-only, ` +
-      `or add ${formatSetting('x-shared-paths', [folder])} if any node's will do`
-  );
 }
 
 /**

@@ -8,9 +8,8 @@ import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { suggestName } from '../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { isJob } from '../../../model/service/mode.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
-import { buildInheritedPolicy, isCoveredByStackBackup, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import { buildInheritedPolicy, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
 import { findAutoRestoreProblem } from '../../../model/volume/auto-restore.js';
 import { findFreezeProblem } from '../../../model/volume/methods/freeze.js';
 import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
@@ -19,9 +18,9 @@ import {
   listUnusableKeys,
   getBackupMethod,
   METHODS_TEXT,
-  runsCommands,
 } from '../../../model/volume/methods/table.js';
-import { listNamedVolumeSources, SHARED_NEVER_EMPTY, findUntrackedReason } from '../../../model/volume/policy.js';
+import { findBackupObstacle, lacksBackupsToRestore } from '../../../model/volume/policy-requirements.js';
+import { listNamedVolumeSources, SHARED_NEVER_EMPTY } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { checkNotNegative, isDottedName, checkKnownEnum, specError } from './errors.js';
@@ -84,13 +83,8 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
   if (!listNamedVolumeSources(spec.task_template).includes(source))
     return 'it has a policy, but the service does not mount it';
   if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
-  if (!backup)
-    return on_loss === 'restore' && !isCoveredByStackBackup(spec, source)
-      ? `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`
-      : undefined;
-  /** Set if the managers do not track where this volume's data is. */
-  const untrackedReason = findUntrackedReason(spec, source);
-  if (untrackedReason !== undefined) return `it cannot be backed up: ${untrackedReason}`;
+  if (lacksBackupsToRestore(spec, policy)) return `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`;
+  if (!backup) return undefined;
   checkKnownEnum('method', backup.method);
   checkNotNegative('max_pause', backup.max_pause);
   checkNotNegative('timeout', backup.timeout);
@@ -99,9 +93,13 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
     findSettingsProblem(backup) ??
     findMethodKeysProblem(backup) ??
     findFreezeProblem(backup) ??
-    findCommandsProblem(spec, backup)
+    findServiceNameProblem(backup) ??
+    findBackupObstacle(spec, policy)
   );
 }
+
+const findServiceNameProblem = ({ service }: BackupPolicy): string | undefined =>
+  service === '' || isDottedName(service) ? undefined : `"${service}" is not the name of a service`;
 
 function findSettingsProblem({
   target,
@@ -138,21 +136,4 @@ function findMethodKeysProblem(backup: BackupPolicy): string | undefined {
     .map(({ key }) => key)
     .filter(isSet);
   return unused.length > 0 ? `the method "${backup.method}" has no use for ${quoteKeys(unused)}` : undefined;
-}
-
-/**
- * Checks that the commands of a backup or restore can run. They run in a task of `backup.service`, or of this service
- * if that is "". The command `load` restores a database dump, and `ready` tests whether the database is up for that.
- * With `load_offline`, `load` runs in a container in which the database is not running.
- */
-function findCommandsProblem(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
-  const { service, ready } = backup;
-  const method = getBackupMethod(backup);
-  if (service !== '' && service !== spec.name)
-    return isDottedName(service) ? undefined : `"${service}" is not the name of a service`;
-  if (runsCommands(backup) && isJob(spec)) return 'the commands of its backups cannot run in a job: name a service';
-  const isHealthcheckOff = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
-  if (method.needsReady && !backup.load_offline && ready.length === 0 && isHealthcheckOff)
-    return 'the health check is off, so a restore needs the command "ready" to know when "load" can run';
-  return method.findProblem?.(spec, backup);
 }
