@@ -82,6 +82,10 @@ test('backup age: "volume use" announces the stop for its backup', async () => {
       .previewReplacement({ ref: 'data', node, restore: false })
       .downtimes.map(({ action }) => action);
   assert.deepEqual([listActions('h1'), listActions('h2')], [['volume_use', 'backup'], []]);
+  // A task that waits for its data serves by the time of the backup.
+  await world.cluster.setNode('h2', 'down');
+  await world.pass(MINUTE);
+  assert.deepEqual(listActions('h1'), ['backup']);
 });
 
 test('backup age: a new leader waits again, but counts the age up to the loss', async () => {

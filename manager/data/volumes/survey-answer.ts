@@ -10,7 +10,7 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { OWNERS_LEVEL, SUCCESSORS_LEVEL } from '../../../model/features/levels.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { isTerminal } from '../../../model/task/state.js';
+import { isDesiredToRun, isTerminal } from '../../../model/task/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
@@ -18,6 +18,7 @@ import {
   findCopyOnNode,
   withEmptiedData,
   hasBoundServices,
+  isForkedCopy,
   isPerNodeVolume,
   markSplit,
   withCopy,
@@ -25,6 +26,7 @@ import {
   withTrueCopy,
 } from '../../../model/volume/copies.js';
 import { parseMarkEpoch, isSameCopy } from '../../../model/volume/marks.js';
+import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
@@ -70,9 +72,11 @@ export function applySurveyAnswer(
   { nodeId, found }: VolumeSurveyAnswer,
   now: string,
 ): Volume {
-  const copies = stored.copies.flatMap((copy) =>
-    copy.node_id === nodeId ? (updateCopy(stored, copy, found.get(copy.name || stored.name), now) ?? []) : copy,
-  );
+  const copies = stored.copies.flatMap((copy) => {
+    if (copy.node_id !== nodeId) return copy;
+    const updated = updateCopy(stored, copy, found.get(copy.name || stored.name), now);
+    return updated ?? (isForkInUseByReader(view, stored, copy) ? copy : []);
+  });
   const finding = getFinding(view, stored, found);
   /**
    * `creator` is the stack that the volume belongs to. It is taken from the true copy's label, or from any copy while
@@ -91,6 +95,14 @@ export function applySurveyAnswer(
     formatNodeName(view, volume.node_id),
   );
 }
+
+/** A reader's forked copy stays empty. If the record forgot it, the reader would be replaced after each survey. */
+const isForkInUseByReader = (view: StoreView, { name }: Volume, copy: VolumeCopy): boolean =>
+  copy.name === '' &&
+  isForkedCopy(copy) &&
+  [...view.tasks.byVolume(name)].some(
+    (task) => task.node_id === copy.node_id && isDesiredToRun(task) && !writesToVolume(task, name),
+  );
 
 /**
  * Returns what a node has under the volume's name. A tmpfs that the services' own stack has created, and that no service

@@ -212,62 +212,6 @@ test('volumes: under empty, services that leave a drained node together go to on
   assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h2', 'running on h2']);
 });
 
-test('volumes: under empty, a reader completes its move to the writer although the drain has ended', async () => {
-  const c = await VolumeCluster.start('empty');
-  await c.deploy('cache');
-  await c.deploy('replay', { mounts: ['data:ro'], ...START_FIRST });
-  await c.settle(60_000);
-  await c.setSpec('h1', { availability: 'drain' });
-  assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h2', 'running on h1, running on h2']);
-  await c.setSpec('h1', { availability: 'active' });
-  await c.settle(60_000);
-  assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h2', 'running on h2']);
-});
-
-test('volumes: under empty, a reader follows the writer that has left its node, and moves at most once', async () => {
-  for (const [cpus, expected] of [
-    [0, 'running on h2'],
-    [2, 'running on h1'],
-  ] as const) {
-    const c = await VolumeCluster.start('empty');
-    await c.deploy('cache');
-    await c.deploy('replay', { mounts: ['data:ro'], cpus });
-    await c.deploy('ballast', { mounts: [], cpus: 1, ...on('h2') });
-    await c.setSpec('h3', { availability: 'pause' });
-    await c.setDown('h1');
-    // The node returns after only the writer has been replaced.
-    await c.deploy('cache', on('h2'));
-    await c.setUp('h1');
-    await c.settle(60_000);
-    assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h2', expected]);
-    const { id } = c.task('replay');
-    await c.settle(60_000);
-    assert.equal(c.task('replay').id, id);
-  }
-});
-
-test('volumes: under empty, a new reader waits as long as the writer waits for its node', async () => {
-  for (const returns of [true, false]) {
-    const c = await VolumeCluster.start('empty');
-    await c.deploy('cache');
-    await c.setDown('h1');
-    await c.deploy('replay', { mounts: ['data:ro'] });
-    assert.equal(c.task('replay').node_id, '');
-    if (returns) await c.setUp('h1');
-    await c.settle(600_000);
-    const expected = `running on ${returns ? 'h1' : 'h2'}`;
-    assert.deepEqual([c.shown('cache'), c.shown('replay')], [expected, expected]);
-  }
-});
-
-test('volumes: under empty, a new reader does not wait for a writer that cannot leave its node', async () => {
-  const c = await VolumeCluster.start('empty');
-  await c.deploy('cache', on('h1'));
-  await c.setDown('h1');
-  await c.deploy('replay', { mounts: ['data:ro'] });
-  assert.equal(c.shown('replay'), 'running on h2');
-});
-
 test('volumes: a hold that is committed while the scheduler decides wins over the assignment', async () => {
   const c = await withDatabase();
   await c.begin('backup');

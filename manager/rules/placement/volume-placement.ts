@@ -9,11 +9,10 @@
  */
 import { MARKS_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
-import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { isRelocating } from '../../../model/volume/activity.js';
-import { tracksVolumes, listVolumeBindings, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { listVolumeBindings, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import {
   findCopyOnNode,
   isForkedCopy,
@@ -27,34 +26,30 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeLevel } from '../objects/levels.js';
-import { listPodPeerTasks } from '../tasks/pods.js';
-import { mayHaveContainer, acceptsServiceTasks, hasAvailableNode, isStranded } from '../tasks/task.js';
+import { mayHaveContainer, acceptsServiceTasks } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { findHostPathPlacement, HostPathPlacement } from '../volumes/host-path-placement.js';
 import {
   bothWrite,
-  hasAbandonedCopy,
   hasDataNode,
   findHeldVolume,
   isVolumeLocated,
   mayTakeCopy,
   listVolumeNeeds,
+  listWriterNodes,
   type LocatedVolumeNeed,
-  type VolumeNeed,
 } from '../volumes/needs.js';
-import { explainStrandedByVolume } from '../volumes/slot-volumes.js';
 import {
-  findUncertainLocationError,
   createOtherCopyError,
   createHoldWaitError,
   createVolumesApartError,
-  createRunWaitError,
   createNodeDownError,
   createNodeUnsuitableError,
   describeVolumeLocation,
   type MoveRefusalCheck,
 } from '../volumes/waits.js';
 import { findMoveRefusal } from './move-decision.js';
+import { findPlacementDelay, type PlacementDelay } from './volume-delays.js';
 
 /**
  * A volume record before and after an assignment. If both are the same, the write only checks that the record has not
@@ -65,17 +60,6 @@ export interface VolumeWrite {
   to: Volume;
 }
 
-/** The reason why a task must not be placed on any node at present. */
-export interface PlacementDelay {
-  /** The explanation that `task why` shows. */
-  text: string;
-  /**
-   * The error for the task's status. It is empty for a short wait, since an error there marks the task as
-   * unschedulable.
-   */
-  error: TaskError;
-}
-
 /**
  * A volume whose true copy the task follows from node to node. With `isStrict`, the task must not run without the
  * volume's data.
@@ -83,6 +67,8 @@ export interface PlacementDelay {
 interface VolumeBinding extends LocatedVolumeNeed {
   /** The node with the data, or undefined if there is no data yet. */
   home: string | undefined;
+  /** Where the task belongs if it only reads what other services write. Otherwise empty. */
+  writerNodes: readonly string[];
 }
 
 export class VolumePlacement {
@@ -102,11 +88,15 @@ export class VolumePlacement {
     const needs = this.#service ? listVolumeNeeds(task, this.#service, view) : [];
     this.#bindings = needs
       .filter(isVolumeLocated)
-      .map((need) => ({ ...need, home: hasDataNode(need.volume, view) ? need.volume.node_id : undefined }))
+      .map((need): VolumeBinding =>
+        hasDataNode(need.volume, view)
+          ? { ...need, home: need.volume.node_id, writerNodes: listWriterNodes(task, need, view) }
+          : { ...need, home: undefined, writerNodes: [] },
+      )
       .map((binding) =>
         binding.isStrict || !this.#lacksBindMountSource(binding) ? binding : { ...binding, isStrict: true },
       );
-    this.delay = this.#findDelay(needs);
+    this.delay = findPlacementDelay(task, needs, this.heldVolume, view);
   }
 
   /**
@@ -134,19 +124,26 @@ export class VolumePlacement {
   listPreferredNodes(): string[] {
     const { data_node_id: lastDataNodeId } = this.#task;
     if (this.#bindings.length === 0) return [lastDataNodeId];
+    const own = this.#bindings.filter(({ writerNodes }) => writerNodes.length === 0);
+    const followed = this.#bindings.filter((binding) => !own.includes(binding));
     // A forked copy is a split copy that arose because a task was allowed to start away from its data. If the slot's
-    // last task has worked on one, its successor continues there until a user decides. A reader has nothing of its own
-    // there, so it follows the writers.
-    const ranOnForkedCopy = this.#bindings.some(
-      ({ volume, name }) =>
-        isForkedCopy(findCopyOnNode(volume, lastDataNodeId)) &&
-        (writesToVolume(this.#task, name) || !hasAbandonedCopy(volume, lastDataNodeId, this.#view)),
-    );
-    const dataNodeIds = this.#bindings.flatMap((binding) =>
+    // last task has worked on one, its successor continues there until a user decides.
+    const ranOnForkedCopy = own.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
+    const dataNodeIds = own.flatMap((binding) =>
       binding.home && !this.#startsBesidePredecessor(binding) ? binding.home : [],
     );
+    const readerNodeIds = followed.flatMap(({ writerNodes, home }) => [
+      ...writerNodes.filter((id) => id === lastDataNodeId),
+      ...writerNodes,
+      ...(home ? [home] : []),
+    ]);
     const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
-    return [...(ranOnForkedCopy ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
+    return [
+      ...(ranOnForkedCopy ? [lastDataNodeId] : []),
+      ...dataNodeIds,
+      ...readerNodeIds,
+      ...copied.map(({ node_id }) => node_id),
+    ];
   }
   /**
    * Returns the next best nodes: those on which other services of the task's volumes use a forked copy. Services that
@@ -279,72 +276,6 @@ export class VolumePlacement {
     if (!node || !this.#service || !acceptsServiceTasks(node, this.#service)) return false;
     return findHostPathPlacement(this.#task, this.#view)?.allows(node) === false;
   }
-  #findDelay(needs: readonly VolumeNeed[]): PlacementDelay | undefined {
-    // Without the service, it is unknown which records bind the task. The orchestrator is about to remove the task
-    // anyway.
-    if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
-      return createDelayWithoutError('its service was removed');
-    const uncertain = needs.flatMap(
-      ({ volume, isStrict }) => (volume && findUncertainLocationError(this.#view, volume, isStrict)) ?? [],
-    );
-    if (uncertain[0]) return { text: uncertain[0].err, error: uncertain[0] };
-    const unlocatedNeed = needs.find((need) => !isVolumeLocated(need));
-    if (unlocatedNeed) return createDelayWithoutError(`the leader asks the nodes who has volume ${unlocatedNeed.name}`);
-    const isBeingFilled = ({ volume, home }: VolumeBinding): boolean =>
-      isRelocating(volume) && (!home || volume.missing !== 'present');
-    const blocked = this.heldVolume ?? this.#bindings.find(isBeingFilled)?.volume;
-    if (blocked) return { text: `it is ${createHoldWaitError(blocked).err}`, error: createHoldWaitError(blocked) };
-    const lockedByOneOffTask = this.#bindings.find(({ volume, name }) =>
-      listTasksOnTrueCopy(this.#view, volume).some(
-        (other) => other.run?.exclusive && mayHaveContainer(other, this.#view) && bothWrite(other, this.#task, name),
-      ),
-    );
-    if (lockedByOneOffTask)
-      return {
-        text: `it is ${createRunWaitError(lockedByOneOffTask.volume).err}`,
-        error: createRunWaitError(lockedByOneOffTask.volume),
-      };
-    const unattended = this.#bindings.find((binding) => this.#awaitsWriterOnDownNode(binding));
-    if (unattended) return createDelayWithoutError(`the writer of volume ${unattended.name} still waits for its node`);
-    const stillWritten = this.#bindings.find((binding) =>
-      listTasksOnTrueCopy(this.#view, binding.volume).some((old) => this.#mustWaitForWriter(old, binding)),
-    );
-    return (
-      stillWritten &&
-      createDelayWithoutError(`an earlier task still writes to volume ${stillWritten.name}, and is being stopped`)
-    );
-  }
-  /**
-   * Whether the task only reads a volume whose writer waits for its down node for a limited time. If that node returned,
-   * the reader's empty volume on another node would have become the true copy, and the writer would never use it.
-   */
-  #awaitsWriterOnDownNode({ volume, name, isStrict }: VolumeBinding): boolean {
-    const view = this.#view;
-    if (isStrict || writesToVolume(this.#task, name) || view.nodes.get(volume.node_id)?.status.state !== 'down')
-      return false;
-    const mayLeave = (task: Task): boolean => {
-      const service = view.services.get(task.service_id);
-      if (!service || task.run || explainStrandedByVolume(task, service, view)) return false;
-      return !isStranded(task, service, view, () => hasAvailableNode(service, view));
-    };
-    return listTasksOnTrueCopy(view, volume).some(
-      (other) =>
-        isDesiredToRun(other) &&
-        writesToVolume(other, name) &&
-        [other, ...listPodPeerTasks(other, view)].every(mayLeave),
-    );
-  }
-  /**
-   * Whether the task would start while its predecessor `old` still writes, as after "service rm" and "service create".
-   * A task that is only being prepared need not wait for its own slot: the orchestrator starts it after the others.
-   */
-  #mustWaitForWriter(old: Task, { name, isShared }: VolumeBinding): boolean {
-    const task = this.#task;
-    if (isShared || isDesiredToRun(old) || !mayHaveContainer(old, this.#view) || !bothWrite(old, task, name))
-      return false;
-    if (old.service_id !== task.service_id) return !this.#view.services.get(old.service_id);
-    return task.desired_state === 'running' || old.slot !== task.slot;
-  }
   /**
    * Whether the task would start while the task that it replaces still runs. That is allowed only on another copy, and
    * only with the volume option `x-on-loss: empty` (the task may start without its data). A task with `follows` set
@@ -381,18 +312,20 @@ export class VolumePlacement {
   }
 
   /** Returns the record as it must be once the task is assigned to the node. */
-  #withAssignment({ volume, home }: VolumeBinding, nodeId: string, now: string): Volume {
+  #withAssignment({ volume, name, home, writerNodes }: VolumeBinding, nodeId: string, now: string): Volume {
     if (nodeId === volume.node_id) return volume;
     if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
+    const isWritingService = writesToVolume(this.#task, name) && this.#task.job_iteration === null && !this.#task.run;
     const staysOnTrueCopy = (other: Task): boolean =>
       other.service_id !== this.#task.service_id &&
       other.job_iteration === null &&
       !other.run &&
       isDesiredToRun(other) &&
-      mayHaveContainer(other, this.#view);
+      mayHaveContainer(other, this.#view) &&
+      (writesToVolume(other, name) || !isWritingService);
     // Another service that works on the true copy must find it there again after a restart, so the true copy does not
-    // move.
-    if (listTasksOnTrueCopy(this.#view, volume).some(staysOnTrueCopy)) {
+    // move. But a reader neither takes it from the writers, nor keeps it from them.
+    if (writerNodes.length > 0 || listTasksOnTrueCopy(this.#view, volume).some(staysOnTrueCopy)) {
       if (isForkedCopy(findCopyOnNode(volume, nodeId))) return volume;
       return withCopy(volume, {
         ...findCopyOnNode(volume, nodeId),
@@ -420,6 +353,3 @@ function createDataPredicate(service: Service, view: StoreView): (node: Node) =>
   );
   return (node) => paths.allows(node) && homes.every((id) => id === node.id);
 }
-
-/** Returns a delay that puts no error into the task's status. */
-const createDelayWithoutError = (text: string): PlacementDelay => ({ text, error: NO_ERROR });

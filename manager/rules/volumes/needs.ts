@@ -3,7 +3,6 @@
  * record names the node with the true copy, and a "hold" temporarily stops the volume's tasks for a move, backup or
  * restore. A volume is "relocating" during a move or a restore. A task of a job has a `job_iteration`. Pure.
  */
-import { parseTime } from '../../../lib/clock.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
@@ -16,9 +15,10 @@ import {
   sharesVolumeName,
   type VolumeBinding,
 } from '../../../model/volume/binding.js';
-import { findCopyOnNode, hasReplacedCopyOnNode, isForkedCopy } from '../../../model/volume/copies.js';
+import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { listNamedVolumeSources } from '../../../model/volume/policy.js';
+import { listNodesToFollow } from '../../../model/volume/readers.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -141,31 +141,6 @@ export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolea
   return task.job_iteration === null || !hasStarted(task);
 }
 
-/** Whether the node has a forked copy that nobody writes to any more, since the writers run on the true copy. */
-export function hasAbandonedCopy(volume: Volume, nodeId: string, view: StoreView): boolean {
-  if (!isForkedCopy(findCopyOnNode(volume, nodeId))) return false;
-  const { name } = volume;
-  const writers = [...view.tasks.byVolume(name)].filter((task) => isDesiredToRun(task) && writesToVolume(task, name));
-  const hasWriterOn = (id: string): boolean => writers.some(({ node_id }) => node_id === id);
-  return hasWriterOn(volume.node_id) && !hasWriterOn(nodeId);
-}
-
-/**
- * Whether the volume's writers have left the task behind on a copy that it only reads. A task that was created since
- * then has found no place beside them, and stays.
- */
-export function readsAbandonedCopy(task: Task, { volume }: LocatedVolumeNeed, view: StoreView): boolean {
-  const copy = findCopyOnNode(volume, task.node_id);
-  if (!copy || task.job_iteration !== null || task.run || writesToVolume(task, volume.name)) return false;
-  return parseTime(task.created_at) < parseTime(copy.since) && hasAbandonedCopy(volume, task.node_id, view);
-}
-
-/** Whether `old` reads a volume whose writers have all left its node, and `successor` is placed beside them. */
-export function followsWriters(old: Task, successor: Task, service: Service, view: StoreView): boolean {
-  if (successor.node_id === '') return false;
-  return listVolumeBindings(old, service.spec, view).some(({ name }) => {
-    const writers = [...view.tasks.byVolume(name)].filter((task) => isDesiredToRun(task) && writesToVolume(task, name));
-    const hasWriterOn = (id: string): boolean => writers.some(({ node_id }) => node_id === id);
-    return !writesToVolume(old, name) && hasWriterOn(successor.node_id) && !hasWriterOn(old.node_id);
-  });
-}
+/** Returns where the task belongs as a reader. It is empty for a task that must use the true copy anyway. */
+export const listWriterNodes = (task: Task, { volume, isStrict }: LocatedVolumeNeed, view: StoreView): string[] =>
+  isStrict ? [] : listNodesToFollow(task, volume, view.tasks.byVolume(volume.name), view.services);

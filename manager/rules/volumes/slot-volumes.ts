@@ -31,14 +31,7 @@ import { listPodPeerTasks } from '../tasks/pods.js';
 import { violatesPlacement, hasTerminated, mayHaveContainer } from '../tasks/task.js';
 import { computeWaitEnd } from '../tasks/wait.js';
 import { explainStrandedByFolder } from './host-path-waits.js';
-import {
-  bothWrite,
-  hasDataNode,
-  isVolumeLocated,
-  isOnWrongCopy,
-  listVolumeNeeds,
-  readsAbandonedCopy,
-} from './needs.js';
+import { bothWrite, hasDataNode, isVolumeLocated, isOnWrongCopy, listVolumeNeeds } from './needs.js';
 import { createNodeDownError, createReplacedCopyError, createHoldStopError } from './waits.js';
 import { isAwaitingStandbySync, isStandbyInSync } from '../../../model/volume/standby.js';
 
@@ -50,7 +43,7 @@ export function findVolumeStopReason(task: Task, service: Service, view: StoreVi
   if (task.node_id === '' || hasTerminated(task)) return undefined;
   const wrongCopy = listVolumeNeeds(task, service, view)
     .filter(isVolumeLocated)
-    .find((need) => isOnWrongCopy(task, need) || readsAbandonedCopy(task, need, view));
+    .find((need) => isOnWrongCopy(task, need));
   if (wrongCopy) return createReplacedCopyError(wrongCopy.volume);
   const canBeStoppedByHold = task.job_iteration === null && mayHaveContainer(task, view);
   const heldVolume = canBeStoppedByHold ? listVolumesUsedByTask(task, view).find(({ hold }) => hold) : undefined;
@@ -82,7 +75,7 @@ export function findStoppingWriter(
 ): SharedWriter | undefined {
   if (next.spec.container_spec.mounts.length === 0) return undefined;
   const stopping = slotTasks.filter((task) => !isDesiredToRun(task) && !hasTerminated(task));
-  return stopping.flatMap((old) => findKeptDirectory(old, toWorkload(next, spec), view) ?? [])[0];
+  return stopping.flatMap((old) => findKeptDirectory(old, toWorkload(next, { spec }), view) ?? [])[0];
 }
 
 /** Whether one of the task's volumes has no record yet. That record will decide whether the task waits for its node. */
@@ -114,8 +107,8 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
   const left = findLeftDirectory(view, service, old);
   if (left) return { code: left.volume ? 'volume' : 'folder', subject: left.volume || left.path };
   const directory = findMountOverlaps(
-    toWorkload(next, service.spec),
-    toWorkload(old, service.spec),
+    toWorkload(next, service),
+    toWorkload(old, service),
     view.nodes.get(old.node_id),
   ).find((overlap) => isConflict(overlap, view.cluster()))?.own.named;
   return directory && { code: directory.volume ? 'volume' : 'folder', subject: directory.volume || directory.path };

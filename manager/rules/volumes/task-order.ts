@@ -56,10 +56,11 @@ export function findStopFirstReason(old: Task, service: Service, view: StoreView
  * Such a server is `running` long before it accepts connections, so start-first would fail its clients without notice.
  * A stop is announced, and routes hold their requests until the successor listens.
  */
-function isUncheckedServer(old: Task, { spec }: Service, view: StoreView): boolean {
+function isUncheckedServer(old: Task, service: Service, view: StoreView): boolean {
   if (old.spec.container_spec.mounts.length === 0) return false;
+  const { spec } = service;
   if (hasHealthOrReadyCheck(spec.task_template) || spec.routes.some(leadsToTasks)) return false;
-  const workload = toWorkload(old, spec);
+  const workload = toWorkload(old, service);
   const node = view.nodes.get(old.node_id);
   return workload.mounts.some((mount) => mount.mayConflict && hasDatabase(workload, mount, node ? [node] : []));
 }

@@ -8,8 +8,8 @@
  * If the successor does not fit or fails, the old task stays. A drain keeps trying, and stops the task only at the
  * node's `drain_deadline`. Any other move is cancelled. A failure after the old task has stopped is not handled here.
  * All input is in the cluster store, so a new leader continues the moves. If a node becomes active again, it keeps the
- * tasks that have not moved yet, except a reader that is on its way to its volume's writers. A drained task whose
- * volume is being moved runs until that move stops it, or until the deadline.
+ * tasks that have not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the
+ * deadline.
  *
  * `plan` collects the writes of one transaction. With `plan.watchesOwnTasks` set, changes of the service's tasks
  * trigger another reconciliation. `stopVoluntarily` stops a task unless its quorum group cannot spare it. A task's port
@@ -42,7 +42,6 @@ import { readUpdateRules } from '../../rules/tasks/update-rules.js';
 import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
 import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
 import { findSlotDataNode } from '../../rules/volumes/data-node.js';
-import { followsWriters } from '../../rules/volumes/needs.js';
 import { computeStandbyWaitEnd, movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import { movesStartFirst } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
@@ -133,9 +132,7 @@ export function continueMove(plan: ReconcilePlan, service: Service, desired: rea
     return true;
   }
   plan.watchesOwnTasks = true;
-  const cause: MoveCause | undefined =
-    findMoveCause(old, service, plan.view) ??
-    (followsWriters(old, successor, service, plan.view) ? { kind: 'asked', to: successor.node_id } : undefined);
+  const cause = findMoveCause(old, service, plan.view);
   const takeoverTime = computeTakeoverTime(plan, service, successor);
   if (cause?.kind === 'drained' && cause.deadline > plan.now && cause.deadline !== Infinity)
     plan.scheduleWakeup(cause.deadline);
