@@ -34,6 +34,7 @@ export const LATEST_DEFAULTS: DefaultsVersion = '0.24';
  * - `stable_hostnames`: a task that keeps its data keeps its host name.
  * - `members_meet`: a service's names, with its `hostname` and Compose's, lead to its starting tasks while none serves.
  * - `older_databases_refused`: calling a database again that a service has left needs `--accept-older-data`.
+ * - `lost_data_needs_consent`: data on a removed node is awaited until a user gives it up, even if nothing mounts it.
  * - `empty_data_refused`: leaving written data behind for an empty directory needs `--accept-empty-data`.
  * - `silent_writers_ask`: replacing a volume's data needs consent if a task on a node that does not answer may write to it.
  * - `shared_writers_wait`: any single task with data on shared storage waits for its lost host, as a database does.
@@ -67,6 +68,7 @@ const INTRODUCED_IN = {
   stable_hostnames: '0.23',
   members_meet: '0.23',
   older_databases_refused: '0.24',
+  lost_data_needs_consent: '0.24',
   empty_data_refused: '0.24',
   silent_writers_ask: '0.24',
   shared_writers_wait: '0.24',

@@ -58,6 +58,11 @@ export const volumeLimits = {
   findings_quick_ms: 750,
   /** Nodes that a plan queries, each through a connection of its own. */
   findings_nodes_max: 100,
+  /**
+   * Unused records of data on removed nodes. No node can report that such data is gone, so the oldest are dropped,
+   * unless a stored specification mounts them.
+   */
+  lost_volumes_max: 200,
   /** Names of removed services that a volume remembers. */
   volume_former_services_max: 20,
   /** Finished operations in a volume's record. The command that requested an operation reads the result there. */

@@ -6,7 +6,7 @@ import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { hasStackPrefix } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
 import { resolveNodeIndependentVolumeName } from '../volume/names.js';
-import { buildFirstSlotTask } from '../volume/policy.js';
+import { buildSlotTasks } from '../volume/policy.js';
 import { listKnownCopies } from '../volume/refs.js';
 
 export interface VolumeLocation {
@@ -88,11 +88,7 @@ export function planStackVolumeRemoval(
  * replica.
  */
 export function listMountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
-  const first = buildFirstSlotTask(spec);
-  const tasks = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, index) => ({
-    ...first,
-    slot: index + 1,
-  }));
+  const tasks = buildSlotTasks(spec);
   return spec.task_template.container_spec.mounts
     .filter(({ type, source }) => type === 'volume' && source !== '')
     .flatMap(({ source, volume_options: options }) =>

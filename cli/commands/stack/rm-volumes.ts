@@ -12,13 +12,14 @@ import {
   type StackVolumeRemovalPlan,
   type VolumeLocation,
 } from '../../../model/stack/own-volumes.js';
+import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { NodeEngineClient } from '../../containers/engine.js';
 import { mapNodesConcurrently, findReadyNodes } from '../../containers/node-engines.js';
-import type { ExitCode } from '../../exit-codes.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { runForEach, fetchNodeNames } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
 
@@ -59,8 +60,8 @@ export async function findStackVolumes(
 }
 
 /**
- * Deletes the copies, except those on nodes that have left the cluster. `checkCommand` is suggested to the user if a
- * call's outcome is unknown.
+ * Deletes the copies, or gives them up if their nodes have left the cluster. `checkCommand` is suggested to the user if
+ * a call's outcome is unknown.
  */
 export async function removeVolumeCopies(app: App, copies: readonly VolumeLocation[]): Promise<ExitCode> {
   const { cluster, io } = app;
@@ -68,7 +69,11 @@ export async function removeVolumeCopies(app: App, copies: readonly VolumeLocati
   const options = { checkCommand: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
   // Retry while a volume is busy: containers, such as that of a standby database, may still be stopping.
   const deadline = io.clock.monotonic() + limits.stop_wait_ms;
-  return runForEach(
+  const lostCode = await giveUpLostData(
+    app,
+    copies.filter(({ nodeId }) => !nodeNamesById.has(nodeId)),
+  );
+  const code = await runForEach(
     app,
     copies.filter(({ nodeId }) => nodeNamesById.has(nodeId)),
     async ({ nodeId: node, name }) => {
@@ -84,4 +89,16 @@ export async function removeVolumeCopies(app: App, copies: readonly VolumeLocati
       }
     },
   );
+  return code === exitCodes.done ? lostCode : code;
+}
+
+/** The next deploy would wait for such data. It still does if the volume has backups, which it can restore. */
+async function giveUpLostData(app: App, lost: readonly VolumeLocation[]): Promise<ExitCode> {
+  const volumes = (lost.length > 0 ? await listVolumes(app) : [])
+    .filter((volume) => lost.some(({ nodeId, name }) => nodeId === volume.node_id && name === volume.name))
+    .filter(({ has_driver, backup_status }) => !has_driver && backup_status.last_good_at === '');
+  return runForEach(app, volumes, async (volume) => {
+    app.io.out(`Giving up the data of volume ${volume.name}, whose node was removed\n`);
+    await app.cluster.useVolume({ ref: formatExactVolumeRef(volume), force: true });
+  });
 }

@@ -12,6 +12,7 @@ import type { DeployWorld } from '../../../manager/testing/deploys.js';
 import { callAs, serviceOf, twoStacks } from '../../../manager/testing/roles.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listSecretRefs } from '../../../model/route/secrets.js';
+import { makeVolume } from '../../../proto/objects.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 import { withFiles } from '../../testing/stack-files.js';
 
@@ -204,4 +205,23 @@ test('a removed stack holds its volumes, and joins no network of another stack',
   await succeed(`network create --label ${STACK_LABEL}=bank shop_default`);
   assert.match((await run('swarm stack rollback shop')).err, /shop_default.* bank/);
   assert.equal(view.services.size, 0);
+});
+
+test('stack rm --volumes gives up data on a removed node, so that the next deploy does not wait for it', async (t) => {
+  const { world, view, succeed } = await start(t);
+  const mount = `source=shop_data,target=/data,volume-label=${STACK_LABEL}=shop`;
+  await succeed(`service update --mount-add ${mount} shop_web`);
+  await succeed('stack rm shop');
+  const lost = { name: 'shop_data', node_id: 'removed', has_data: true, generation: 1, services: ['shop_web'] };
+  // No node is asked for its volumes while all are down.
+  await world.store.update(() => [
+    { action: 'create', kind: 'volume', object: makeVolume({ id: 'lost', ...lost }) },
+    ...Array.from(view.nodes.values(), (node) => ({
+      action: 'update' as const,
+      kind: 'node' as const,
+      object: { ...node, status: { ...node.status, state: 'down' as const } },
+    })),
+  ]);
+  assert.match((await succeed('stack rm --volumes shop')).out, /^Giving up the data of volume shop_data, whose node/m);
+  assert.equal(view.volumes.get('lost')?.has_data, false);
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { limits } from '../../../lib/limits.js';
 import { makeStackRevision } from '../../../proto/objects.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
 import { VolumeStore } from '../../testing/volumes.js';
@@ -177,32 +178,121 @@ test("volume records: a user's copy is stale once a task runs, and a removed nod
   assert.deepEqual(world.records(), ['data on h1 for db']);
 });
 
+async function trackedWithDefaults(defaults: string): Promise<VolumeStore> {
+  const world = await tracked();
+  const cluster = world.view.cluster()!;
+  const object = { ...cluster, spec: { ...cluster.spec, defaults, on_loss: 'wait' as const } };
+  await world.write({ action: 'update', kind: 'cluster', object });
+  return world;
+}
+const removeH2 = (world: VolumeStore): Promise<void> =>
+  world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
+
+/** The service `db` has its data on h2, which is removed. Revision 1 of the stack has that service. */
+async function loseData(defaults: string, source = 'data'): Promise<VolumeStore> {
+  const world = await trackedWithDefaults(defaults);
+  await world.putService('db', { source });
+  await world.endTask(await world.addTask('db', 'h2'));
+  const services = [world.view.services.byName('db')!.spec];
+  const object = makeStackRevision({ id: 'shop.1', stack: 'shop', number: 1, services });
+  await world.write({ action: 'create', kind: 'stack_revision', object });
+  await removeH2(world);
+  return world;
+}
+const dropRevision = (world: VolumeStore): Promise<void> =>
+  world.write({ action: 'remove', kind: 'stack_revision', object: world.view.stackRevisions.get('shop.1')! });
+
 test('volume records: data on a removed node is remembered while the removal of its stack can be undone', async () => {
-  for (const [canBeUndone, defaults] of [
-    [true, '0.23'],
-    [false, '0.23'],
-    [true, '0.22'],
-  ] as const) {
-    const world = await tracked();
-    const cluster = world.view.cluster()!;
-    await world.write({
-      action: 'update',
-      kind: 'cluster',
-      object: { ...cluster, spec: { ...cluster.spec, defaults } },
-    });
-    await world.putService('db');
-    const task = await world.addTask('db', 'h2');
-    await world.endTask(task);
-    await world.putVolume({ creator: 'shop' });
-    const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { is_undone: !canBeUndone } });
+  for (const defaults of ['0.23', '0.22']) {
+    const world = await loseData(defaults);
+    await world.removeService('db');
+    const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { target: 1 } });
     await world.write({ action: 'create', kind: 'stack_revision', object });
-    await world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
-    await world.write(
-      { action: 'remove', kind: 'service', object: world.view.services.byName('db')! },
-      { action: 'remove', kind: 'task', object: world.view.tasks.get(task)! },
-    );
-    assert.deepEqual(world.records(), canBeUndone && defaults === '0.23' ? ['data on h2 for db'] : []);
-    await world.write({ action: 'remove', kind: 'stack_revision', object: world.view.stackRevisions.get('shop.2')! });
+    assert.deepEqual(world.records(), defaults === '0.23' ? ['data on h2 for db'] : []);
+    await dropRevision(world);
     assert.deepEqual(world.records(), []);
   }
+});
+
+test('volume records: a renamed service is bound to its data on a removed node', async () => {
+  for (const [defaults, source, name] of [
+    ['0.23', 'data', 'data'],
+    ['0.22', 'data', 'data'],
+    ['0.23', 'data-{{.Task.Slot}}', 'data-1'],
+  ] as const) {
+    const world = await loseData(defaults, source);
+    await world.removeService('db');
+    await world.putService('renamed', { source });
+    await world.addTask('renamed');
+    assert.deepEqual(world.records(), [`${name} on h2 for db, renamed`]);
+  }
+});
+
+test('volume records: data on a removed node is remembered while a rollback may mount it again', async () => {
+  const world = await loseData('0.23');
+  const { spec } = world.view.services.byName('db')!;
+  await world.putService('db', { source: 'other' });
+  const object = { ...world.view.services.byName('db')!, previous_spec: spec };
+  await world.write({ action: 'update', kind: 'service', object });
+  await dropRevision(world);
+  assert.deepEqual(world.records(), ['data on h2 for db']);
+  await world.removeService('db');
+  assert.deepEqual(world.records(), []);
+});
+
+test('volume records: a service outside a stack that is created again waits for its data on a removed node', async () => {
+  for (const [defaults, on_loss, record] of [
+    ['0.24', 'wait', 'data on h2 for db'],
+    ['0.24', 'empty', 'data on no node for db'],
+    ['0.23', 'wait', 'data on no node for db'],
+  ] as const) {
+    const world = await loseData(defaults);
+    await world.putService('db', { volumes: [{ source: 'data', on_loss }] });
+    await world.putVolume({});
+    await dropRevision(world);
+    await world.removeService('db');
+    await world.putService('db');
+    await world.addTask('db');
+    assert.deepEqual(world.records(), [record]);
+  }
+});
+
+test('volume records: a slot that is scaled away and back waits for its data on a removed node', async () => {
+  for (const [defaults, record] of [
+    ['0.24', 'data-2 on h2 for db'],
+    ['0.23', 'data-2 on no node for db'],
+  ] as const) {
+    const world = await trackedWithDefaults(defaults);
+    const scale = (count: number) => world.putService('db', { source: 'data-{{.Task.Slot}}', ...replicas(count) });
+    await scale(2);
+    const task = await world.addTask('db', 'h2', { slot: 2 });
+    await removeH2(world);
+    await scale(1);
+    await world.write({ action: 'remove', kind: 'task', object: world.view.tasks.get(task)! });
+    await scale(2);
+    await world.addTask('db', '', { slot: 2 });
+    assert.deepEqual(world.records(), [record]);
+  }
+});
+
+test('volume records: of unused data on removed nodes, the oldest beyond the limit is forgotten', async () => {
+  const world = await loseData('0.24');
+  await dropRevision(world);
+  const names = Array.from({ length: limits.lost_volumes_max }, (_, index) => `v${index}`);
+  for (const name of names) await world.putVolume({ id: name, name, node_id: 'h2', has_data: true, services: ['old'] });
+  assert.equal(world.records().length, names.length + 1);
+  await world.removeService('db');
+  assert.deepEqual(
+    new Set(Array.from(world.view.volumes.values(), ({ id }) => id)),
+    new Set(['data', ...names.slice(1)]),
+  );
+});
+
+test('volume records: a service with its own data under that name keeps no record of a removed node', async () => {
+  const world = await loseData('0.23');
+  await world.putService('other');
+  await world.addTask('other', 'h1');
+  await world.removeService('db');
+  await dropRevision(world);
+  assert.deepEqual(world.records(), ['data@other on h1 for other']);
 });

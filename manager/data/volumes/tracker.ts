@@ -7,7 +7,8 @@
  *   The tasks of `services` must run on the node with the data. `spread_services` once had to, but now run
  *   several tasks. `bypassed` is true if all tasks of the `spread_services` are on other nodes.
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
- *   cluster's feature level, since `tracksVolumes` is false until all managers support the records.
+ *   end of revisions and tombstones; the cluster's feature level, since `tracksVolumes` is false until all managers
+ *   support the records.
  * - Writes: volumes.
  * - Never: changes which node's copy is the true copy for one of a record's `services`.
  */
@@ -39,24 +40,31 @@ export class VolumeTracker extends KeyedLoop {
   }
   protected readonly watches: StoreEventHandlers = {
     task: ({ object }) => this.#enqueueTaskVolumes(object),
-    volume: ({ object }) => this.enqueue(object.name),
+    volume: (event) => {
+      const { name, node_id, in_use } = event.object;
+      this.enqueue(name);
+      const isNowUnused = event.action === 'update' && event.old.in_use && !in_use;
+      if (isNowUnused && !this.options.store.view.nodes.get(node_id)) this.#enqueueLostVolumes();
+    },
     service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
     cluster: (event) => {
       if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.enqueueAll();
     },
-    stack_revision: ({ action, object }) => action === 'remove' && object.removal && this.#enqueueStack(object.stack),
-    removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueStack(object.stack),
+    stack_revision: ({ action, object }) => (action === 'remove' || object.removal) && this.#enqueueLostVolumes(),
+    service_revision: ({ action }) => action === 'remove' && this.#enqueueLostVolumes(),
+    removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueLostVolumes(),
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
+      if (event.action === 'remove') this.#enqueueLostVolumes();
       const isOnNode = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
       for (const volume of this.options.store.view.volumes.values())
         if (isOnNode(volume) || volume.copies.some(isOnNode)) this.enqueue(volume.name);
     },
   };
-  /** A record may have been kept only for the undo of a removal. */
-  #enqueueStack(stack: string): void {
-    for (const { name, creator, in_use } of this.options.store.view.volumes.values())
-      if (creator === stack && !in_use) this.enqueue(name);
+  /** The record of data on a removed node may have lost its last specification, or its place within the limit. */
+  #enqueueLostVolumes(): void {
+    const { nodes, volumes } = this.options.store.view;
+    for (const { name, node_id, in_use } of volumes.values()) if (!in_use && !nodes.get(node_id)) this.enqueue(name);
   }
   /** Enqueues the task's local volumes, except those whose name depends on the node or the task id. */
   #enqueueTaskVolumes(task: Task): void {
@@ -66,6 +74,7 @@ export class VolumeTracker extends KeyedLoop {
   #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
     if (!hasMounts || old?.spec_version.index === spec_version.index) return;
+    this.#enqueueLostVolumes();
     const { tasks, volumes } = this.options.store.view;
     for (const task of tasks.byService(id)) this.#enqueueTaskVolumes(task);
     for (const { name, services, spread_services } of volumes.values())

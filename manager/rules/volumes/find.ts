@@ -10,6 +10,7 @@ import { selectIntendedVolumes, createNodeNameLookup, formatVolumeRef } from '..
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { getNodeName, resolveNode } from '../objects/resolve.js';
+import { mountsVolume } from './stored-mounts.js';
 
 /**
  * Finds a volume by its name, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). If several records have the name,
@@ -87,6 +88,17 @@ export function hasUsedTrueCopy(task: Task, { name, node_id, mark }: Volume): bo
   return mark === '' || task.volume_marks[name] === mark || !isTerminal(task.status.state);
 }
 
-/** Returns the stored services that are bound to the record: their tasks are placed on the node with the true copy. */
-export const listBoundServices = (view: StoreView, { services }: Volume): Service[] =>
-  services.flatMap((name) => view.services.byName(name) ?? []);
+/**
+ * Returns the stored services that are bound to the record: their tasks are placed on the node with the true copy. A
+ * service that has dropped the volume stays in the record, but counts only as long as no other one uses the volume.
+ */
+export function listBoundServices(view: StoreView, { name, services }: Volume): Service[] {
+  const stored = services.flatMap((service) => view.services.byName(service) ?? []);
+  if (stored.length <= 1) return stored;
+  const users = stored.filter((service) => usesVolume(view, service, name));
+  return users.length > 0 ? users : stored;
+}
+
+const usesVolume = (view: StoreView, { id, spec }: Service, name: string): boolean =>
+  mountsVolume({ id, spec }, name) ||
+  [...view.tasks.byVolume(name)].some((task) => task.service_id === id && !isTerminal(task.status.state));

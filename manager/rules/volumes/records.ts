@@ -10,7 +10,6 @@ import { limits } from '../../../lib/limits.js';
 import { hasDefault } from '../../../model/defaults.js';
 import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/levels.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
-import { isRemoval } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -31,18 +30,19 @@ import {
   withMergedCopies,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames, writesToVolume } from '../../../model/volume/names.js';
+import { buildSlotTask } from '../../../model/volume/policy.js';
 import { computeMountPurpose } from '../../../model/volume/purpose.js';
 import { chooseSharedRecord } from '../../../model/volume/sharing.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
-import { listUnrecordedRemovals } from '../objects/tombstones.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { findCreatorStack, mayMount } from './creator.js';
 import { findFreeId, hasStarted, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
 import { mergeVolumePolicies, listBackupSetStacks, type VolumeConsumer } from './policy.js';
+import { listSpecsMounting } from './stored-mounts.js';
 import { withWriteGap } from './write-gap.js';
 
 /** A service that mounts the volume. */
@@ -100,7 +100,9 @@ export function withIdleServices(view: StoreView, volume: Volume): Volume {
     .filter(
       (service) => shouldHaveNoTasks(service) && !records.some((each) => isServiceBoundTo(each, service.spec.name)),
     )
-    .filter((service) => listBoundVolumeNames(buildMountingTask(service, 1), service.spec).includes(volume.name));
+    .filter((service) =>
+      listBoundVolumeNames(buildSlotTask(service.spec, 1, service.id), service.spec).includes(volume.name),
+    );
   if (idle.length === 0) return volume;
   const joined = { ...volume, services: [...volume.services, ...idle.map(({ spec }) => spec.name)] };
   return refreshRecord(view, joined, listMountingServices(view, volume.name, [joined]));
@@ -315,7 +317,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     const service = view.services.get(id);
     if (!service) return [];
     const serviceTasks = tasks.get(id) ?? [];
-    const nextTask = buildMountingTask(service, serviceTasks.at(-1)?.slot ?? 1);
+    const nextTask = buildSlotTask(service.spec, serviceTasks.at(-1)?.slot ?? 1, id);
     // A task that shows how the service mounts the volume. During an update, only old tasks may still have the volume.
     const isInSpec = listNodeIndependentVolumeNames(nextTask).includes(name);
     const representativeTask = isInSpec ? nextTask : serviceTasks.findLast(isDesiredToRun);
@@ -341,14 +343,6 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     ];
   });
 }
-
-const buildMountingTask = ({ id, spec }: Service, slot: number): MountingTask => ({
-  service_id: id,
-  service_name: spec.name,
-  service_labels: spec.labels,
-  spec: spec.task_template,
-  slot,
-});
 
 const without = (names: readonly string[], name: string): string[] => names.filter((each) => each !== name);
 
@@ -431,7 +425,7 @@ function computePurposes({ name, purposes }: Volume, mountingServices: readonly 
 
 /**
  * A record is deleted when nothing uses it and no data is known, or when a bound service has taken over its copy. Data
- * on a removed node counts only while a rollback may bring its services back.
+ * on a removed node counts while it is awaited, or a stored specification mounts it.
  */
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
   const { node_id, in_use, has_data, copies, backup_status } = volume;
@@ -444,20 +438,37 @@ function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[])
   const hasNode = view.nodes.get(node_id) !== undefined;
   return (
     in_use ||
-    (has_data && (hasNode || mayReturn(view, volume))) ||
+    (has_data && (hasNode || isAwaited(view, volume) || mayBeUsedAgain(view, volume, all))) ||
     copies.length > 0 ||
     backup_status.last_good_at !== ''
   );
 }
 
-/** Whether a rollback may bring back the volume's removed services. They must then wait for their data. */
-function mayReturn(view: StoreView, { creator: stack, services }: Volume): boolean {
+/** Whether any later service must wait for this data on a removed node, as it would if the node were only down. */
+function isAwaited(view: StoreView, volume: Volume): boolean {
   const cluster = view.cluster();
-  if (!cluster || !hasDefault(cluster, 'lost_data_outlasts_removal') || services.length === 0) return false;
-  const last = view.stackRevisions.byStack(stack).at(-1);
-  if (last && isRemoval(last)) return true;
-  // A stack is removed service by service, and only the last one writes the revision.
-  return listUnrecordedRemovals(view, stack).some(({ service }) => services.includes(service.spec.name));
+  if (!cluster || !hasDefault(cluster, 'lost_data_needs_consent')) return false;
+  const isLost = (each: Volume): boolean =>
+    !each.in_use &&
+    each.has_data &&
+    !each.has_driver &&
+    each.services.length + each.spread_services.length > 0 &&
+    !view.nodes.get(each.node_id) &&
+    resolveOnLossPolicy(each, cluster) !== 'empty';
+  // A record that is just falling out of use is about to be written, and so is the newest.
+  const index = view.volumes.get(volume.id)?.in_use ? Infinity : volume.version.index;
+  const newer = [...view.volumes.values()].filter((other) => other.version.index > index && isLost(other));
+  return isLost(volume) && newer.length < limits.lost_volumes_max;
+}
+
+/**
+ * Whether a service may come back to the volume, as after a rename or by a rollback. It must then wait for the data. A
+ * service in another record of this name has data of its own.
+ */
+function mayBeUsedAgain(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
+  const hasOtherRecord = (service: string): boolean =>
+    all.some((other) => other.id !== volume.id && isServiceBoundTo(other, service));
+  return volume.services.length > 0 && listSpecsMounting(view, volume.name).some(({ name }) => !hasOtherRecord(name));
 }
 
 function diffRecords(stored: readonly Volume[], next: readonly Volume[]): StoreChange[] {

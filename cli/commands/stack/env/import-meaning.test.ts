@@ -85,7 +85,7 @@ async function observeDeploy(
       secrets: written.secrets.map((one) => ({ ...one, secret_id: one.secret_name })),
       configs: written.configs.map((one) => ({ ...one, config_id: one.config_name })),
     };
-    const { server, mounts } = toWorkload(buildFirstSlotTask(spec), spec);
+    const { server, mounts } = toWorkload(buildFirstSlotTask(spec), { spec });
     return {
       ...spec,
       environment_recipe: null,
