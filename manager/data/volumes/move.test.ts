@@ -324,7 +324,10 @@ test('move: without a node it takes one with room, and counts the tasks that oth
   for (const name of ['second', 'third']) await world.run(name, [name], large);
   const { operation } = await world.request('');
   assert.deepEqual([operation?.node_id, (await world.request('', { ref: 'second' })).operation?.node_id], ['h2', 'h3']);
-  await assert.rejects(world.request('', { ref: 'third' }), /no node can take it: h2 \(.*memory.*\), h3 \(/);
+  await assert.rejects(
+    world.request('', { ref: 'third' }),
+    /no node can take it: h2 \(.*memory.*"swarm volume cancel data" stops\), h3 \(/,
+  );
   assert.equal((await world.request('h2')).operation?.id, operation?.id, 'the same request joins the move');
   await assert.rejects(world.request('h3'), { code: 'VOLUME_BUSY' });
 });
@@ -335,6 +338,22 @@ test('move: without a node it keeps the volumes of the replicas of a removed ser
   for (const [id, node_id] of Object.entries({ 'kv-1': 'h1', 'kv-2': 'h2' }))
     await world.store.putVolume({ id, name: id, services: ['kv'], node_id, has_data: true, in_use: false });
   assert.equal((await world.request('', { ref: 'kv-1' })).operation?.node_id, 'h3');
+});
+
+test('move: the data of a replica without a task counts towards the limit of its node', async () => {
+  const world = await World.open();
+  const mounts = [{ type: 'volume' as const, source: 'kv-{{.Task.Slot}}', target: '/data' }];
+  const task_template = { container_spec: { image: 'kv:1', mounts }, placement: { max_replicas: 1 } };
+  const spec = { name: 'kv', mode: { replicated: { replicas: 2 } }, task_template };
+  await world.store.write({
+    action: 'create',
+    kind: 'service',
+    object: makeService({ id: 'kv', spec, stopped: true }),
+  });
+  for (const [id, node_id] of Object.entries({ 'kv-1': 'h2', 'kv-2': 'h1' }))
+    await world.store.putVolume({ id, name: id, services: ['kv'], node_id, has_data: true, in_use: true });
+  await assert.rejects(world.request('h2', { ref: 'kv-2' }), /max replicas per node is 1, and it has kv-1$/);
+  assert.equal((await world.request('', { ref: 'kv-2' })).operation?.node_id, 'h3');
 });
 
 /** The services db on h1 and peer on h3 are one quorum group. */

@@ -28,7 +28,7 @@ import type { VolumeOnNode } from '../../../proto/gen/swarm/v1/VolumeOnNode.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
+import { predictBackupOnNode, predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
@@ -156,7 +156,7 @@ export class VolumeApi {
     );
     const downtimes = [
       ...(nodeId === volume.node_id ? [] : predictVolumeDowntimes(view, action, group, { isForced: true, reason })),
-      ...predictVolumeDowntimes(view, 'backup', stoppedByBackup),
+      ...predictBackupOnNode(view, stoppedByBackup, nodeId),
     ];
     return { downtimes, companions: companions.map(({ name }) => name) };
   }

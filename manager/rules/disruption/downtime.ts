@@ -16,7 +16,9 @@ import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { isStandby } from '../../../model/volume/standby.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import { makeTask } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
+import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { listPodMembers } from '../tasks/pods.js';
 import { hasTerminated, isOnLostNode } from '../tasks/task.js';
@@ -137,6 +139,24 @@ export function predictVolumeDowntimes(
     return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];
   });
   return completeDowntimes(view, downtimes);
+}
+
+/**
+ * Returns the downtimes from a backup that begins once the volumes' tasks run on the node. Tasks that wait for their
+ * data count too, since they will serve by then.
+ */
+export function predictBackupOnNode(view: StoreView, volumes: readonly Volume[], nodeId: string): ServiceDowntime[] {
+  const draft = createStoreDraft(view);
+  const { status: starting } = makeTask({ status: { state: 'assigned' } });
+  for (const volume of volumes) {
+    draft.volumes.put({ ...volume, node_id: nodeId });
+    for (const task of view.tasks.byVolume(volume.name)) {
+      if (!isDesiredToRun(task) || !volume.services.includes(task.service_name)) continue;
+      const restart = isServingClients(task, view) ? {} : { status: starting, crashes: 0 };
+      draft.tasks.put({ ...task, ...restart, node_id: nodeId });
+    }
+  }
+  return predictVolumeDowntimes(draft, 'backup', volumes);
 }
 
 /** Returns the downtimes from the restore of a whole stack's backup over these services. */

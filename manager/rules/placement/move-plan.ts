@@ -16,6 +16,7 @@ import { hasDivergedCopyOnNode } from '../../../model/volume/copies.js';
 import { listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { findStandbyFallback, listFallbacks } from '../../../model/volume/fallbacks.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
+import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
@@ -147,7 +148,9 @@ const buildNextTask = ({ id, spec }: Service, slot: number): Task => ({
 function listMovingSlots(view: StoreView, service: Service, volume: Volume): MovingSlot[] {
   const { id, spec } = service;
   const serviceTasks = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
-  const slot = isJob(spec) ? 1 : (serviceTasks.at(-1)?.slot ?? 1);
+  const findNamingSlot = (): number | undefined =>
+    buildSlotTasks(spec).find((each) => listNodeIndependentVolumeNames(each).includes(volume.name))?.slot;
+  const slot = isJob(spec) ? 1 : (serviceTasks.at(-1)?.slot ?? findNamingSlot() ?? 1);
   const task = buildNextTask(service, slot);
   if (!listNodeIndependentVolumeNames(task).includes(volume.name)) return [];
   const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
@@ -209,7 +212,9 @@ function evaluateNode(
   volumesInOtherMoves: readonly Volume[],
 ): { refusals: string[]; load: number } {
   const info = buildNodeInfoWithout(view, node, []);
-  for (const { task } of listIncomingSlots(view, node.id, volumesInOtherMoves, volumes)) reserveResources(info, task);
+  const incoming = listIncomingVolumes(view, node.id, volumesInOtherMoves, volumes);
+  for (const { task, isActive } of incoming.flatMap((volume) => collectMoveGroup(view, volume).slots))
+    if (isActive) reserveResources(info, task);
   const load = info.activeTasks;
   if (!isSchedulable(node)) return { refusals: [explainUnschedulable(node)], load };
   if (isTooOld(node)) return { refusals: ['it runs an older version of swarm-ts'], load };
@@ -218,7 +223,38 @@ function evaluateNode(
       .filter(({ node_id }) => node_id === node.id)
       .map(({ id }) => `it has separate data in a volume ${name}, as ${id}`),
   );
-  return { refusals: [...refusals, ...listSlotRefusals(view, info, slots)], load };
+  const ofSlots = listSlotRefusals(view, info, slots);
+  if (ofSlots.length === 0)
+    return {
+      refusals: [...refusals, ...slots.flatMap(({ task }) => explainReplicaLimit(view, task, node.id) ?? [])],
+      load,
+    };
+  // The other move may be waiting for a quorum member that only this one can bring back.
+  const isTaken =
+    incoming.length > 0 && listSlotRefusals(view, buildNodeInfoWithout(view, node, []), slots).length === 0;
+  const moves = (isTaken ? incoming : []).map((volume) => {
+    const ref = shellQuote(formatStoredVolumeRef(view, volume));
+    return `that counts the move of ${volume.name}, which "swarm volume cancel ${ref}" stops`;
+  });
+  return { refusals: [...refusals, ...ofSlots, ...moves], load };
+}
+
+/** The data of a replica keeps its place on the node also while that replica has no task, as in a stopped service. */
+function explainReplicaLimit(view: StoreView, task: Task, nodeId: string): string | undefined {
+  const [limit, spec] = [task.spec.placement?.max_replicas ?? 0, view.services.get(task.service_id)?.spec];
+  if (limit === 0 || !spec) return undefined;
+  const ownNames = listNodeIndependentVolumeNames(task);
+  const isOnNode = (volume: Volume): boolean =>
+    volume.has_data && volume.services.includes(spec.name) && getFutureNodeId(volume) === nodeId;
+  const peers = buildSlotTasks(spec).flatMap(
+    (other) =>
+      listNodeIndependentVolumeNames(other).find(
+        (name) => !ownNames.includes(name) && [...view.volumes.byName(name)].some(isOnNode),
+      ) ?? [],
+  );
+  return peers.length < limit
+    ? undefined
+    : `the service ${spec.name} cannot run there: max replicas per node is ${limit}, and it has ${formatShortList(peers)}`;
 }
 
 /** Returns why the tasks of the slots could not all run on the node. Adds those that could to `info`. */
@@ -247,19 +283,14 @@ function explainSplitCopyOnNode(view: StoreView, volume: Volume, nodeId: string)
   return `its copy of ${volume.name} may have newer data. To go on with that copy, use "swarm volume use ${args}"`;
 }
 
-/**
- * Returns the tasks that will follow other volumes to the node. Volumes that move together are counted once, through
- * the first of them.
- */
-function listIncomingSlots(
+/** Returns the other volumes that are moving to the node. Of those that move together, it returns only the first. */
+function listIncomingVolumes(
   view: StoreView,
   nodeId: string,
   volumesInOtherMoves: readonly Volume[],
   ownVolumes: readonly Volume[],
-): MovingSlot[] {
+): Volume[] {
   return volumesInOtherMoves
     .filter((volume) => getFutureNodeId(volume) === nodeId && listOperationVolumes(view, volume)[0] === volume)
-    .filter(({ id }) => !ownVolumes.some((volume) => volume.id === id))
-    .flatMap((volume) => collectMoveGroup(view, volume).slots)
-    .filter(({ isActive }) => isActive);
+    .filter(({ id }) => !ownVolumes.some((volume) => volume.id === id));
 }
