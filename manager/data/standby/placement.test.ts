@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { isStandbyInSync } from '../../../model/volume/standby.js';
-import { findStandbyTask } from './placement.js';
+import { findPrimaryTask, findStandbyTask } from './placement.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
 const nodeOfStandby = ({ cluster }: StandbyWorld) => cluster.volume().standby?.node_id;
@@ -68,4 +68,17 @@ test('standby: the volume on a paused node stays while no successor has room', a
   await cluster.setSpec(world.standby, { availability: 'pause' });
   await world.pass(MINUTE);
   assert.deepEqual([nodeOfStandby(world), world.removed], ['', []]);
+});
+
+test('standby: a service that takes over the volume is its primary, although the former one runs on with another', async () => {
+  for (const standby of [true, false]) {
+    const world = await StandbyWorld.inSync();
+    const { cluster, primary } = world;
+    await cluster.deploy('db', { mounts: ['other'], volumes: [{ source: 'other', standby }] });
+    await world.pass(10_000);
+    await cluster.deploy('renamed', { volumes: [{ source: 'data', standby }] });
+    await world.pass(10_000);
+    assert.equal(findPrimaryTask(cluster.view, cluster.volume())?.service_name, standby ? 'renamed' : undefined);
+    if (!standby) assert.equal(world.settings.get(primary), '');
+  }
 });

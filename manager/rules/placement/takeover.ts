@@ -8,6 +8,8 @@ import { STANDBY_LABEL } from '../../../model/labels.js';
 import { isJobService } from '../../../model/service/job-runs.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import { isTrueCopyLost, findStandbyFallback } from '../../../model/volume/fallbacks.js';
+import { writesToVolume } from '../../../model/volume/names.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import { getNodeName } from '../objects/resolve.js';
@@ -27,7 +29,11 @@ export function findPrimaryService(view: StoreView, volume: Volume): Service | u
   const services = listBoundServices(view, volume).filter((service) => !isJobService(service));
   const formerName = volume.standby?.service ?? '';
   const withStandby = services.find(({ spec }) => spec.volumes.some(({ standby }) => standby));
-  return withStandby ?? (formerName === '' ? undefined : (view.services.byName(formerName) ?? services[0]));
+  if (withStandby || formerName === '') return withStandby;
+  // The former service may have gone on with another volume.
+  const writer = services.find(({ spec }) => writesToVolume(buildFirstSlotTask(spec), volume.name));
+  const former = view.services.byName(formerName);
+  return former && services.includes(former) ? former : (writer ?? former ?? services[0]);
 }
 
 /** Returns the newest task of the database, whether it runs or not. */
