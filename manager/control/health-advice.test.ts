@@ -7,7 +7,7 @@ import { VOLUMES_LEVEL } from '../../model/features/levels.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isTaskUp } from '../../model/service/canary.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
-import { makeVolume } from '../../proto/objects.js';
+import { makeNode, makeVolume } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import { explainUnmovable } from '../rules/placement/move-obstacles.js';
 import type { StoreChange } from '../store/types.js';
@@ -63,6 +63,50 @@ test('advice: the latest of a deploy, a move, a choice and a copy is named, but 
   ]) {
     assert.match(before, /changed its image/);
     assert.match(advice, /stack rollback/);
+  }
+});
+
+const chooseCopy = (world: AlertWorld): Promise<void> => {
+  const at = formatRfc3339(world.clock.now());
+  const record = { id: 'data', name: 'data', node_id: 'n1', services: ['db'], has_data: true, in_use: true };
+  const object = makeVolume({ ...record, replacement: { at }, copies: [{ node_id: 'n2', since: at }] });
+  return world.write({ action: 'create', kind: 'volume', object });
+};
+async function failDatabase(world: AlertWorld) {
+  await world.fail(world.wanted(world.named('db').id)[0]!, { err: 'panic' });
+  return (await getHealth(world)).troubles[0]!;
+}
+
+for (const [when, runTime] of [
+  ['at once', 1_000],
+  ['after it has run well', MINUTE],
+] as const)
+  test(`advice: other data is not blamed if the version has never run on the former data, and fails ${when}`, async () => {
+    const world = await AlertWorld.start();
+    await world.deploy([db('db:1')]);
+    await world.begin([db('db:2')]);
+    await world.clock.advance(2_000);
+    await chooseCopy(world);
+    await world.until(() => world.serving.join() === 'db:2');
+    await world.pass(runTime);
+    const { before, advice } = await failDatabase(world);
+    assert.match(before, /changed its image/);
+    assert.doesNotMatch(advice, /volume use/);
+  });
+
+test("advice: no return to a copy is offered on a node that lacks the service's host folder", async () => {
+  for (const shared of [false, true]) {
+    const world = await AlertWorld.start();
+    await world.deploy([db('db:1')]);
+    await world.pass(MINUTE);
+    for (const id of ['n1', 'n2']) {
+      const host_paths = [{ path: '/srv/up', content: 'files' as const, shared, services: id === 'n1' ? ['db'] : [] }];
+      const object = makeNode({ ...world.store.view.nodes.get(id), host_paths });
+      await world.write({ action: 'update', kind: 'node', object });
+    }
+    await chooseCopy(world);
+    const { advice } = await failDatabase(world);
+    assert.match(advice, shared ? /"swarm volume use data n2"$/ : /kept in n2:data$/);
   }
 });
 

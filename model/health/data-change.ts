@@ -6,11 +6,13 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Service, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
+import type { Node, Service, ServiceRevision, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
+import { getHostPathState, mayReachSameData } from '../host-paths/entries.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
 import { isSchedulable } from '../node/schedulable.js';
 import { findLastTaskChange } from '../revision/service-history.js';
+import { isSameTaskTemplate } from '../revision/version.js';
 import { isDesiredToRun } from '../task/state.js';
 import { volumeAllows } from '../volume/arbiter.js';
 import { findCopyOnNode, isServiceBoundTo } from '../volume/copies.js';
@@ -38,8 +40,9 @@ export interface DataChange {
 
 /**
  * Returns the last change of a service's data before its problem began. Returns undefined if the service's task
- * template was changed even later, which is then the likelier cause. One with the cause "found" only records the state
- * in which its history began, and is no change.
+ * template had not run well before that change. The template is then as likely the cause, and a return to the former
+ * data would give up writes for nothing. A revision with the cause "found" only records the state in which its history
+ * began, and is no change.
  */
 export function findDataChange(
   { subject, since, rule }: HealthProblem,
@@ -68,17 +71,28 @@ export function findDataChange(
     .flatMap(listDataChanges)
     .filter(isRelevant)
     .sort((a, b) => b.at - a.at);
-  const revision = findLastTaskChange(
-    view.serviceRevisions.byService(service.id).filter(({ created_at }) => parseTime(created_at) <= since),
-  );
+  const history = view.serviceRevisions
+    .byService(service.id)
+    .filter(({ created_at }) => parseTime(created_at) <= since);
+  const revision = findLastTaskChange(history);
   if (!last || !revision || revision.cause === 'found') return last;
-  // A move keeps the data, so it does not explain the failure of a version that has never worked.
-  if (preservesData(last.kind) && revision.outcome === 'failed') return undefined;
   const isPartOfRestore = last.kind === 'stack_restore' && revision.cause !== 'auto_updated';
-  return parseTime(revision.created_at) <= last.at + (isPartOfRestore ? RESTORE_DEPLOYS_WITHIN_MS : 0)
-    ? last
-    : undefined;
+  const createdAt = parseTime(revision.created_at);
+  if (isPartOfRestore) return createdAt <= last.at + RESTORE_DEPLOYS_WITHIN_MS ? last : undefined;
+  return createdAt <= last.at && hasRunWellBefore(history, revision, last.at) ? last : undefined;
 }
+
+/**
+ * Whether the task template of `revision` had run well by that time. A revision is updated when it gets its outcome. It
+ * may be updated again, such as for a new login, so an old one counts regardless.
+ */
+const hasRunWellBefore = (history: readonly ServiceRevision[], revision: ServiceRevision, time: Millis): boolean =>
+  history.some(
+    ({ outcome, spec, created_at, updated_at }) =>
+      outcome === 'well' &&
+      isSameTaskTemplate(spec.task_template, revision.spec.task_template) &&
+      Math.min(parseTime(updated_at), parseTime(created_at) + RECENT_CHANGE_MS) <= time,
+  );
 
 const preservesData = (kind: DataChange['kind']): boolean => kind === 'move' || kind === 'promotion';
 
@@ -150,7 +164,8 @@ function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, view: HealthCon
   if (!volumeAllows(view, volume, 'choice of another copy')) return undefined;
   const host = formatNodeArgument(node, view.nodes);
   const ref = shellQuote(formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)));
-  if (needsVolumeOnOtherNode(volume, copy.node_id, view)) return undefined;
+  if (needsVolumeOnOtherNode(volume, copy.node_id, view) || needsFolderOnOtherNode(volume, node, view))
+    return undefined;
   if (copy.name === '') return `To return to it, use "swarm volume use ${ref} ${host}"`;
   const users = volume.services.flatMap((name) => view.services.byName(name) ?? []);
   const isSingle = ({ spec }: Service): boolean => spec.mode.replicated?.replicas === 1;
@@ -178,4 +193,13 @@ const needsVolumeOnOtherNode = (volume: Volume, nodeId: string, view: HealthCont
       other.node_id === volume.node_id &&
       other.services.some((name) => volume.services.includes(name)) &&
       findCopyOnNode(other, nodeId)?.state !== 'split',
+  );
+
+/** Whether the volume's tasks also write to a host folder that this node does not reach. */
+const needsFolderOnOtherNode = (volume: Volume, node: Node, view: HealthContext['view']): boolean =>
+  node.id !== volume.node_id &&
+  (view.nodes.get(volume.node_id)?.host_paths ?? []).some(
+    (entry) =>
+      entry.services.some((name) => volume.services.includes(name)) &&
+      !mayReachSameData(entry, getHostPathState(node, entry.path)),
   );

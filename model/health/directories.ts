@@ -61,7 +61,7 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
     task.status.state === 'running' &&
     (isDesiredToRun(task) || isOnLostNode(task, context)) &&
     mayStillWrite(task, view.nodes.get(task.node_id));
-  const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id)?.spec);
+  const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id));
   for (const task of [...view.tasks.byService(service.id)].filter(isWriter)) {
     const [own, node] = [toTaskWorkload(task), view.nodes.get(task.node_id)];
     if (!node || !hasServerData(own, [node]) || isOnLostNode(task, context)) continue;

@@ -55,6 +55,9 @@ export function findNodeDown(node: Node, context: HealthContext): HealthFinding 
   };
 }
 
+/** Raft's connections are authenticated, so they prove that the node's own host runs, also while its agent is down. */
+const isReachableManager = ({ manager_status }: Node): boolean => manager_status?.reachability === 'reachable';
+
 /** Returns advice about nodes that are down. `steps` is what the user must do before removing them. */
 export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, { view }: HealthContext): string {
   const listed = nodes.slice(0, LISTED_NODES_MAX);
@@ -63,7 +66,7 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, {
   if (newOwners.length > 0 && newOwners.length === nodes.length)
     return adviseOnReplacedNodes(listed, newOwners, steps, names);
   const takeover = adviseOnForeignAnswers(listed, view);
-  if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
+  if (nodes.length > 0 && nodes.every((node) => node.status.host_reachable || isReachableManager(node)))
     return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped${takeover}`;
   const removal = listed.some(({ manager_status }) => manager_status)
     ? `use "swarm node rm --force ${names}", and then add or promote a manager`
@@ -89,12 +92,12 @@ function adviseOnForeignAnswers(nodes: readonly Node[], view: HealthContext['vie
   );
   if (blocking.length === 0) return '';
   const addresses = blocking.map(({ status }) => status.addr).join(' or ');
-  const force = blocking.some(({ manager_status }) => manager_status) ? '--force ' : '';
-  const names = blocking.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
-  return (
-    `. No backup is restored automatically while ${addresses} answers. ` +
-    `If the host is gone, and another machine has its address, use "swarm node rm ${force}${names}"`
-  );
+  const note = `. No backup is restored automatically while ${addresses} answers`;
+  const doubtful = blocking.filter((node) => !isReachableManager(node));
+  if (doubtful.length === 0) return note;
+  const force = doubtful.some(({ manager_status }) => manager_status) ? '--force ' : '';
+  const names = doubtful.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
+  return `${note}. If the host is gone, and another machine has its address, use "swarm node rm ${force}${names}"`;
 }
 
 /** `names` are the arguments of `node rm`. The old tasks may still run, so they must stop before others replace them. */

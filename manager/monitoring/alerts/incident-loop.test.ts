@@ -59,10 +59,10 @@ test('a lost node with five services gives one message and one all-clear', async
 
 test('a lost worker is to be removed, and a lost manager to be replaced', async () => {
   const world = await AlertWorld.start();
-  await world.addNode('m2', { spec: { name: 'm2' }, manager_status: { reachability: 'reachable' } });
   await world.lose('n1');
   await world.pass(20 * MINUTE);
   assert.match(world.notices.at(-1)!.text, /gone for good, use "swarm node rm n1"/);
+  await world.addNode('m2', { spec: { name: 'm2' }, manager_status: { reachability: 'unreachable' } });
   await world.lose('m2');
   await world.pass(20 * MINUTE);
   assert.match(world.notices.at(-1)!.text, /use "swarm node rm --force m2", and then add or promote a manager/);
