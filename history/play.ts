@@ -6,7 +6,7 @@ import { Monitor } from './monitor.js';
 import { resumeBackups } from './operator/backups.js';
 import { backUpManagers } from './operator/hosts.js';
 import { HOME, Operator } from './operator/operator.js';
-import { recover } from './operator/recovery.js';
+import { recover, waitForReaders } from './operator/recovery.js';
 import { takeStep } from './operator/step.js';
 import type { FaultStep, Plan, Step } from './plan.js';
 import { MAIN_STACK } from './project/stack-file.js';
@@ -76,7 +76,10 @@ export async function playPlan(
     }
     trace('recovery');
     const recoveryStart = clock.now();
-    if (hasStarted && (await recover(operator))) await resumeBackups(operator, monitor);
+    if (hasStarted && (await recover(operator))) {
+      await resumeBackups(operator, monitor);
+      await waitForReaders(operator, monitor);
+    }
     clients.stop();
     monitor.stop();
     await observers;

@@ -37,6 +37,18 @@ test('history checker: a command that status offers with its flag accepts only t
   assert.deepEqual(judgeOffer(offer(NOTICE, 'stack rollback shop 4'), 'stack rollback shop 4'), ['lost numbers']);
 });
 
+test('history checker: an offer also accepts the loss that its problem describes for the same service', () => {
+  const line = 'service update --accept-older-data shop_db';
+  const judgeStatus = (...lines: string[]): string[] =>
+    judge({ runs: SWITCH, commands: [command(90, 'status', lines.join('\n')), command(100, line)] });
+  const loss = 'shop_db would get older data from the volume db1 on h1';
+  const advice = `  What to do: To go on without it, use "swarm ${line}"`;
+  assert.deepEqual(judgeStatus('A problem', `  ${loss}`, advice), []);
+  assert.deepEqual(judgeStatus('A problem', `  ${loss.replace('db1', 'db2')}`, advice), ['lost numbers']);
+  assert.deepEqual(judgeStatus('A problem', `  ${loss.replace('shop_db', 'shop_web')}`, advice), ['lost numbers']);
+  assert.deepEqual(judgeStatus('A problem', `  ${loss}`, '', 'Another problem', advice), ['lost numbers']);
+});
+
 test('history checker: a consent counts only once', () => {
   const runs = [
     database('a', 'h1:volume/db1', 0, 52),

@@ -46,6 +46,7 @@ export interface Fallback {
 }
 
 const OLDER_DATA = /would get older data from the (?:volume|folder) (\S+)/g;
+const SINCE_USED_DIRECTORY = /has since used the (?:volume|folder) (\S+)/g;
 const NEW_DIRECTORY = /its new (?:volume|folder) (\S+)(?: \([^)]*\))? at \S+ (?:starts empty|hides|has been used by)/g;
 const UNMOUNTED_DIRECTORY = /without its data at \S+ which stays in the (?:volume|folder) (\S+)/g;
 const LEFT_DIRECTORY = /The data stays in the (?:volume|folder) (\S+?)\.?(?: |$)/g;
@@ -90,8 +91,10 @@ function findScope(
     return servers.some(allows) ? { allows, isExplicit } : undefined;
   };
 
-  if (line.startsWith('stack restore ') && args.includes(stack))
-    return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
+  if (line.startsWith('stack restore ') && args.includes(stack)) {
+    const unmounted = findFlagScope(history, command, servers)?.unmounted ?? [];
+    return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack }, unmounted };
+  }
   if (/^stack rm .*--volumes/.test(line) && args.includes(stack))
     return { allows: (server) => listSources(server).some((source) => !source.startsWith('/')), isExplicit: true };
   if (/^volume (restore|use) /.test(line)) {
@@ -136,17 +139,15 @@ function findFlagScope(history: History, command: CommandRecord, servers: readon
     [...text.matchAll(pattern)].map(([, name = '']) => name);
   const emptyData = readAcceptedEmptyData(history, command);
   const offer = command.args.includes('--accept-older-data') ? readAcceptedOffer(history, command) : '';
-  const entered = [
-    ...listNames(offer, OLDER_DATA),
-    ...listNames(readAnsweredQuestion(history, command, '--accept-older-data'), OLDER_DATA),
-    ...listNames(emptyData, NEW_DIRECTORY),
-  ];
+  const olderData = `${offer}\n${readAnsweredQuestion(history, command, '--accept-older-data')}`;
+  const entered = [...listNames(olderData, OLDER_DATA), ...listNames(emptyData, NEW_DIRECTORY)];
   const left = listNames(emptyData, UNMOUNTED_DIRECTORY).filter((name) =>
     servers.some((each) => hasDirectory(each, name)),
   );
   const allows = (server: ContainerRun): boolean =>
     entered.some((name) => hasDirectory(server, name)) || left.some((name) => !hasDirectory(server, name));
-  return servers.some(allows) ? { allows, isExplicit: true, unmounted: left } : undefined;
+  const unmounted = [...left, ...listNames(olderData, SINCE_USED_DIRECTORY)];
+  return servers.some(allows) ? { allows, isExplicit: true, unmounted } : undefined;
 }
 
 /**

@@ -261,11 +261,22 @@ test('history excuses: rows may lack the files of a mount that the operator has 
   assert.deepEqual(judgeAfter(ON_H1, refusal, consent), []);
   assert.deepEqual(judgeAfter(ON_H1, command(100, 'service rollback shop_db')), ['damaged database']);
   assert.deepEqual(judgeAfter(ON_H1, command(100, 'stack restore --yes shop')), ['damaged database']);
+  const acceptingRestore = command(100, 'stack restore --yes shop --accept-empty-data');
+  const refuseRestore = (text: string) => command(90, 'stack restore --yes shop', text, { outcome: 'failed' });
+  assert.deepEqual(judgeAfter(ON_H1, refuseRestore(question), acceptingRestore), []);
+  assert.deepEqual(judgeAfter(ON_H1, refuseRestore(question.replace('files', 'logs')), acceptingRestore), [
+    'damaged database',
+  ]);
   const olderData = 'Error: shop_db would get older data from the volume db1 on h1';
   const acceptsOlderData = command(100, 'service rollback shop_db --accept-older-data');
   assert.deepEqual(
     judgeAfter(ON_H1, command(90, 'service rollback shop_db', olderData, { outcome: 'failed' }), acceptsOlderData),
     ['damaged database'],
+  );
+  const namesMount = `${olderData}, though it has since used the volume files on h1`;
+  assert.deepEqual(
+    judgeAfter(ON_H1, command(90, 'service rollback shop_db', namesMount, { outcome: 'failed' }), acceptsOlderData),
+    [],
   );
   const emptyData = 'Error: shop_db: its new volume db1 at /data starts empty';
   assert.deepEqual(
@@ -300,4 +311,22 @@ test('history excuses: an automatic rollback may fail only for a mount to which 
     return judge({ commands: [deploy, command(200, 'stack deploy shop')] }, failBetween(101, 202));
   };
   assert.deepEqual([judgeRefusal('db1'), judgeRefusal('static2')], [[], ['failed rollback']]);
+});
+
+test('history excuses: a rollback may fail for a written subpath, but only if its own refusal names that', () => {
+  const run = database('a', 'h1:volume/db1/part1', 0);
+  const runs = [{ ...run, mounts: run.mounts.map((mount) => ({ ...mount, source: 'db1' })) }];
+  const fails = (...lines: string[]): boolean => {
+    const output = ['Rolling back stack shop: returning to revision 1', ...lines].join('\n');
+    const commands = [
+      command(100, 'stack deploy shop', output, { outcome: 'failed' }),
+      command(200, 'stack deploy shop'),
+    ];
+    return judge({ commands, runs }, failBetween(101, 202)).includes('failed rollback');
+  };
+  const refuse = (reason: string): string => `Error: ${reason} on h1. To go back without the later writes, use a flag`;
+  assert.equal(fails(refuse('it has since used the volume db1/part1')), false);
+  assert.equal(fails(refuse('it has since used the volume db1/part2')), true);
+  assert.equal(fails(refuse('The data stays in the volume db1/part1')), false);
+  assert.equal(fails('Warning: The data stays in the volume db1/part1 on h1', refuse('it fails')), true);
 });

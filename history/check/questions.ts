@@ -16,10 +16,21 @@ export function readAnsweredQuestion({ commands }: History, command: CommandReco
   return question ? readText(question) : '';
 }
 
-/** Returns the lines of the previous output that offer this very command, as `status` does with its flag in it. */
+/**
+ * Returns the lines of the previous output that offer this very command, as `status` does with its flag in it. Advice
+ * refers to the description of its problem, so that counts too if it is about the service that the command names.
+ */
 export function readAcceptedOffer({ commands }: History, command: CommandRecord): string {
-  const lines = commands[commands.indexOf(command) - 1]?.lines ?? [];
-  return lines.flatMap(({ text }) => (text.includes(`"swarm ${formatCommand(command)}"`) ? text : [])).join(' ');
+  const previous = commands[commands.indexOf(command) - 1];
+  const problems = previous ? getOutput(previous).split('\n\n') : [];
+  const isAboutOperand = (line: string): boolean => command.args.some((word) => line.startsWith(`  ${word} `));
+  return problems
+    .flatMap((problem) => {
+      const lines = problem.split('\n');
+      const offers = lines.filter((line) => line.includes(`"swarm ${formatCommand(command)}"`));
+      return offers.length > 0 ? [...lines.filter(isAboutOperand), ...offers] : [];
+    })
+    .join(' ');
 }
 
 /** Returns what the operator has accepted of empty data. The defaults of the previous release only warn of that. */

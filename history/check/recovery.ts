@@ -2,6 +2,7 @@
 import { SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun, RunMount } from '../backend.js';
 import { getOutput, type CommandRecord, type History, type Site } from '../history.js';
+import { hasDirectory } from './consents.js';
 import {
   AFTERMATH,
   changesSwarm,
@@ -10,7 +11,6 @@ import {
   hasMetNewerData,
   isPostgres,
   isReadOnly,
-  listData,
   listSiteRuns,
   overlaps,
   RESTART_TIME,
@@ -24,6 +24,9 @@ const STEADY_TIME: Millis = 4 * SECOND;
 
 /** The directory that a rollback would leave: for an earlier one, or since the earlier file lacks its mount. */
 const NEWER_DATA = /(?:has since used|would run without its data at \S+ which stays in) the (?:volume|folder) (\S+)/g;
+/** The same, if the earlier directory was never written. A deploy's own warnings use these words too. */
+const LEFT_DATA =
+  /(?:The data stays|They stay) in the (?:volume|folder) (\S+)(?=.*To go back without the later writes)/g;
 const SKIPS_UNFINISHED = /^Warning: revision \d+ of stack \S+ has not finished, .* return to revision (\d+)$/m;
 const NODE_CHANGE = /^node (update|promote|demote) /;
 
@@ -39,10 +42,10 @@ export function checkFirstDeploy({ commands: [deploy], calls, recovery }: Histor
 
 /** Whether a rollback had to choose between the site and data, which only a person may do. */
 function wouldLoseData({ calls, runs }: History, output: string): boolean {
-  const newer = [...output.matchAll(NEWER_DATA)].map(([, source]) => source);
+  const newer = [...output.matchAll(NEWER_DATA), ...output.matchAll(LEFT_DATA)].map(([, name = '']) => name);
   const hasWritten = (run: ContainerRun): boolean =>
     isPostgres(run) || calls.some(({ server, request }) => server === run.id && request.type === 'add');
-  return runs.some((run) => listData(run).some(({ source }) => newer.includes(source)) && hasWritten(run));
+  return runs.some((run) => newer.some((name) => hasDirectory(run, name)) && hasWritten(run));
 }
 
 /** Whether a rollback has returned, as announced, to a release that was broken before the deploy. */

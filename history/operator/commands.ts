@@ -9,7 +9,7 @@ import { MAIN_STACK, SECOND_STACK, VARIABLE } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import { describeContainers, expectEffects, formatService, isInOrder } from './expectations.js';
 import { listMoveEffects, listReleaseEffects, listRollbackEffects, listVariableEffects } from './expectations.js';
-import { backUpManagers, init, join, leave, removeNode, restoreManagers } from './hosts.js';
+import { backUpManagers, init, isHomeNode, join, leave, removeNode, restoreManagers } from './hosts.js';
 import { HOME, type Operator } from './operator.js';
 
 export interface CommandKind {
@@ -337,7 +337,7 @@ const NODE_COMMANDS: Record<string, CommandKind> = {
     applies: ({ hasSwarm }) => hasSwarm,
     run: async (operator, dice) => {
       const rows = await operator.listNodes();
-      const others = rows.filter(({ host, isManager }) => host !== HOME || !isManager);
+      const others = rows.filter((row) => !isHomeNode(row));
       if (others.length > 0) await removeNode(operator, dice.pick(others), rows, flag(dice, 600, '--force'));
     },
   },

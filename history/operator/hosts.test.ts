@@ -4,7 +4,7 @@ import { SimClock } from '../../lib/clock.js';
 import type { Backend } from '../backend.js';
 import { drawPlan } from '../plan.js';
 import { removeNode } from './hosts.js';
-import { Operator, type NodeRow } from './operator.js';
+import { HOME, Operator, type NodeRow } from './operator.js';
 
 const MANAGER: NodeRow = { id: 'n3', host: 'h3', isReady: true, isActive: true, isManager: true };
 
@@ -30,4 +30,10 @@ test('history operator: all other removals keep their --force', async () => {
   assert.equal(await isForced(operator, { ...MANAGER, isReady: false }, [{ ...MANAGER, id: 'n3x1' }]), true);
   operator.lostHosts.add('h2');
   assert.equal(await isForced(operator, MANAGER), true);
+});
+
+test('history operator: the node of their own host is never removed, but an earlier node of that host is', async () => {
+  const home = { ...MANAGER, id: 'n1', host: HOME, isReady: false };
+  assert.equal(await isForced(createOperator(false), home), undefined);
+  assert.equal(await isForced(createOperator(false), { ...home, id: 'n0', isManager: false }, [home]), true);
 });

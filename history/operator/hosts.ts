@@ -57,8 +57,13 @@ export async function upgrade(operator: Operator, hosts: readonly string[]): Pro
   if (hosts.includes(operator.topology.hosts.at(-1) ?? '')) await operator.run('update --defaults latest');
 }
 
+/** An earlier node of that host, which a restore of the managers has brought back, is a worker. */
+export const isHomeNode = ({ host, isManager }: NodeRow): boolean => host === HOME && isManager;
+
 /** `rows`: all nodes. A host that has joined again has several. */
 export async function removeNode(operator: Operator, row: NodeRow, rows: NodeRow[], flags: string): Promise<void> {
+  // `status` may offer the removal in case the host is gone for good, but the operator is working on it.
+  if (isHomeNode(row)) return;
   const isCurrent = row.isReady || !rows.some(({ id, host }) => host === row.host && id !== row.id);
   // The loss of one of two managers would end the quorum for ever. After the loss, the swarm must refuse by itself.
   const isNeeded = isCurrent && row.isManager && operator.plan.mayLoseManager && operator.lostHosts.size === 0;

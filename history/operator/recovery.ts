@@ -2,6 +2,7 @@
 import { MINUTE, SECOND, sleep, type Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import { isUnfinished } from '../check/facts.js';
+import type { Monitor } from '../monitor.js';
 import { repairRelease } from '../project/edits.js';
 import { MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
@@ -12,6 +13,7 @@ import { HOME, type NodeRow, type Operator } from './operator.js';
 /** The longest that the swarm waits by itself is ten minutes, for a deploy without progress. */
 const TIMEOUT: Millis = 12 * MINUTE;
 const NODE_TIMEOUT: Millis = 90 * SECOND;
+const READER_TIMEOUT: Millis = 30 * SECOND;
 
 /** Returns whether the sites serve again. */
 export async function recover(operator: Operator): Promise<boolean> {
@@ -46,6 +48,15 @@ export async function recover(operator: Operator): Promise<boolean> {
     }
   }
   return true;
+}
+
+/** A reader moves to its volume's writer by itself. The operator waits briefly for that, and does nothing to help. */
+export async function waitForReaders({ backend: { clock }, project }: Operator, monitor: Monitor): Promise<void> {
+  if (!project.services.some(({ isReadOnly }) => isReadOnly)) return;
+  const isApart = async (): Promise<boolean> =>
+    (await monitor.sample())?.problems.some(({ rule }) => rule === 'volume_reader_apart') ?? false;
+  const deadline = clock.now() + READER_TIMEOUT;
+  while (clock.now() < deadline && (await isApart())) await sleep(clock, 10 * SECOND);
 }
 
 /** It may outlast its repair in the file, after a refused deploy or a rollback. `runs`: oldest first. */

@@ -1,5 +1,4 @@
 /** The containers of all engines: when their programs listen, pass their checks and end. */
-import { EXIT_NEWER_DATA } from '../../../e2e/history/app/numbers.js';
 import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../../engine/labels.js';
 import { listLaterAppImages, type ContainerRun, type Images } from '../../../history/backend.js';
 import type { Millis } from '../../../lib/clock.js';
@@ -131,7 +130,8 @@ export class Containers {
     const crash = (): void => host.engine.exit(container.id, 1);
     const { KEY_FILE } = run.env;
     const hasKey = !KEY_FILE || (host.filesOfTasks.has(taskId) && run.mounts.some(({ target }) => target === KEY_FILE));
-    if (!convertData(running, clock)) return after(APP_START, () => host.engine.exit(container.id, EXIT_NEWER_DATA));
+    const failure = convertData(running, clock);
+    if (failure !== 0) return after(APP_START, () => host.engine.exit(container.id, failure));
     if (run.env['DEFECT'] === 'exit' || !hasKey) return after(APP_START, crash);
     if (run.command.includes('job')) return after(JOB_TIME, () => host.engine.exit(container.id, 0));
     const delay = runsPostgres(container) ? this.#postgresStart : APP_START + Number(run.env['START_DELAY_MS'] ?? 0);

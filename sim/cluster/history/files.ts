@@ -1,13 +1,13 @@
 /** What the app's program does with its data. e2e/history/app/ has the real one. */
 import { posix } from 'node:path';
-import { LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
+import { EXIT_NEWER_DATA, LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
 import type { ContainerRun } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
 import { openDirectory } from '../host/directories.js';
 import type { Content, Writes } from '../host/disk.js';
-import { listMounts } from '../host/engine.js';
+import { listMounts, type ContainerMount } from '../host/engine.js';
 import type { Host } from '../host/host.js';
 import type { Container } from '../postgres/programs.js';
 
@@ -32,11 +32,17 @@ const listNumbers = (bits: Writes): number[] =>
     .reverse()
     .flatMap((digit, number) => (digit === '1' ? number : []));
 
-/** The result is valid until another folder of the same volume is opened. */
-function openFolder({ host, container }: Program, path: string): Content {
+function findMount({ container }: Program, path: string): ContainerMount {
   const mounts = listMounts(container.config).filter(({ target }) => isWithin(path, target));
   const [innermost] = mounts.sort((a, b) => b.target.length - a.target.length);
-  return openDirectory(host, must(innermost, 'the mount of a data folder'), path);
+  return must(innermost, 'the mount of a data folder');
+}
+
+/** The result is valid until another folder of the same volume is opened. No write passes a read-only mount. */
+function openFolder(program: Program, path: string): Content {
+  const mount = findMount(program, path);
+  const content = openDirectory(program.host, mount, path);
+  return mount.isReadOnly ? { ...content } : content;
 }
 
 /** The managers forget a split copy that is empty, so a cache must leave a file in its volume, as Redis does. */
@@ -51,15 +57,17 @@ function findDataFolder({ run, container: { config, id } }: Program): string | u
   return DATA_DIR && DATA_BY_HOSTNAME ? posix.join(DATA_DIR, config.Hostname || id.slice(0, 12)) : DATA_DIR;
 }
 
-/** Converts the data to the version of the image. Returns false if it is newer than that. */
-export function convertData(program: Program, clock: Clock): boolean {
+/** Converts the data to the version of the image. Returns the exit code of a program that cannot, or else 0. */
+export function convertData(program: Program, clock: Clock): number {
   const folder = findDataFolder(program);
   // The copy for a restore test lacks the mounts of host folders.
-  if (folder === undefined || !program.run.mounts.some(({ target }) => isWithin(folder, target))) return true;
+  if (folder === undefined || !program.run.mounts.some(({ target }) => isWithin(folder, target))) return 0;
   const [content, version] = [openFolder(program, folder), Number(program.run.image.split(':')[1])];
   const { schema = 1 } = content;
-  if (schema < version) Object.assign(content, { schema: version, modified: clock.now() });
-  return schema <= version;
+  if (schema >= version) return schema > version ? EXIT_NEWER_DATA : 0;
+  if (findMount(program, folder).isReadOnly) return 1;
+  Object.assign(content, { schema: version, modified: clock.now() });
+  return 0;
 }
 
 /** Returns undefined for a program without data. */
