@@ -19,13 +19,12 @@ import {
   listUnused,
   type DroppedDirectory,
   type MountChange,
-  type StackComparison,
 } from './mount-changes.js';
 import { findCoveredFolder, findNewDirectory } from './new-directories.js';
 import { findSwitchToOlderData, listSpecMounts, resolveChanges } from './older-data.js';
 import { listRemovedServices } from './removed-services.js';
 import { findUnmountedData, isKnownDatabase } from './unmounted-data.js';
-import type { LeavingActor } from './written-directories.js';
+import type { LeavingActor, StackComparison } from './written-directories.js';
 
 /** What a stack has given up, and a service may have been meant to continue. */
 interface StackRemains {

@@ -15,7 +15,6 @@ import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import type { ProposedServices } from './former-name.js';
 import { listSpecMounts } from './older-data.js';
 import {
   areLinkedFolders,
@@ -23,14 +22,8 @@ import {
   isSameDataFolder,
   listPresentMounts,
   withUnsealedDataFolder,
-  type LeavingActor,
+  type StackComparison,
 } from './written-directories.js';
-
-export interface StackComparison {
-  view: StoreView;
-  proposed: ProposedServices;
-  actor: LeavingActor;
-}
 
 /** A written directory that its service no longer mounts. */
 export interface DroppedDirectory extends WrittenDirectory {
@@ -48,16 +41,17 @@ export interface MountChange {
 }
 
 export function compareMounts(
-  { view, actor }: StackComparison,
+  comparison: StackComparison,
   spec: ServiceSpec,
   mounts = listTrackedMounts(buildFirstSlotTask(spec)),
 ): MountChange {
+  const { view } = comparison;
   const stored = view.services.byName(spec.name)?.spec;
   const before = listPresentMounts(view, spec).map((old) => withUnsealedDataFolder(view, stored ?? spec, old, mounts));
   const dropped = before
     .filter((old) => !isMarkedAsCache(stored ?? spec, old) && !mounts.some((mount) => keepsFiles(view, mount, old)))
     .filter((old) => !mounts.some((mount) => isOriginal(buildFirstSlotTask(spec), mount, old)))
-    .flatMap((old) => findWrittenDirectory(view, spec.name, old, actor) ?? [])
+    .flatMap((old) => findWrittenDirectory(comparison, spec.name, old) ?? [])
     .map((old) => ({ ...old, isData: old.isDatabase || isDataMount(spec, old) }));
   return { spec, stored, before, after: mounts.filter(({ isWritable }) => isWritable), dropped };
 }

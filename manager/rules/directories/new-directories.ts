@@ -25,7 +25,6 @@ import {
   mayTakeAnyData,
   type DroppedDirectory,
   type MountChange,
-  type StackComparison,
 } from './mount-changes.js';
 import { listLinkedWrites } from './node-writes.js';
 import {
@@ -34,6 +33,7 @@ import {
   isSameDataFolder,
   isSingleFile,
   listDirectoryWrites,
+  type StackComparison,
 } from './written-directories.js';
 
 /** Reports a mount that begins a directory, while the service drops another, or the stack leaves one of `unused`. */
@@ -114,11 +114,12 @@ const areNested = (a: TrackedMount, b: TrackedMount): boolean =>
 
 /** Nodes record only that a directory was written, and not in which of its folders. */
 export function findCoveredFolder(
-  { view, actor }: StackComparison,
+  comparison: StackComparison,
   { spec, after }: MountChange,
   mount: TrackedMount,
   predecessors: readonly MountChange[],
 ): LeftData | undefined {
+  const { view } = comparison;
   const outer = after.filter((other) => isBelow(mount, other)).sort((a, b) => b.target.length - a.target.length)[0];
   const task = buildFirstSlotTask(spec);
   if (!outer || !isDataMount(spec, outer) || isMarkedAsCache(spec, mount) || isSingleFile(view, mount))
@@ -137,7 +138,7 @@ export function findCoveredFolder(
   const stack = readStackLabel(spec.labels);
   const [left] = uses
     .filter((use) => !use.isCovered && !uses.some((other) => other.isCovered && outranks(view, stack, other, use)))
-    .flatMap(({ name, old }) => findWrittenDirectory(view, name, old, actor) ?? []);
+    .flatMap(({ name, old }) => findWrittenDirectory(comparison, name, old) ?? []);
   return left && { kind: 'covered', spec, mount, left };
 }
 

@@ -27,10 +27,9 @@ import {
   mayTakeAnyData,
   type DroppedDirectory,
   type MountChange,
-  type StackComparison,
 } from './mount-changes.js';
 import { listSpecMounts } from './older-data.js';
-import { findWrittenDirectory, listDirectoryWrites } from './written-directories.js';
+import { findWrittenDirectory, listDirectoryWrites, type StackComparison } from './written-directories.js';
 
 /** `predecessors` are the services whose place the changed one may take, and `unused` is what the stack leaves. */
 export function findUnmountedData(
@@ -97,7 +96,7 @@ function listUncoveredData(
 
 /** Returns the former database's directory if the service is a database, and none of its mounts has its files. */
 function findMisplacedDatabase(
-  { view, actor }: StackComparison,
+  comparison: StackComparison,
   change: MountChange,
   former: MountChange,
   unused: readonly DroppedDirectory[],
@@ -108,7 +107,7 @@ function findMisplacedDatabase(
   const old = before.find(({ target }) => target === serverTarget);
   if (!old || isMarkedAsCache(stored, old)) return undefined;
   const isTakenOver = former !== change && ![...unused, ...change.after].some((each) => isSameLocation(each, old));
-  return isTakenOver ? undefined : findWrittenDirectory(view, stored.name, old, actor);
+  return isTakenOver ? undefined : findWrittenDirectory(comparison, stored.name, old);
 }
 
 export const isKnownDatabase = (spec: ServiceSpec): boolean => listServerTargets(spec) !== undefined;
@@ -126,10 +125,11 @@ function listServerTargets(spec: ServiceSpec): string[] | undefined {
  * the same image and settings, it still uses the former target. Otherwise it may have been told of the new one.
  */
 function findChangedTargets(
-  { view, actor }: StackComparison,
+  comparison: StackComparison,
   { spec, after }: MountChange,
   { spec: { name }, stored, before }: MountChange,
 ): LeftData[] {
+  const { view } = comparison;
   const task = buildFirstSlotTask(spec);
   return before.flatMap((old): LeftData | [] => {
     const mount = after.find((each) => isSameLocation(each, old));
@@ -137,7 +137,7 @@ function findChangedTargets(
     if (isMarkedAsCache(spec, mount) || !holdsData(task, old.target, false) || hasHadMount(view, spec, mount))
       return [];
     const writers = listDirectoryWrites(view, old).flatMap((record) => (isWritten(record) ? record.service : []));
-    const left = writers.includes(name) ? findWrittenDirectory(view, name, old, actor) : undefined;
+    const left = writers.includes(name) ? findWrittenDirectory(comparison, name, old) : undefined;
     if (!left) return [];
     // A node cannot tell which of the services that share a directory has changed a file.
     const isOnlyWriter = writers.every((writer) => writer === name || !view.services.byName(writer));

@@ -19,12 +19,19 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { fillPlaceholders } from '../../../model/variables/placeholders.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { hasLocalData } from '../../../model/warnings/volume-context.js';
-import type { ServiceSpec } from '../../../proto/types.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import type { ProposedServices } from './former-name.js';
 import { inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
 
 /** An automatic rollback may leave what a release has written if that has never become ready. */
 export type LeavingActor = 'user' | 'rollback';
+
+export interface StackComparison {
+  view: StoreView;
+  proposed: ProposedServices;
+  actor: LeavingActor;
+}
 
 /** Unlike `isSameLocation`, it reads a missing data folder as the top of the mount, and not as unknown. */
 export const isSameDataFolder = (a: DataLocation, b: DataLocation): boolean =>
@@ -92,17 +99,31 @@ function listHostPathStates(view: StoreView, mount: DataLocation): HostPathState
 export const isSingleFile = (view: StoreView, mount: DataLocation): boolean =>
   listHostPathStates(view, mount).some(({ content }) => content === 'file');
 
-/** Returns undefined if the directory has nothing that `actor` must not leave behind. */
+/**
+ * Whether a rollback would undo a release that has written the record while it was ready. Besides the failed release,
+ * that is the last ready one before it, if the rollback's target is older still and lacks the directory.
+ */
+function isOfUndoneRelease({ view, proposed }: StackComparison, stored: Service, record: NodeWriteRecord): boolean {
+  if (record.epoch >= stored.data_epoch) return true;
+  const target = proposed.specs.find(({ name }) => name === stored.spec.name);
+  if (!target || record.epoch === 0 || record.isExpendable) return false;
+  return (
+    !listWritableMounts(buildFirstSlotTask(target)).some((mount) => isSameLocation(mount, record)) &&
+    !listOwnWrites(view, stored.spec, '').some(({ epoch }) => epoch > record.epoch && epoch < stored.data_epoch)
+  );
+}
+
+/** Returns undefined if the directory has nothing that the comparison's actor must not leave behind. */
 export function findWrittenDirectory(
-  view: StoreView,
+  comparison: StackComparison,
   service: string,
   mount: TrackedMount,
-  actor: LeavingActor,
 ): WrittenDirectory | undefined {
+  const { view, actor } = comparison;
   const stored = view.services.byName(service);
   const inferred = stored ? inferWrites(view, stored).filter((record) => isSameLocation(record, mount)) : [];
   const hasServed = (record: NodeWriteRecord): boolean =>
-    record.service === service && record.epoch >= (stored?.data_epoch ?? Infinity);
+    stored !== undefined && record.service === service && isOfUndoneRelease(comparison, stored, record);
   const isStatic = isStaticPath(mount.target);
   // Without a recorded change, it may still have the files from before its first task, or since the node's last look.
   const mayHaveData = (record: NodeWriteRecord): boolean => isWritten(record) || !(record.isExpendable || isStatic);

@@ -82,7 +82,9 @@ function findSeparatedData(view: StoreView, proposed: ProposedServices, restored
     restored.has(volume) || isReproducibleVolume(buildFirstSlotTask(spec), spec, volume);
   const keepsPresentData = (spec: ServiceSpec): boolean =>
     listWritableMounts(buildFirstSlotTask(spec)).some((mount) => {
-      const kept = isRestored(spec, mount) ? undefined : findWrittenDirectory(view, spec.name, mount, 'user');
+      const kept = isRestored(spec, mount)
+        ? undefined
+        : findWrittenDirectory({ view, proposed, actor: 'user' }, spec.name, mount);
       return kept !== undefined && (kept.isDatabase || kept.hasChanged || isDataMount(spec, mount));
     });
   return findLeftData(view, proposed, 'user')
