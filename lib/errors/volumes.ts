@@ -31,6 +31,10 @@ export const volumeErrors = {
     'ABORTED',
   ),
   VOLUME_NO_COPY: defineError('{node} has no volume {name}. "swarm volume ls" shows the copies', 'NOT_FOUND'),
+  VOLUME_NODE_REMOVED: defineError(
+    'the node with the volume {name} was removed. To stop services from waiting for its data, use "swarm volume use --empty {ref}"',
+    'FAILED_PRECONDITION',
+  ),
   VOLUME_TAKEN: defineError('{node} already has a different volume named {name} (ID {id})', 'FAILED_PRECONDITION'),
   VOLUME_NEEDED: defineError(
     'the volume {name} on {node} {why}. To delete its data anyway, use --force',

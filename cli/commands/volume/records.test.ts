@@ -183,6 +183,13 @@ test('volume rm: --stale removes only stale copies, and never by force', async (
   ]);
 });
 
+test('volume rm: for data on a removed node, the error names the command that gives it up', async () => {
+  record({ node_id: 'removed', in_use: false });
+  assert.match((await swarm('volume ls')).out, /^removed +data .*node removed/m);
+  assert.match((await swarm('volume rm removed:data')).err, /was removed\. .* "swarm volume use --empty data"/);
+  assert.doesNotMatch((await swarm('volume rm unknown:data')).err, /--empty/);
+});
+
 test('volume inspect: prints the record as JSON, by a template, or for people', async () => {
   record(on('n2', 'stale'));
   assert.equal((await swarm('volume inspect -f {{.NodeID}} data')).out, 'n1\n');

@@ -4,12 +4,13 @@
  * may have data that the copy in use lacks.
  */
 import { checkVolumeName } from '../../../engine/archives/volume-name.js';
-import { swarmError } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import type { App } from '../../app.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { joinLines } from '../../render/escape.js';
-import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
+import { listKnownCopies, formatCopyRef, formatVolumeRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { runForEach, fetchNodeNames, type AddCommand } from '../shared.js';
 import { fetchVolumeDoubts, listVolumes } from './records.js';
@@ -79,9 +80,21 @@ async function listStaleCopies(app: App, refs: readonly string[]): Promise<CopyT
 
 function removeCopies(app: App, targets: readonly CopyToRemove[], force: boolean): Promise<ExitCode> {
   const options = { checkCommand: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
-  return runForEach(app, targets, async ({ node, name, label }) => {
-    const copy = { node: (await findNode(app, node)).id, name };
+  return runForEach(app, targets, async (target) => {
+    const copy = { node: await findCopyNodeId(app, target), name: target.name };
     await app.cluster.removeVolumeCopy({ copy, force }, options);
-    app.io.out(joinLines([label]));
+    app.io.out(joinLines([target.label]));
   });
+}
+
+/** "swarm volume ls" also shows data on a removed node, under that node's ID. */
+async function findCopyNodeId(app: App, { node, name }: CopyToRemove): Promise<string> {
+  try {
+    return (await findNode(app, node)).id;
+  } catch (error) {
+    const volumes = hasCode(error, 'NOT_FOUND') ? await listVolumes(app) : [];
+    const lost = volumes.find((volume) => volume.node_id === node && volume.name === name);
+    if (!lost) throw error;
+    throw swarmError('VOLUME_NODE_REMOVED', { name, ref: shellQuote(formatVolumeRef(lost, volumes, new Map())) });
+  }
 }
