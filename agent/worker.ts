@@ -227,6 +227,11 @@ export class TaskWorker {
       return pid > 0 && !isTerminal(status.state) ? [{ task, container: { id, pid } }] : [];
     });
   }
+  /** Whether the task is assigned to this node, and has not ended. */
+  isUnfinished(taskId: string): boolean {
+    const entry = this.#entries.get(taskId);
+    return entry !== undefined && !isTerminal(entry.status.state);
+  }
   /** Resolves to the container of a task once there is one, or to undefined if there will be none. */
   async waitForContainerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {
     return this.#entries.get(taskId)?.runner?.waitForContainerId(signal);

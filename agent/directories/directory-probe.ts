@@ -10,6 +10,7 @@ import { resolvesWithin } from '../../lib/timeout.js';
 import { resolveDevice } from '../../model/directories/directory.js';
 import type { DataLocation } from '../../model/directories/write-records.js';
 import { isOnSharedMount, parseMountInfo } from '../host-paths/mount-table.js';
+import { LINK_PROBE, PathInspector } from '../host-paths/path-inspector.js';
 
 export interface DirectoryFacts {
   /** Also true if the node cannot tell. */
@@ -21,12 +22,17 @@ export interface DirectoryFacts {
 export interface DirectoryProbe {
   /** Without `since`, it does not look for changes. Never rejects. */
   inspect(location: DataLocation, since: Millis | undefined): Promise<DirectoryFacts>;
+  /** Returns the paths without symbolic links, by path. It leaves out those of which the node cannot tell. */
+  resolveLinks(paths: readonly string[]): Promise<Map<string, string>>;
 }
 
 const UNKNOWN: DirectoryFacts = { mayHaveChanged: true, database: undefined };
 
 /** For a node that cannot see the files of its engine. */
-export const BLIND_PROBE: DirectoryProbe = { inspect: () => Promise.resolve(UNKNOWN) };
+export const BLIND_PROBE: DirectoryProbe = {
+  inspect: () => Promise.resolve(UNKNOWN),
+  resolveLinks: () => Promise.resolve(new Map()),
+};
 
 /** The file that each database has at the top of its data folder. */
 const DATABASE_FILES: Readonly<Record<string, string>> = {
@@ -67,14 +73,21 @@ export class FileProbe implements DirectoryProbe {
   readonly #options: FileProbeOptions;
   /** Folders whose process has not exited even after SIGKILL. */
   readonly #stuck = new Set<string>();
+  readonly #links: PathInspector;
 
   constructor(options: FileProbeOptions) {
     this.#options = options;
+    this.#links = new PathInspector(options.clock, LINK_PROBE);
   }
 
   async inspect(location: DataLocation, since: Millis | undefined): Promise<DirectoryFacts> {
     const [result] = await Promise.allSettled([this.#inspect(location, since)]);
     return result.status === 'fulfilled' ? result.value : UNKNOWN;
+  }
+
+  async resolveLinks(paths: readonly string[]): Promise<Map<string, string>> {
+    if (!(await this.#options.seesEngineFiles())) return new Map();
+    return new Map([...(await this.#links.inspect(paths))].map(([path, { realPath }]) => [path, realPath]));
   }
 
   async #inspect(location: DataLocation, since: Millis | undefined): Promise<DirectoryFacts> {

@@ -11,7 +11,7 @@ import { makeTask } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import type { DirectoryProbe } from './directory-probe.js';
 import { createJournalFile } from './journal-file.js';
-import { checkNoNewerWrites } from './start-guard.js';
+import { checkNoNewerWrites } from './older-data-guard.js';
 import { WriteJournal, type JournalStorage } from './write-journal.js';
 import { WriteRecorder } from './write-recorder.js';
 
@@ -50,7 +50,7 @@ class Host {
   }
   async open(storage = this.storage): Promise<WriteJournal> {
     await this.clock.advance(1000);
-    const probe: DirectoryProbe = {
+    const probe: Pick<DirectoryProbe, 'inspect'> = {
       inspect: ({ volume, path }, since = Infinity) => {
         this.looks++;
         const mayHaveChanged = (this.modified.get(volume || path) ?? 0) >= since;

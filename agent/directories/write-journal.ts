@@ -25,7 +25,7 @@ export interface JournalStorage extends DamagedJournalStorage {
 export interface WriteJournalOptions {
   /** Whether the engine has the volume. */
   hasVolume: (name: string) => Promise<boolean>;
-  probe: DirectoryProbe;
+  probe: Pick<DirectoryProbe, 'inspect'>;
   /** Called when the managers need the records or the faults again. */
   onChange: () => void;
   clock: Clock;

@@ -43,6 +43,9 @@ export const SOCKET_PROBE: FolderProbe = {
   timeout: limits.host_socket_search_ms,
 };
 
+/** Does not look into folders, for callers that need only the real paths. */
+export const LINK_PROBE: FolderProbe = { script: 'content=unknown', timeout: limits.host_path_look_ms };
+
 /** Returns a script that prints "INDEX CONTENT REAL_PATH" and a zero byte for each argument. */
 const buildScript = (probe: FolderProbe): string => String.raw`
 look() {

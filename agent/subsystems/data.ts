@@ -3,7 +3,8 @@ import { getErrorMessage, hasCode } from '../../lib/errors.js';
 import type { Task } from '../../proto/types.js';
 import type { LocalNodeInfo } from '../description.js';
 import { BLIND_PROBE, type DirectoryProbe } from '../directories/directory-probe.js';
-import { checkNoForeignServer, checkNoNewerWrites } from '../directories/start-guard.js';
+import { SecondServerGuard } from '../directories/second-server-guard.js';
+import { checkNoNewerWrites } from '../directories/older-data-guard.js';
 import { WriteJournal } from '../directories/write-journal.js';
 import type { EngineInfo } from '../engine/engine.js';
 import type { AgentOptions } from '../options.js';
@@ -11,7 +12,7 @@ import type { AgentTunnels } from '../tunnels.js';
 import type { TaskLookup } from './task-lookup.js';
 
 interface DataDependencies {
-  tasks: Pick<TaskLookup, 'hasContainer'>;
+  tasks: Pick<TaskLookup, 'hasContainer' | 'listRunningTasks' | 'isUnfinished'>;
   volumes: AgentTunnels['volumeWork'] | undefined;
   probe: DirectoryProbe | undefined;
   /** Called when the result of `describe` has changed. */
@@ -20,16 +21,19 @@ interface DataDependencies {
 
 export class DataSubsystem {
   readonly journal: WriteJournal;
+  readonly #serverGuard: SecondServerGuard;
   readonly #options: AgentOptions;
   readonly #deps: DataDependencies;
 
   constructor(options: AgentOptions, deps: DataDependencies) {
-    const { clock, log } = options;
+    const { clock, log, engine } = options;
+    const { tasks, probe = BLIND_PROBE } = deps;
     this.#options = options;
     this.#deps = deps;
+    this.#serverGuard = new SecondServerGuard({ engine, tasks, probe });
     this.journal = new WriteJournal({
       hasVolume: (name) => this.#hasVolume(name),
-      probe: deps.probe ?? BLIND_PROBE,
+      probe,
       onChange: deps.onChange,
       clock,
       log,
@@ -50,7 +54,7 @@ export class DataSubsystem {
   /** Throws if the task would get older data, or if a server that the managers do not know uses its directory. */
   async checkDirectories(task: Task): Promise<void> {
     checkNoNewerWrites(task, this.journal.records);
-    await checkNoForeignServer(task, this.#options.engine, (id) => this.#deps.tasks.hasContainer(id));
+    await this.#serverGuard.admit(task);
   }
 
   handleVolumeRemoved(): Promise<void> {

@@ -3,7 +3,7 @@
  * after them, once the agent's state is loaded. Until then, every answer is the cautious one.
  */
 import { keepText, type TextRedactor } from '../../model/variables/redact.js';
-import type { ReadyCheck } from '../../proto/types.js';
+import type { ReadyCheck, Task } from '../../proto/types.js';
 import type { TaskWorker } from '../worker.js';
 
 export class TaskLookup {
@@ -15,6 +15,12 @@ export class TaskLookup {
 
   hasContainer(containerId: string): boolean {
     return this.#worker?.hasContainer(containerId) ?? false;
+  }
+  listRunningTasks(): Task[] {
+    return this.#worker?.listRunningTasks().map(({ task }) => task) ?? [];
+  }
+  isUnfinished(taskId: string): boolean {
+    return this.#worker?.isUnfinished(taskId) ?? true;
   }
   needsImage(digest: string): boolean {
     return this.#worker?.needsImage(digest) ?? true;

@@ -163,7 +163,7 @@ export class TaskPreparer {
    * container was created: they are in memory, so turning the host off loses them. `unpack` extracts a tar archive in
    * the container. If the task mounts Docker's socket, it is used to add symbolic links to the cluster's Docker API
    * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of the task's volumes has begun since the
-   * creation, DIRECTORY_IN_USE or OLDER_DATA, and the errors of `TaskNetworks.prepare`.
+   * creation, and the errors of `checkDirectories` and `TaskNetworks.prepare`.
    */
   async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>, owner?: NetworkOwner): Promise<void> {
     const { dockerApi, folder } = this.#options;

@@ -393,7 +393,8 @@ export class TaskRunner implements PodTask {
       } else {
         const isPersistent = this.#retries.recordError(effect, error.message);
         if (hasCode(error, 'IMAGE_COPY_AWAITED')) this.#reportBlocker(error.message, 'awaits_image');
-        else if (hasCode(error, 'DIRECTORY_IN_USE')) this.#reportBlocker(error.message, 'directory_in_use');
+        else if (hasCode(error, 'DIRECTORY_IN_USE') || hasCode(error, 'DIRECTORY_LINKED'))
+          this.#reportBlocker(error.message, 'directory_in_use');
         else if (isPersistent && isStarting) this.#reportBlocker(error.message);
         this.#applyEvent({ is: 'outdated' });
         if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this clears quickly, and the service is waiting

@@ -19,6 +19,11 @@ export const releaseErrors = {
     'FAILED_PRECONDITION',
     { retryable: true },
   ),
+  DIRECTORY_LINKED: defineError(
+    '{directory} is the same as {other} through a symbolic link, and {service} uses that. Two servers would corrupt the files. For separate data, give one of them another folder, or a volume',
+    'FAILED_PRECONDITION',
+    { retryable: true },
+  ),
   WRITE_RECORD_UNSTORED: defineError(
     'the task starts once the node has recorded which directories it writes to: {why}',
     'UNAVAILABLE',

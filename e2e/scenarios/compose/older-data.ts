@@ -162,8 +162,8 @@ export async function deployBesidePlainContainer(cluster: Cluster, chapter: Chap
   const directory = `${project.folder}/db`;
 
   await chapter('a server of "docker run" keeps a task off its folder until it is stopped', async () => {
-    await project.type(`mkdir db
-      docker run --detach --name by-hand --network none --env POSTGRES_PASSWORD=open -v $PWD/db:${PGDATA} postgres:15`);
+    await project.type(`mkdir db; ln -s db link
+      docker run --detach --name by-hand --network none --env POSTGRES_PASSWORD=open -v $PWD/link:${PGDATA} postgres:15`);
     const server = await project.verifyAndWrite(directory, '');
     await project.writeFile({ services: { db: definePostgres('./db') } });
     await project.type('swarm stack deploy --detach');

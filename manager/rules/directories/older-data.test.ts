@@ -1,7 +1,7 @@
 /** The scheduler, the orchestrator and the plans together. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { checkNoNewerWrites } from '../../../agent/directories/start-guard.js';
+import { checkNoNewerWrites } from '../../../agent/directories/older-data-guard.js';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';

@@ -53,5 +53,8 @@ export function createDirectoryProbe({ disk, world }: Machine, clock: Clock): Di
       database: hasDatabase ? 'PostgreSQL' : '',
     };
   };
-  return { inspect: (location, since) => Promise.resolve(inspect(location, since)) };
+  return {
+    inspect: (location, since) => Promise.resolve(inspect(location, since)),
+    resolveLinks: (paths) => Promise.resolve(new Map(paths.map((path) => [path, disk.folders?.resolve(path) ?? path]))),
+  };
 }
