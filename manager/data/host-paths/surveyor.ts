@@ -112,8 +112,9 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
         ([path, { specVersion, isAwaited }]) =>
           isStale || (isPollDue && isAwaited) || isPathEntryOutdated(node, path, specVersion),
       );
-      const recorded = node.host_paths.filter(
-        ({ written, content }) => (isStale || isRecheckDue) && (written || content === 'unknown'),
+      // A path that the node has never reported may be a symbolic link to one of the needed paths.
+      const recorded = node.host_paths.filter(({ written, content }) =>
+        content === 'unknown' ? isStale || isRecheckDue || needed.length > 0 : written && (isStale || isRecheckDue),
       );
       return { node, paths: [...new Set([...needed.map(([path]) => path), ...recorded.map(({ path }) => path)])] };
     };

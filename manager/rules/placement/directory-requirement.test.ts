@@ -114,7 +114,22 @@ test('directories: a server waits until the node of another one has said where i
   assert.equal(c.shown('staging'), 'pending: directory_in_use');
 });
 
-test("directories: so does a task with the same image as another, whose folder has a database's files", async () => {
+test('directories: a node that was silent for the first server is asked about its folder for the second', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/db']);
+  hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
+  hosts.silent.add('h2');
+  await c.deploy('db', server('/srv/link', on('h2')));
+  await c.settle(30_000);
+  assert.equal(c.shown('db'), 'running on h2');
+  hosts.silent.clear();
+  await c.deploy('staging', server('/srv/db', on('h2')));
+  await c.settle(30_000);
+  assert.equal(c.shown('staging'), 'pending: directory_in_use');
+});
+
+test("directories: a task waits for its node's answer beside one with the same image as another, whose folder has a database's files", async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;
   hosts.put('files', ['h2:/srv/db', 'h2:/srv/files']);
