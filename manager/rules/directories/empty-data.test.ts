@@ -366,6 +366,18 @@ test('empty data: an automatic rollback does not leave what a release before the
   }
 });
 
+test('empty data: an automatic rollback leaves what was written before its target, which has given that up', async () => {
+  const [bare, mounted] = [service('web', []), service('web', ['up:/data'])];
+  const shop = await startShop(mounted);
+  const epoch = shop.cluster.task('web').data_epoch;
+  await shop.run(bare, 'served');
+  shop.cluster.ends = () => 'failed';
+  await shop.run(mounted, 'changed');
+  await shop.report('up', { epoch });
+  const { view } = shop.cluster;
+  assert.ok(mayRollBackTo(view, view.services.byName('web')!, bare));
+});
+
 test('empty data: the managers refuse an update, unless it has consent or the new folder has been filled', async () => {
   const shop = await Shop.start('0.24');
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/copy']);

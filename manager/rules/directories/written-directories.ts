@@ -5,6 +5,7 @@ import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
 import { isStaticPath } from '../../../model/directories/state.js';
 import {
   getStartEpoch,
+  hasSameDirectories,
   isSameLocation,
   isWritten,
   listWritableMounts,
@@ -107,8 +108,14 @@ function isOfUndoneRelease({ view, proposed }: StackComparison, stored: Service,
   if (record.epoch >= stored.data_epoch) return true;
   const target = proposed.specs.find(({ name }) => name === stored.spec.name);
   if (!target || record.epoch === 0 || record.isExpendable) return false;
+  const writesThere = (spec: ServiceSpec): boolean =>
+    listWritableMounts(buildFirstSlotTask(spec)).some((mount) => isSameLocation(mount, record));
+  const earlier = view.serviceRevisions.byService(stored.id).slice(0, -1);
+  const targetIndex = earlier.findLastIndex(({ spec }) => hasSameDirectories(spec, target));
+  const isBeforeTarget = targetIndex >= 0 && !earlier.slice(targetIndex + 1).some(({ spec }) => writesThere(spec));
   return (
-    !listWritableMounts(buildFirstSlotTask(target)).some((mount) => isSameLocation(mount, record)) &&
+    !isBeforeTarget &&
+    !writesThere(target) &&
     !listOwnWrites(view, stored.spec, '').some(({ epoch }) => epoch > record.epoch && epoch < stored.data_epoch)
   );
 }
