@@ -378,6 +378,21 @@ test('empty data: an automatic rollback leaves what was written before its targe
   assert.ok(mayRollBackTo(view, view.services.byName('web')!, bare));
 });
 
+test('empty data: an automatic rollback does not leave what a ready task of a retried release has written', async () => {
+  const [flat, nested] = [service('web', ['data:/data']), service('web', ['data:/data', 'up:/data/up'])];
+  const shop = await startShop(flat);
+  await shop.run(nested, 'served');
+  const stored = shop.cluster.view.services.byName('web')!;
+  // A forced update of a paused switch begins an epoch, but no revision.
+  await shop.cluster.change({
+    action: 'update',
+    kind: 'service',
+    object: { ...stored, data_epoch: stored.data_epoch + 1 },
+  });
+  const { view } = shop.cluster;
+  assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), false);
+});
+
 test('empty data: the managers refuse an update, unless it has consent or the new folder has been filled', async () => {
   const shop = await Shop.start('0.24');
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/copy']);

@@ -1,4 +1,5 @@
 /** Says which directories a service has now, and what is known of the data in a directory. Pure. */
+import { parseTime } from '../../../lib/clock.js';
 import { isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import type { WrittenDirectory } from '../../../model/directories/empty-data.js';
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
@@ -20,7 +21,7 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { fillPlaceholders } from '../../../model/variables/placeholders.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { hasLocalData } from '../../../model/warnings/volume-context.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import { inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
@@ -100,6 +101,22 @@ function listHostPathStates(view: StoreView, mount: DataLocation): HostPathState
 export const isSingleFile = (view: StoreView, mount: DataLocation): boolean =>
   listHostPathStates(view, mount).some(({ content }) => content === 'file');
 
+const writesTo = (spec: ServiceSpec, location: DataLocation): boolean =>
+  listWritableMounts(buildFirstSlotTask(spec)).some((mount) => isSameLocation(mount, location));
+
+/** Whether the service had left the record's directory by the last of the `earlier` revisions that is like `target`. */
+function isFromBeforeTarget(
+  earlier: readonly ServiceRevision[],
+  target: ServiceSpec,
+  record: NodeWriteRecord,
+): boolean {
+  const index = earlier.findLastIndex(({ spec }) => hasSameDirectories(spec, target));
+  const restored = earlier[index];
+  if (!restored || earlier.slice(index + 1).some(({ spec }) => writesTo(spec, record))) return false;
+  // A forced update begins an epoch without a revision, so the revisions alone do not show who has written.
+  return record.epoch < parseTime(restored.created_at);
+}
+
 /**
  * Whether a rollback would undo a release that has written the record while it was ready. Besides the failed release,
  * that is the last ready one before it, if the rollback's target is older still and lacks the directory.
@@ -108,14 +125,9 @@ function isOfUndoneRelease({ view, proposed }: StackComparison, stored: Service,
   if (record.epoch >= stored.data_epoch) return true;
   const target = proposed.specs.find(({ name }) => name === stored.spec.name);
   if (!target || record.epoch === 0 || record.isExpendable) return false;
-  const writesThere = (spec: ServiceSpec): boolean =>
-    listWritableMounts(buildFirstSlotTask(spec)).some((mount) => isSameLocation(mount, record));
-  const earlier = view.serviceRevisions.byService(stored.id).slice(0, -1);
-  const targetIndex = earlier.findLastIndex(({ spec }) => hasSameDirectories(spec, target));
-  const isBeforeTarget = targetIndex >= 0 && !earlier.slice(targetIndex + 1).some(({ spec }) => writesThere(spec));
   return (
-    !isBeforeTarget &&
-    !writesThere(target) &&
+    !writesTo(target, record) &&
+    !isFromBeforeTarget(view.serviceRevisions.byService(stored.id).slice(0, -1), target, record) &&
     !listOwnWrites(view, stored.spec, '').some(({ epoch }) => epoch > record.epoch && epoch < stored.data_epoch)
   );
 }
