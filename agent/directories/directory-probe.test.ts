@@ -78,3 +78,9 @@ test('directory probe: what it cannot tell counts as changed', async (t) => {
   assert.equal((await inspect({}, Number.MAX_SAFE_INTEGER)).mayHaveChanged, true, 'the clock has gone back');
   assert.deepEqual(await (await setUp(t, ['file'], { Options: { type: 'nfs' } })).inspect(), unknown);
 });
+
+test('directory probe: a lookup of links that fails says nothing of the paths', async () => {
+  const seesEngineFiles = () => Promise.reject(new Error('spawn sh EAGAIN'));
+  const probe = new FileProbe({ findVolume: () => Promise.resolve(undefined), seesEngineFiles, clock: new SimClock() });
+  assert.deepEqual(await probe.resolveLinks(['/srv/db']), new Map());
+});

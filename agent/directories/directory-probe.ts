@@ -22,7 +22,7 @@ export interface DirectoryFacts {
 export interface DirectoryProbe {
   /** Without `since`, it does not look for changes. Never rejects. */
   inspect(location: DataLocation, since: Millis | undefined): Promise<DirectoryFacts>;
-  /** Returns the paths without symbolic links, by path. It leaves out those of which the node cannot tell. */
+  /** Returns the real paths, by path, without those of which the node cannot tell. Never rejects. */
   resolveLinks(paths: readonly string[]): Promise<Map<string, string>>;
 }
 
@@ -86,6 +86,11 @@ export class FileProbe implements DirectoryProbe {
   }
 
   async resolveLinks(paths: readonly string[]): Promise<Map<string, string>> {
+    const [result] = await Promise.allSettled([this.#resolveLinks(paths)]);
+    return result.status === 'fulfilled' ? result.value : new Map();
+  }
+
+  async #resolveLinks(paths: readonly string[]): Promise<Map<string, string>> {
     if (!(await this.#options.seesEngineFiles())) return new Map();
     return new Map([...(await this.#links.inspect(paths))].map(([path, { realPath }]) => [path, realPath]));
   }
