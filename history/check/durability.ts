@@ -197,7 +197,12 @@ function isStaleRead(history: History, switches: readonly Switch[], { read, proo
   if (!reader || !writer || reader.start >= writer.start || read.start >= history.recovery.end) return false;
   if (isOutOfReach(history, reader, read.start)) return true;
   // A start-first update to another directory has two servers for a while. The newer one's answers count.
-  const isUpdate = findData(reader)?.directory !== findData(writer)?.directory && read.start < getLife(writer).end;
+  // If the operator replaces the newer one in that time, the older one goes on until the next has started.
+  const { end } = getLife(writer);
+  const isSuperseded = switches.some(
+    ({ consent, at = 0 }) => writer.start < at && consent.start <= end && end <= consent.end + AFTERMATH,
+  );
+  const isUpdate = findData(reader)?.directory !== findData(writer)?.directory && (read.start < end || isSuperseded);
   const isReplaced = switches.some(({ at = 0 }) => reader.start < at && at <= writer.start);
   return (isUpdate || isReplaced) && read.start <= writer.start + RESTART_TIME;
 }

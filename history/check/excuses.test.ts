@@ -158,6 +158,28 @@ test('history excuses: a site returns to a database that still runs only with co
   assert.deepEqual(judgeAfter(...ask(100)), LOST);
 });
 
+test('history excuses: the old server of a start-first update outlasts the new one only until an accepted successor', () => {
+  const accept = (at: number, volume: string): CommandRecord[] => [
+    command(at - 1, 'stack deploy shop', `Error: shop_db: its new volume ${volume} at /data starts empty`, {
+      outcome: 'failed',
+      end: at * 1000 - 1,
+    }),
+    command(at, 'stack deploy shop --accept-empty-data'),
+  ];
+  const judgeUntil = (end: number, ...later: CommandRecord[]): string[] => {
+    const runs = [
+      database('a', ON_H1, 0, end),
+      database('b', 'h2:volume/db2', 101, 111, 'h2'),
+      database('c', 'h2:volume/db3', 112, undefined, 'h2'),
+    ];
+    const pickServer = (second: number) => (second >= 111 && second < end ? 'a' : undefined);
+    return judge({ runs, commands: [...accept(100, 'db2'), ...later] }, { pickServer });
+  };
+  assert.deepEqual(judgeUntil(120, ...accept(110, 'db3')), []);
+  assert.deepEqual(judgeUntil(120), LOST);
+  assert.deepEqual(judgeUntil(170, ...accept(110, 'db3')), LOST);
+});
+
 test('history excuses: the later writes of a replaced server need an answer, also if it is cut off', () => {
   const runs = [database('a', ON_H2, 0, 120, 'h2'), database('b', ON_H1, 102)];
   const judgeRestore = (output: string): string[] =>
