@@ -225,13 +225,20 @@ export class SiteTimeline {
   #isBroken(container: ContainerRun): boolean {
     const { env, start } = container;
     const { commands, runs } = this.#history;
-    const isRemoved = (name: string | undefined): boolean => {
-      const service = `${this.#site.stack}_${name}`;
-      const last = commands.findLast((command) => command.start < start && !isReadOnly(command));
-      const isRunning = runs.some((run) => run.service === service && overlaps(getLife(run), { start, end: start }));
+    const isRemovedSince = (first: ContainerRun, service: string): boolean => {
+      const last = commands.findLast((command) => command.start < first.start && !isReadOnly(command));
+      const hasRun = runs.some(
+        (run) => run.service === service && overlaps(getLife(run), { start: first.start, end: start }),
+      );
       const isRollback = last !== undefined && formatCommand(last).startsWith('service rollback ');
-      return isRollback && !isRunning && commands.some((each) => each.end < start && isStopRequested(each, service));
+      return isRollback && !hasRun && commands.some((each) => each.end < first.start && isStopRequested(each, service));
     };
+    // A restart keeps the version that the rollback has brought back.
+    const sameVersion = runs.filter(
+      (run) => run.service === container.service && run.start <= start && isDeepStrictEqual(run.env, env),
+    );
+    const isRemoved = (name: string | undefined): boolean =>
+      name !== undefined && sameVersion.some((first) => isRemovedSince(first, `${this.#site.stack}_${name}`));
     return 'DEFECT' in env || hasMetNewerData(container) || [env['DATABASE_HOST'], env['API_HOST']].some(isRemoved);
   }
 

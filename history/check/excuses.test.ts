@@ -84,6 +84,31 @@ test('history excuses: some requests may fail while an old container still calls
   assert.deepEqual(judgeCaller('db', 220, 215, { ...database('c', '', 202), mounts: [] }), UNANNOUNCED);
 });
 
+test('history excuses: a version that a rollback has left without its database stays broken when it restarts', () => {
+  const judgeRestart = (env: Record<string, string>, ...more: ContainerRun[]): string[] => {
+    const front = (id: string, from: number, to: number, own = {}): ContainerRun => ({
+      ...database(id, '', from, to),
+      ...{ service: 'shop_blog', env: { SITE: 'blog', DATABASE_HOST: 'db', ...own }, mounts: [] },
+    });
+    const runs = [
+      database('a', ON_H1, 0, 21),
+      { ...database('b', ON_H1, 21), service: 'shop_mydb' },
+      front('back', 101, 150),
+      front('again', 152, 220, env),
+    ];
+    const commands = [
+      command(20, 'service rm shop_db'),
+      command(100, 'service rollback shop_blog'),
+      command(120, 'volume move db2'),
+      command(210, 'stack deploy shop'),
+    ];
+    return judge({ runs: [...runs, ...more], commands }, failBetween(218, 219));
+  };
+  assert.deepEqual(judgeRestart({}), []);
+  assert.deepEqual(judgeRestart({ RELEASE: '2' }), UNANNOUNCED);
+  assert.deepEqual(judgeRestart({}, { ...database('c', '', 130, 140), mounts: [] }), UNANNOUNCED);
+});
+
 test('history excuses: a host that reboots, or has just joined, may fail for a minute', () => {
   assertDeadline({ commands: [command(100, 'node reboot --yes h1')] }, 101, 165);
   assertDeadline({ commands: [command(100, 'join')] }, 101, 165);
