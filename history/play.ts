@@ -76,7 +76,7 @@ export async function playPlan(
     }
     trace('recovery');
     const recoveryStart = clock.now();
-    if (hasStarted && (await recover(operator))) {
+    if (hasStarted && (await recover(operator, monitor))) {
       await resumeBackups(operator, monitor);
       await waitForReaders(operator, monitor);
     }

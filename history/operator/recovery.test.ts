@@ -19,23 +19,28 @@ const GOOD: ContainerRun = {
 const BROKEN: ContainerRun = { ...GOOD, env: { DEFECT: 'exit-later' } };
 
 /** The sites look steady, the file has no defect, and `status` has no advice. */
-async function countDeploys(runs: ContainerRun[], isFileDeployed: boolean): Promise<number> {
+function createOperator(clock: SimClock, runs: ContainerRun[], outcome: 'ok' | 'unknown'): Operator {
   const backend: Pick<Backend, 'clock' | 'run' | 'listRuns'> = {
-    clock: new SimClock(),
-    run: () => Promise.resolve('ok'),
+    clock,
+    run: () => Promise.resolve(outcome),
     listRuns: () => Promise.resolve(runs),
   };
   const operator = new Operator(backend as Backend, drawPlan(1), () => undefined);
-  let deploys = 0;
-  operator.isFileDeployed = isFileDeployed;
   operator.waitUntilSteady = () => Promise.resolve(true);
   operator.listNodes = () =>
     Promise.resolve(operator.nodes.map((host) => ({ id: host, host, isReady: true, isActive: true, isManager: true })));
+  return operator;
+}
+
+async function countDeploys(runs: ContainerRun[], isFileDeployed: boolean): Promise<number> {
+  const operator = createOperator(new SimClock(), runs, 'ok');
+  let deploys = 0;
+  operator.isFileDeployed = isFileDeployed;
   operator.deploy = () => {
     deploys++;
     return operator.run('stack deploy');
   };
-  await recover(operator);
+  await recover(operator, { sample: () => Promise.resolve(undefined) });
   return deploys;
 }
 
@@ -46,4 +51,16 @@ test('history operator: the recovery replaces a broken release that an earlier e
 test('history operator: the recovery neither repeats a successful deploy, nor replaces a good release', async () => {
   assert.equal(await countDeploys([GOOD, BROKEN], true), 0);
   assert.equal(await countDeploys([BROKEN, GOOD], false), 0);
+});
+
+test('history operator: the recovery lasts until the managers have finished an interrupted command', async () => {
+  const clock = new SimClock();
+  const operator = createOperator(clock, [GOOD], 'unknown');
+  operator.isFileDeployed = true;
+  await operator.run('stack deploy shop');
+  const busyUntil = clock.now() + 20_000;
+  const sample = () => Promise.resolve({ at: clock.now(), isBusy: clock.now() < busyUntil, problems: [], risks: [] });
+  const ended = recover(operator, { sample }).then(() => clock.now());
+  await clock.advance(60_000);
+  assert.equal(await ended, busyUntil);
 });

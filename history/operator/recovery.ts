@@ -14,9 +14,10 @@ import { HOME, type NodeRow, type Operator } from './operator.js';
 const TIMEOUT: Millis = 12 * MINUTE;
 const NODE_TIMEOUT: Millis = 90 * SECOND;
 const READER_TIMEOUT: Millis = 30 * SECOND;
+const WORK_TIMEOUT: Millis = MINUTE;
 
 /** Returns whether the sites serve again. */
-export async function recover(operator: Operator): Promise<boolean> {
+export async function recover(operator: Operator, monitor: Pick<Monitor, 'sample'>): Promise<boolean> {
   const { clock } = operator.backend;
   await restoreNodes(operator);
   const repair = repairRelease(operator.project);
@@ -30,6 +31,7 @@ export async function recover(operator: Operator): Promise<boolean> {
   const isRecovered = async (wait: Millis): Promise<boolean> => {
     // With held requests, a release that keeps crashing may look steady for a while.
     if (!(await operator.waitUntilSteady(wait))) return false;
+    if ((await waitForWork(operator, monitor)) && !(await operator.waitUntilSteady(wait))) return false;
     if (mayDeploy && (repair || hasBrokenRelease(await operator.backend.listRuns()))) return false;
     // A store serves without a member that waits for the data of a host which has joined again.
     const remedies = operator.absences.length > 0 ? await readRemedies(operator) : [];
@@ -47,6 +49,22 @@ export async function recover(operator: Operator): Promise<boolean> {
       await startStack(operator);
     }
   }
+  return true;
+}
+
+/**
+ * The managers go on with a command that has not finished, and its announced outage may be yet to come. Returns whether
+ * the operator has waited for that.
+ */
+async function waitForWork(
+  { backend: { clock }, commands }: Operator,
+  monitor: Pick<Monitor, 'sample'>,
+): Promise<boolean> {
+  const isBusy = async (): Promise<boolean> => (await monitor.sample())?.isBusy ?? false;
+  if (!commands.some(isUnfinished) || !(await isBusy())) return false;
+  const deadline = clock.now() + WORK_TIMEOUT;
+  do await sleep(clock, 5 * SECOND);
+  while (clock.now() < deadline && (await isBusy()));
   return true;
 }
 
