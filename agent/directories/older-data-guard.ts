@@ -11,6 +11,7 @@ import type { Task, WriteRecord } from '../../proto/types.js';
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;
   const own = records.flatMap((record) => (record.service === task.service_name ? { ...record, node: '' } : []));
-  const [olderData] = listUnaccepted(findOlderData(task, { own, dataEpoch: task.data_epoch }), task);
+  const writes = { own, dataEpoch: task.data_epoch, givenUp: task.data_switch?.given_up };
+  const [olderData] = listUnaccepted(findOlderData(task, writes), task);
   if (olderData) throw swarmError('OLDER_DATA', { changes: describeOlderData(olderData) });
 }

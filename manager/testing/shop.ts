@@ -44,7 +44,10 @@ export class Shop {
     return { view: this.cluster.view, now: this.cluster.clock.now() };
   }
 
-  async write(spec: ServiceSpec, options: { acceptsOlderData?: boolean; former?: FormerName } = {}): Promise<void> {
+  async write(
+    spec: ServiceSpec,
+    options: { acceptsOlderData?: boolean; isAutomatic?: boolean; former?: FormerName } = {},
+  ): Promise<void> {
     const stored = this.cluster.view.services.byName(spec.name);
     await this.cluster.change(
       ...(stored

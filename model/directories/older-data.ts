@@ -77,6 +77,8 @@ export interface ServiceWrites {
   hasUsed?: (mount: TrackedMount, newer: NodeWriteRecord) => boolean;
   /** The data epoch of the stored service. Later writes show a switch that the store has lost. */
   dataEpoch?: number | undefined;
+  /** What the stored service's last switch has given up. */
+  givenUp?: readonly GivenUpDirectory[] | undefined;
 }
 
 type Finding = Pick<OlderDataMount, 'older' | 'newer' | 'evidence' | 'isLostMount'>;
@@ -99,7 +101,7 @@ const compareByRelevance = (a: OlderDataMount, b: OlderDataMount): number =>
 
 /** Returns every pair of a mount and a directory that has followed it. For each mount, the strongest comes first. */
 export function findOlderData(task: MountingTask, writes: ServiceWrites): OlderDataMount[] {
-  const { own, others = [], hasUsed, dataEpoch = Infinity } = writes;
+  const { own, others = [], hasUsed, dataEpoch = Infinity, givenUp = [] } = writes;
   const mounts = listTrackedMounts(task);
   const othersByService = [...groupBy(others, ({ service }) => service).values()];
   const underOwnName = own.filter(({ service }) => service === task.service_name);
@@ -139,10 +141,11 @@ export function findOlderData(task: MountingTask, writes: ServiceWrites): OlderD
     const ownUse = findLastUse(underOwnName, mount);
     const isOutlasted = (record: NodeWriteRecord): boolean =>
       record.service !== task.service_name && ownUse !== undefined && compareByTime(ownUse, record) >= 0;
-    // The rule about empty data judges a user's change that undoes these, but it never sees a restore of the managers.
+    // The rule about empty data judges a change that undoes these, but it never sees a restore of the managers, or
+    // what a task writes between an automatic rollback and its stop.
     const judgeLostSwitch = (records: NodeWriteRecord[], isLostMount: boolean): Finding[] =>
       records.flatMap((newer) => {
-        const evidence = weighWrites(newer, dataEpoch);
+        const evidence = weighWrites(newer, dataEpoch) ?? weighLateWrites(newer, givenUp);
         return evidence && !newer.isExpendable && !isOutlasted(newer) ? { older, newer, evidence, isLostMount } : [];
       });
     const added = judgeLostSwitch(listAddedMounts(task, mounts, older, own), true);
@@ -260,6 +263,14 @@ function weighWrites(record: NodeWriteRecord, epoch: number): WriteEvidence | un
   if (record.isGuessed) return 'guessed';
   return record.epoch > epoch ? 'served' : 'changed';
 }
+
+/** Returns undefined unless an automatic rollback has left the directory, whose last task turns out to have served. */
+function weighLateWrites(record: NodeWriteRecord, givenUp: readonly GivenUpDirectory[]): WriteEvidence | undefined {
+  const isConditional = givenUp.some((entry) => entry.unless_ready && namesRecord(entry, record));
+  return isConditional && hasLastTaskServed(record) ? 'served' : undefined;
+}
+
+export const hasLastTaskServed = ({ epoch, start_epoch }: WriteRecord): boolean => epoch > 0 && epoch >= start_epoch;
 
 /** A directory that another service has filled after the last switch is a copy of the newer data, not older data. */
 function judgeFirstUse(newer: NodeWriteRecord, older: NodeWriteRecord | undefined, hasUsed = false): Finding[] {

@@ -9,6 +9,7 @@ import { buildGivenUp, namesRecord, toLegacyGivenUp } from '../../../model/direc
 import { describeOlderData, explainOlderData } from '../../../model/directories/older-data-text.js';
 import {
   findOlderData,
+  hasLastTaskServed,
   isConvertedOriginal,
   isEnoughToStop,
   isGivenUp,
@@ -93,7 +94,7 @@ function findInSpec(view: StoreView, change: ServiceChange): OlderDataMount[] {
     stored?.spec === spec ? [] : listWritesOfUsers(view, mounts).filter(({ service }) => !names.has(service));
   const hasUsed = (mount: TrackedMount, newer: NodeWriteRecord): boolean =>
     !isSameLocation({ ...mount, data_folder: '' }, newer) && wasUsed(view, spec.name, mount, newer);
-  const writes = { own, others, hasUsed, dataEpoch: stored?.data_epoch };
+  const writes = { own, others, hasUsed, dataEpoch: stored?.data_epoch, givenUp: stored?.data_switch?.given_up };
   const recorded = findOlderData(buildFirstSlotTask(spec, stored?.id), writes).filter(
     ({ mount, newer }) => !leadsToRecordedFolder(view, mount, newer),
   );
@@ -310,11 +311,10 @@ function resumesSwitch(view: StoreView, stored: Service, { task_template }: Serv
 export function hasDataToAccept(view: StoreView, stored: Service): boolean {
   const task = buildFirstSlotTask(stored.spec, stored.id);
   const byNode = groupBy(listOwnWrites(view, stored.spec, ''), ({ node }) => node);
+  const lastSwitch = { dataEpoch: stored.data_epoch, givenUp: stored.data_switch?.given_up };
   return (
     findUnacceptedData(view, stored).length > 0 ||
-    [...byNode.values()].some(
-      (own) => listUnaccepted(findOlderData(task, { own, dataEpoch: stored.data_epoch }), stored).length > 0,
-    )
+    [...byNode.values()].some((own) => listUnaccepted(findOlderData(task, { own, ...lastSwitch }), stored).length > 0)
   );
 }
 
@@ -332,7 +332,7 @@ function listGivenUp(
     Boolean(acceptsOlderData) ||
     !needsConsent(view, finding) ||
     (stored !== undefined && isStillGivenUp(stored, finding));
-  const open = findInSpec(view, change).flatMap((finding) => (isAccepted(finding) ? [] : finding.newer));
+  const findings = findInSpec(view, change);
   const mounts = listSpecMounts(spec);
   const left = listChangeWrites(view, change).filter(
     (record) =>
@@ -342,6 +342,10 @@ function listGivenUp(
         mounts.filter(({ target }) => target === record.target),
       ),
   );
+  const open = [
+    ...findings.flatMap((finding) => (isAccepted(finding) ? [] : finding.newer)),
+    ...(isAutomatic ? listStillWritable(view, left, findings) : []),
+  ];
   const entries = left
     .map((record) => buildGivenUp(record, findOwningNode(view, spec, record)))
     .map((entry) => (getClusterLevel(view) < EMPTY_DATA_LEVEL ? toLegacyGivenUp(entry) : entry))
@@ -350,6 +354,20 @@ function listGivenUp(
     (entry, index) =>
       (isAutomatic || !entry.unless_ready) && entries.findIndex((other) => isSameMessage(other, entry)) === index,
   );
+}
+
+/** Returns the records of mounts that a rollback drops while their tasks may yet turn out to have served from them. */
+function listStillWritable(
+  view: StoreView,
+  left: readonly NodeWriteRecord[],
+  findings: readonly OlderDataMount[],
+): NodeWriteRecord[] {
+  const cluster = view.cluster();
+  if (!cluster || !hasDefault(cluster, 'empty_data_refused')) return [];
+  const isDecided = (record: NodeWriteRecord): boolean =>
+    findings.some(({ newer }) => isSameLocation(newer, record)) ||
+    left.some((other) => isSameLocation(other, record) && hasLastTaskServed(other));
+  return left.filter((record) => record.in_use && !isDecided(record));
 }
 
 const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>
