@@ -8,6 +8,7 @@ import type { ServiceSpec, Task } from '../../../proto/types.js';
 import { JOB } from '../../testing/volume-cluster.js';
 import { AutoUpdater } from '../auto-update/auto-update.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
+import { setStopped } from '../requests/stop-start.js';
 import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
 await prepareVirtualTime();
@@ -132,6 +133,15 @@ test('rehearsal: a copy in which the current version does not run says so', asyn
   await world.sets.until(() => world.revision.state === 'failed');
   assert.match(world.revision.message, /even the current version does not run in the copy/);
   assert.deepEqual([world.listRunning(), listLeftovers(world)], [['app:1'], []]);
+});
+
+test('rehearsal: a stopped stack is not blamed on its current version', async () => {
+  const { world } = await open();
+  await setStopped(world.cluster.options, { refs: [APP], stopped: true });
+  await world.submit([createAppSpec('2')], { rehearse: true });
+  await world.sets.until(() => world.revision.state === 'failed');
+  assert.match(world.revision.message, /the stack is stopped, so its new version was not tried/);
+  assert.deepEqual(listLeftovers(world), []);
 });
 
 test('rehearsal: the role deploy rehearses its own stack, and its new version is confined in the copy too', async () => {

@@ -53,6 +53,8 @@ async function startOldVersion(run: StackOperationRun): Promise<void> {
     await restoreStack(run);
   } catch (error) {
     if (!hasCode(error, 'STACK_OPERATION_FAILED') || !run.isInPhase('starting')) throw error;
+    if (run.operation.services.every(({ stopped }) => stopped))
+      await fail(run, 'the stack is stopped, so its new version was not tried. Start it, and deploy again', '');
     const cause = 'even the current version does not run in the copy, which reaches nothing outside its stack';
     await fail(run, `${cause}: ${getErrorMessage(error)}`, '');
   }
