@@ -65,6 +65,13 @@ test('history excuses: a stop ends with the next container, and maintenance with
   assert.deepEqual(judge({ commands: [turn(100, 'on', 'wiki.shop.test')] }, failBetween(101, 110)), UNANNOUNCED);
 });
 
+test('history excuses: a restore leaves a service stopped only if its plan says so', () => {
+  const runs = [database('a', ON_H1, 0, 101), database('b', ON_H1, 200)];
+  const restore = (names: string) => [command(100, 'stack restore shop', `Warning: ${names} stopped, as in the set`)];
+  assertDeadline({ runs, commands: restore('shop_cache, shop_db stay') }, 101, 260);
+  assert.deepEqual(judge({ runs, commands: restore('shop_cache stays') }, failBetween(101, 260)), UNANNOUNCED);
+});
+
 test('history excuses: some requests may fail while an old container still calls a removed service', () => {
   const commands = [command(100, 'service rm shop_db'), command(200, 'stack deploy shop')];
   const judgeCaller = (name: string, until: number | undefined, failure: number, ...more: ContainerRun[]): string[] => {

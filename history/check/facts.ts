@@ -114,6 +114,9 @@ export function isUnfinished(command: CommandRecord): boolean {
 export const isRefused = ({ outcome, lines }: CommandRecord): boolean =>
   outcome === 'failed' && !lines.some(({ text }) => WORK.test(text));
 
+const listLeftStopped = (restore: CommandRecord): string[] =>
+  /^Warning: (\S+(?:, \S+)*) stays? stopped, as in the set/m.exec(getOutput(restore))?.[1]?.split(', ') ?? [];
+
 /** Whether the operator has asked for this service to stop or to go, so that no `Downtime:` line is due. */
 export function isStopRequested(command: CommandRecord, service: string): boolean {
   if (isRefused(command)) return false;
@@ -121,6 +124,7 @@ export function isStopRequested(command: CommandRecord, service: string): boolea
   const [verb, stack] = [args.slice(0, 2).join(' '), service.slice(0, service.indexOf('_'))];
   if (['stack stop', 'stack rm'].includes(verb)) return args.includes(stack);
   if (['service stop', 'service rm'].includes(verb)) return args.includes(service);
+  if (verb === 'stack restore') return listLeftStopped(command).includes(service);
   if (verb === 'service scale') return args.includes(`${service}=0`);
   if (verb === 'service rollback') return args.includes(service) && /replicas: \d+ -> 0$/m.test(getOutput(command));
   const removal = `^((Removing|-) service ${service}\\b|Rolling back stack ${stack}: removing its services)`;

@@ -280,7 +280,7 @@ test('without room for a task beside its volume, a test is refused and a restore
   );
   for (const stack of ['shop', 'copy'])
     assert.match(plan(set, { stack }).warnings.join(), /_kv-3: h1 cannot take .*"swarm volume move"/);
-  assert.deepEqual(plan({ ...set, services: [{ ...onePerNode(3), stopped: true }] }).warnings, []);
+  assert.doesNotMatch(plan({ ...set, services: [{ ...onePerNode(3), stopped: true }] }).warnings.join(), /room/);
   assert.deepEqual(clusterOf('h1', 'h2', 'h3').plan(set, { stack: 'shop-rehearsal' }).warnings, []);
 });
 

@@ -125,6 +125,7 @@ export function planStackRestore(
     }),
     ...volumes.flatMap(({ record }) => listBackupAgeWarnings(record, original.set.time)),
     ...describeMissingContents(manifest),
+    ...(parseRehearsalStackName(stack) === undefined ? listStoppedWarnings(stack, services) : []),
   );
   return {
     creations: objectPlan.creations,
@@ -311,6 +312,14 @@ function listServiceSteps(liveServices: readonly Service[], services: readonly S
       .filter(({ spec }) => !has(services, spec.name))
       .map(({ spec }) => ({ name: spec.name, action: 'remove', detail: 'not in the set' })),
   ].map((step) => ({ ...step, kind: 'service' }));
+}
+
+/** Warns that the restore does not start the services that were stopped when the backup set was made. */
+export function listStoppedWarnings(stack: string, services: readonly Service[]): string[] {
+  const names = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
+  if (names.length === 0) return [];
+  const [verb, object] = names.length === 1 ? ['stays', 'it'] : ['stay', 'them'];
+  return [`${names.join(', ')} ${verb} stopped, as in the set. Use "swarm stack start ${stack}" to start ${object}`];
 }
 
 /**

@@ -39,7 +39,7 @@ import { planFolderResets, recordFirstWrites, describeUnreachableCopies } from '
 import { computeLineage } from './lineage.js';
 import type { RestoredVolumePlacement } from './plan-volumes.js';
 import { listBusyVolumes } from './record.js';
-import { planStackRestore, type StackRestorePlan } from './restore-plan.js';
+import { listStoppedWarnings, planStackRestore, type StackRestorePlan } from './restore-plan.js';
 import { readBackupSet } from './set-archive.js';
 import { classifyBindSources } from './socket-search.js';
 import type { StackOperationRun } from './stack-run.js';
@@ -217,6 +217,7 @@ async function replaceData(run: StackOperationRun): Promise<void> {
   await startFolderResets(run);
   const successMessage = `restored from the backup set ${set.id}`;
   const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(successMessage, '')));
+  for (const warning of listStoppedWarnings(stack, run.operation.services)) notes.add(`. ${warning}`);
   await run.advance(() => ({
     record: {
       ...computeLineage(set, stack, getClusterId(view)),

@@ -335,3 +335,18 @@ test('a set has the files of a stopped service in place of its dump', async () =
   assert.match(await world.backUp(), /^succeeded/);
   assert.deepEqual([dumps(world), world.nodes.good('c/shop_a')], [0, ['first']]);
 });
+
+test('the plan and the result of a restore say which services stay stopped', async () => {
+  const world = await SetWorld.open();
+  const setShopStopped = async (stopped: boolean): Promise<void> => {
+    await setStopped(world.cluster.options, { refs: ['shop_a'], stopped });
+    await world.cluster.settle();
+  };
+  await setShopStopped(true);
+  await world.backUp();
+  await setShopStopped(false);
+  const warning = /shop_a stays stopped, as in the set\. Use "swarm stack start shop" to start it$/;
+  assert.match((await world.beginRestore()).warnings.join(), warning);
+  assert.match(await world.result(), warning);
+  assert.equal(world.cluster.view.services.byName('shop_a')?.stopped, true);
+});
