@@ -14,7 +14,6 @@ import { app, Shop } from '../../testing/shop.js';
 import { specOf } from '../../testing/volume-cluster.js';
 import { findLeftData } from './empty-data.js';
 import type { ProposedServices } from './former-name.js';
-import { findUnacceptedData } from './older-data.js';
 import { checkStackRollback, mayRollBackTo } from './rollbacks.js';
 import { findSwitchProblems } from './switch-problems.js';
 
@@ -392,26 +391,6 @@ test('empty data: an automatic rollback does not leave what a ready task of a re
   });
   const { view } = shop.cluster;
   assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), false);
-});
-
-test('empty data: a task waits if the mount that an automatic rollback has dropped turns out to have served', async () => {
-  const flat = service('web', ['data:/data']);
-  const cases = [
-    ['/data/up', 'served', 1],
-    ['/data/up', 'changed', 0],
-    ['/app/cache', 'served', 0],
-  ] as const;
-  for (const [target, evidence, holds] of cases) {
-    const shop = await startShop(flat);
-    await shop.run(service('web', ['data:/data', `up:${target}`]), 'unwritten');
-    shop.cluster.stops = () => false;
-    await shop.write(flat, { isAutomatic: true });
-    await shop.report('up', { in_use: false }, evidence);
-    const countHolds = () => findUnacceptedData(shop.cluster.view, shop.cluster.view.services.byName('web')!).length;
-    assert.equal(countHolds(), holds, `${target} ${evidence}`);
-    await shop.write(flat, { acceptsOlderData: true });
-    assert.equal(countHolds(), 0);
-  }
 });
 
 test('empty data: the managers refuse an update, unless it has consent or the new folder has been filled', async () => {

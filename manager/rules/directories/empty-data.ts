@@ -3,15 +3,13 @@
  * It needs no guess about renames: it is enough that the stack gives up one directory, and begins another. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { explainLeftData, isDoubt, type LeftData } from '../../../model/directories/empty-data.js';
 import { hasSameDirectories, isSameLocation, type TrackedMount } from '../../../model/directories/write-records.js';
-import { EMPTY_DATA_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
+import { asksBeforeEmptyData } from './empty-data-settings.js';
 import type { ProposedServices } from './former-name.js';
 import {
   compareMounts,
@@ -127,13 +125,6 @@ function withoutReturns(
           isData &&
           (finding.kind === 'unmounted' ? isSameLocation(newer, finding.left) : mount.target === finding.mount.target),
       ),
-  );
-}
-
-export function asksBeforeEmptyData(view: StoreView): boolean {
-  const cluster = view.cluster();
-  return (
-    cluster !== undefined && hasDefault(cluster, 'empty_data_refused') && getClusterLevel(view) >= EMPTY_DATA_LEVEL
   );
 }
 

@@ -15,6 +15,7 @@ import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { isMarkedAsCache } from './empty-data-settings.js';
 import { listSpecMounts } from './older-data.js';
 import {
   areLinkedFolders,
@@ -87,9 +88,6 @@ export const continuesDirectory = (spec: ServiceSpec, mount: TrackedMount, old: 
 
 export const isBelow = (inner: TrackedMount, outer: TrackedMount): boolean =>
   inner.target !== outer.target && isWithin(inner.target, outer.target);
-
-export const isMarkedAsCache = ({ volumes }: ServiceSpec, mount: TrackedMount): boolean =>
-  volumes.some(({ source, on_loss }) => source === mount.source && on_loss === 'empty');
 
 /** The project's own files are code or defaults, like most host folders. */
 const isFolder = (spec: ServiceSpec, mount: TrackedMount): boolean =>

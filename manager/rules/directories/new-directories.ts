@@ -17,11 +17,11 @@ import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { isMarkedAsCache } from './empty-data-settings.js';
 import {
   continuesDirectory,
   isBelow,
   isDataMount,
-  isMarkedAsCache,
   mayTakeAnyData,
   type DroppedDirectory,
   type MountChange,

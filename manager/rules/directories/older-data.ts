@@ -40,6 +40,7 @@ import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/type
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { getClusterLevel } from '../objects/levels.js';
 import { findConvertedOriginals } from './conversions.js';
+import { asksBeforeEmptyData, isMarkedAsCache } from './empty-data-settings.js';
 import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
 import {
   findHighestEpoch,
@@ -310,7 +311,9 @@ function resumesSwitch(view: StoreView, stored: Service, { task_template }: Serv
 /** Each node checks a start with its own records alone, and so may find what the records of all nodes do not show. */
 export function hasDataToAccept(view: StoreView, stored: Service): boolean {
   const task = buildFirstSlotTask(stored.spec, stored.id);
-  const byNode = groupBy(listOwnWrites(view, stored.spec, ''), ({ node }) => node);
+  // Only the managers know which directories are expendable.
+  const records = listOwnWrites(view, stored.spec, '').map((record) => ({ ...record, isExpendable: false }));
+  const byNode = groupBy(records, ({ node }) => node);
   const lastSwitch = { dataEpoch: stored.data_epoch, givenUp: stored.data_switch?.given_up };
   return (
     findUnacceptedData(view, stored).length > 0 ||
@@ -344,7 +347,7 @@ function listGivenUp(
   );
   const open = [
     ...findings.flatMap((finding) => (isAccepted(finding) ? [] : finding.newer)),
-    ...(isAutomatic ? listStillWritable(view, left, findings) : []),
+    ...(isAutomatic ? listStillWritable(view, change, left, findings) : []),
   ];
   const entries = left
     .map((record) => buildGivenUp(record, findOwningNode(view, spec, record)))
@@ -356,18 +359,29 @@ function listGivenUp(
   );
 }
 
-/** Returns the records of mounts that a rollback drops while their tasks may yet turn out to have served from them. */
+/**
+ * Returns the records of mounts that a rollback drops while their tasks may yet turn out to have served from them. It
+ * leaves out those that the rollback could drop even if it knew of the writes.
+ */
 function listStillWritable(
   view: StoreView,
+  { stored, spec }: ServiceChange,
   left: readonly NodeWriteRecord[],
   findings: readonly OlderDataMount[],
 ): NodeWriteRecord[] {
-  const cluster = view.cluster();
-  if (!cluster || !hasDefault(cluster, 'empty_data_refused')) return [];
+  if (!stored || !asksBeforeEmptyData(view)) return [];
+  const stack = spec.labels[STACK_LABEL];
+  const others = [...(stack === undefined ? [] : view.services.byStack(stack))].filter(({ id }) => id !== stored.id);
+  const harmless = [
+    ...listSpecMounts(stored.spec).filter((mount) => isMarkedAsCache(stored.spec, mount)),
+    ...others.flatMap((other) => listSpecMounts(other.spec)),
+  ];
   const isDecided = (record: NodeWriteRecord): boolean =>
     findings.some(({ newer }) => isSameLocation(newer, record)) ||
     left.some((other) => isSameLocation(other, record) && hasLastTaskServed(other));
-  return left.filter((record) => record.in_use && !isDecided(record));
+  return left.filter(
+    (record) => record.in_use && !record.isExpendable && !isMounted(record, harmless) && !isDecided(record),
+  );
 }
 
 const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>

@@ -18,11 +18,11 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { isMarkedAsCache } from './empty-data-settings.js';
 import {
   continuesDirectory,
   isBelow,
   isDataMount,
-  isMarkedAsCache,
   keepsFiles,
   mayTakeAnyData,
   type DroppedDirectory,

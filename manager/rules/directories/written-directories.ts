@@ -113,8 +113,11 @@ function isFromBeforeTarget(
   const index = earlier.findLastIndex(({ spec }) => hasSameDirectories(spec, target));
   const restored = earlier[index];
   if (!restored || earlier.slice(index + 1).some(({ spec }) => writesTo(spec, record))) return false;
+  // An automatic rollback has no consent to leave what the release before it turns out to have written while ready.
+  const isAutomatic = restored.cause === 'rolled_back' && restored.author === '';
+  const first = (isAutomatic && earlier[index - 1]) || restored;
   // A forced update begins an epoch without a revision, so the revisions alone do not show who has written.
-  return record.epoch < parseTime(restored.created_at);
+  return record.epoch < parseTime(first.created_at);
 }
 
 /**

@@ -11,7 +11,7 @@ import { cleanPath } from '../../../../model/host-paths/entries.js';
 import { toArchiveRepository } from '../../../../model/volume/archive.js';
 import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
 import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
-import { asksBeforeEmptyData } from '../../../rules/directories/empty-data.js';
+import { asksBeforeEmptyData } from '../../../rules/directories/empty-data-settings.js';
 import { getClusterLevel } from '../../../rules/objects/levels.js';
 import type { DatabaseReport } from '../driver.js';
 import { getRepositoryAddress, isNewRepository } from '../repository.js';
