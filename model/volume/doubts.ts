@@ -10,12 +10,18 @@ import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy, WriteRecord } from '../../proto/types.js';
+import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
 import { resolveOnLossPolicy } from './binding.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
-import { listFallbacks, isTrueCopyLost, findStandbyFallback, type VolumeFallback } from './fallbacks.js';
+import {
+  listFallbacks,
+  isTrueCopyLost,
+  findStandbyFallback,
+  wasUsedSinceSplit,
+  type VolumeFallback,
+} from './fallbacks.js';
 import {
   describeWholeRestore,
   findMembership,
@@ -262,11 +268,6 @@ class VolumeAdviceFormatter {
     const node = this.#view.nodes.get(copy?.node_id ?? '');
     if (!copy || another || copy.cause !== 'lost' || copy.name !== '' || node?.status.state !== 'ready')
       return undefined;
-    const listWrites = (id: string): WriteRecord[] =>
-      this.#view.nodes.get(id)?.description?.write_records.filter(({ volume }) => volume === name) ?? [];
-    const isUsed = listWrites(node_id).some(
-      ({ in_use, last_write }) => in_use || parseTime(last_write) >= parseTime(copy.since),
-    );
     // After a move, a restore or a promotion since then, tasks may have written to the data on a third node.
     const changes = history.filter(
       ({ kind, state, ended_at }) =>
@@ -276,7 +277,8 @@ class VolumeAdviceFormatter {
     );
     const isRestoredHere = changes.length === 1 && changes[0]?.kind === 'restore' && changes[0].node_id === node_id;
     // The lack of a record proves nothing on nodes that keep none.
-    return !isUsed && isRestoredHere && listWrites(copy.node_id).length > 0 ? copy : undefined;
+    const keepsRecords = node.description?.write_records.some(({ volume }) => volume === name);
+    return isRestoredHere && keepsRecords && !wasUsedSinceSplit(this.#volume, copy, this.#view) ? copy : undefined;
   }
 
   /** Advises how to continue with the data of a former PostgreSQL standby, whose volume is `clone`. */

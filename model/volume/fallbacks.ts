@@ -70,6 +70,12 @@ export function listNodesWithNewerCopy(volume: Volume, view: NodeView & VolumeRe
     .flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
 }
 
+/** Whether a task has used the true copy since `copy` was split from it, so that each may have writes of its own. */
+export const wasUsedSinceSplit = ({ name, node_id }: Volume, copy: VolumeCopy, { nodes }: NodeView): boolean =>
+  (nodes.get(node_id)?.description?.write_records ?? []).some(
+    ({ volume, in_use, last_write }) => volume === name && (in_use || parseTime(last_write) >= parseTime(copy.since)),
+  );
+
 /** Whether other data has replaced that of the copy, which no longer awaits a decision. A move keeps the data. */
 function wasGivenUp({ history, replacement }: Volume, { state, since }: VolumeCopy): boolean {
   const restore = history.findLast(({ kind, state }) => kind === 'restore' && state === 'succeeded');

@@ -264,7 +264,15 @@ test('restore placement: no move is chosen or advised onto a split copy', async 
   await cluster.putVolume(withTrueCopy(cluster.volume(), { nodeId: 'h1', oldCopy: markStale(''), now: '' }));
   assert.match(
     createVolumesApartError(view, cluster.volume('files'), cluster.volume(), checkMove).err,
-    /go on with it by "swarm volume use files h1"$/,
+    /may have newer data\. To go on with that copy, use "swarm volume use files h1"$/,
+  );
+
+  const node = view.nodes.get('h2')!;
+  const description = { ...node.description, write_records: [{ service: 'db', volume: 'files', in_use: true }] };
+  await cluster.write({ action: 'update', kind: 'node', object: makeNode({ ...node, description }) });
+  assert.match(
+    createVolumesApartError(view, cluster.volume('files'), cluster.volume(), checkMove).err,
+    /writes of its own\. .* keep the one in use with "swarm volume use files h2", or .* "swarm volume use files h1"$/,
   );
 });
 

@@ -27,6 +27,7 @@ import { buildNodeInfoWithout, reserveResources } from './node-fit.js';
 import { listPodPeers } from '../tasks/pods.js';
 import { listBoundServices, formatNodeName, formatStoredVolumeRef } from '../volumes/find.js';
 import { listOperationVolumes } from '../volumes/operation.js';
+import { adviseOnSplitCopy } from '../volumes/split-advice.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface VolumeMovePlan {
@@ -279,8 +280,7 @@ export function listSlotRefusals(view: StoreView, info: NodeInfo, slots: readonl
 function explainSplitCopyOnNode(view: StoreView, volume: Volume, nodeId: string): string | undefined {
   if (!hasDivergedCopyOnNode(volume, nodeId) || resolveOnLossPolicy(volume, view.cluster()) === 'empty')
     return undefined;
-  const args = [formatStoredVolumeRef(view, volume), formatNodeName(view, nodeId)].map(shellQuote).join(' ');
-  return `its copy of ${volume.name} may have newer data. To go on with that copy, use "swarm volume use ${args}"`;
+  return `its copy of ${volume.name} may have newer data. ${adviseOnSplitCopy(view, volume, nodeId)}`;
 }
 
 /** Returns the other volumes that are moving to the node. Of those that move together, it returns only the first. */

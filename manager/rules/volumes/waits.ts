@@ -17,6 +17,7 @@ import type { Node, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { formatStoredVolumeRef, formatNodeName } from './find.js';
 import { findProtectedMembership } from './lone-restore.js';
+import { adviseOnSplitCopy } from './split-advice.js';
 
 export const createHoldStopError = (volume: Volume): TaskError => ({
   err: `stopped for ${describeCurrentOperation(volume)} of volume ${volume.name}`,
@@ -150,7 +151,7 @@ export function createVolumesApartError(
 ): TaskError {
   const apart = `${describeVolumeLocation(view, first)}, but ${describeVolumeLocation(view, second)}`;
   // A move would set that copy aside, and leave the task with data of two moments.
-  const choice = adviseOnSplitCopy(view, first, second.node_id) ?? adviseOnSplitCopy(view, second, first.node_id);
+  const choice = describeSplitCopy(view, first, second.node_id) ?? describeSplitCopy(view, second, first.node_id);
   if (choice) return { err: `${apart}. ${choice}`, reason_code: 'awaits_volume' };
   const refusal = checkMove(second, first.node_id);
   const [moved, kept] = refusal === undefined ? [second, first] : [first, second];
@@ -162,11 +163,9 @@ export function createVolumesApartError(
   return { err: `${apart}. ${remedy}`, reason_code: 'awaits_volume' };
 }
 
-function adviseOnSplitCopy(view: StoreView, volume: Volume, nodeId: string): string | undefined {
+function describeSplitCopy(view: StoreView, volume: Volume, nodeId: string): string | undefined {
   if (!hasDivergedCopyOnNode(volume, nodeId)) return undefined;
-  const node = formatNodeName(view, nodeId);
-  const use = `swarm volume use ${shellQuote(formatStoredVolumeRef(view, volume))} ${shellQuote(node)}`;
-  return `The copy of ${volume.name} on ${node} may have newer data. To end the wait, go on with it by "${use}"`;
+  return `The copy of ${volume.name} on ${formatNodeName(view, nodeId)} may have newer data. ${adviseOnSplitCopy(view, volume, nodeId)}`;
 }
 
 /**
