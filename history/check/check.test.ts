@@ -173,6 +173,21 @@ test('history checker: the users of a volume see the same files, except Redis se
     assert.deepEqual(judgeCaches(...caches), ['separated volume']);
 });
 
+test('history checker: a rollback of one service may give it another subpath of a shared volume, on the same host', () => {
+  const mount = (service: string, host: string, subpath: string): ContainerRun => ({
+    ...{ id: service, host, service, image: 'app:1', command: [], env: {}, start: 0 },
+    mounts: [{ source: 'files', target: '/data', isReadOnly: true, directory: `${host}:volume/files/${subpath}` }],
+  });
+  const judgeViewer = (host: string, subpath: string): string[] =>
+    judge({
+      runs: [database('a', 'h1:volume/db1', 0), mount('shop_app', 'h1', 'new'), mount('shop_viewer', host, subpath)],
+      commands: [command(100, 'service rollback shop_viewer', '  volumes[/data].volume.subpath: new -> old')],
+    });
+  assert.deepEqual(judgeViewer('h1', 'old'), []);
+  assert.deepEqual(judgeViewer('h1', 'other'), ['separated volume']);
+  assert.deepEqual(judgeViewer('h2', 'old'), ['separated volume']);
+});
+
 test('history checker: a request fails only with a fault, a line that names its site, or a stop that was asked for', () => {
   const judgeOutage = (parts: Partial<History>): string[] => judge(parts, failBetween(101, 110));
   const deploy = (output: string, at = 100) => ({ commands: [command(at, 'stack deploy shop', output)] });

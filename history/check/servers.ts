@@ -128,7 +128,14 @@ export function checkDisplacements(history: History): Violation[] {
 const isRedisOnTmpfs = ({ image, command }: ContainerRun, { directory, isReadOnly }: RunMount): boolean =>
   image.startsWith('redis:') && command.length === 0 && !isReadOnly && /^[^:]+:tmpfs\//.test(directory);
 
-/** In the end, the containers that mount one volume see the same files, unless a deploy has said which does not. */
+/** Whether a rollback of the service alone has said that it returns to the subpath that the mount has. */
+const hasRolledBackSubpath = (commands: readonly CommandRecord[], service: string, mount: RunMount): boolean =>
+  commands
+    .filter((command) => formatCommand(command).startsWith('service rollback ') && command.args.includes(service))
+    .flatMap((command) => [...getOutput(command).matchAll(/\.volume\.subpath: \S+ -> (\S+)$/gm)])
+    .some(([, subpath]) => mount.directory.endsWith(`/${mount.source}/${subpath}`));
+
+/** In the end, the containers that mount one volume see the same files, unless a command has said which does not. */
 export function checkSharedVolumes({ runs, recovery, commands }: History): Violation[] {
   const isAnnounced = (service: string, source: string): boolean =>
     commands.some((command) =>
@@ -139,7 +146,9 @@ export function checkSharedVolumes({ runs, recovery, commands }: History): Viola
     .flatMap((run) => run.mounts.map((mount) => ({ ...mount, service: run.service, run })))
     .filter(({ service, source }) => !isAnnounced(service, source));
   return [...groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
-    const directories = [...new Set(users.map(({ directory }) => directory))];
+    const comparesHosts = users.some((user) => hasRolledBackSubpath(commands, user.service, user));
+    const locate = ({ directory }: RunMount): string => (comparesHosts ? directory.replace(/\/.*/, '') : directory);
+    const directories = [...new Set(users.map(locate))];
     const services = [...new Set(users.map(({ service }) => service))];
     if (source.startsWith('/') || directories.length < 2 || services.length < 2) return [];
     if (users.every((user) => isRedisOnTmpfs(user.run, user))) return [];
