@@ -68,6 +68,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   switchover: () => 'it stops until its standby has taken over',
   no_other_node: () => 'no other node can run it',
   data_on_node: () => 'its data is there',
+  data_not_moved: () => 'it stops before another node can take over its data',
   volume_move: ({ subject }) => `it stops until ${nameVolume(subject)} is complete on the new node`,
   backup: ({ subject, stopped_tasks: count, members }) =>
     `${count > 1 && members === 0 ? `all ${count} tasks stop together` : 'it stops'}, since ${nameVolume(subject)} has the method stop`,
@@ -93,7 +94,8 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   other_node: () => 'To avoid that, add a node that can run it',
   more_members: () => 'To avoid that, run at least three members',
   quorum: () => 'To stop the servers of its replica set in turn, give them the same x-quorum',
-  no_deadline: () => 'Without --deadline, it keeps running',
+  no_deadline: ({ reason }) =>
+    `Without --deadline, it keeps running${reason === 'data_not_moved' ? ' until then' : ''}`,
   freeze: () => FREEZE_ADVICE,
   live: () => `${FREEZE_ADVICE}. For more, if it has only plain files and no database, use live`,
   dump: () => `${FREEZE_ADVICE}. Otherwise use dump, with the commands dump and load`,

@@ -27,6 +27,7 @@ export interface DisruptionReason {
     | 'volume_use' // the task starts again on another copy of the volume `subject`
     | 'no_node_for_copy' // no node that suits the task may use the chosen data of the volume `subject`
     | 'conversion' // the folder `subject` is copied into a volume
+    | 'data_not_moved' // a drain's deadline comes before the switchover or the move of its volume
     | 'switchover' // the database's standby takes over
     | 'restore' // the task's stack stops while its data is restored
     | 'backup'; // the tasks stop while `subject` is backed up

@@ -58,6 +58,16 @@ test('standby: a drain waits for one that is catching up, and announces the swit
   assert.equal(cluster.shown('db'), `running on ${standby}`);
 });
 
+test('standby: a drain announces an outage if its deadline comes before the switchover', async () => {
+  const { cluster, primary } = await StandbyWorld.inSync();
+  const forecast = (time: number): string => {
+    const preview = previewDrain(cluster.view, cluster.view.nodes.get(primary)!, cluster.clock.now(), time);
+    return describeDowntimes(runToCompletion(preview).downtimes).join();
+  };
+  assert.match(forecast(MINUTE), /^Downtime: db is down during the switchover/);
+  assert.match(forecast(0), /^Downtime: db is down from the deadline of \w+: it stops before another node can take/);
+});
+
 test('standby: a drain is blocked once no node can have one', async () => {
   const world = await loseSync();
   const { cluster, primary, standby, spare } = world;

@@ -133,6 +133,12 @@ function predictDrainDowntimes(
   );
 }
 
+const DEADLINE_REASONS = [
+  ['awaits_volume', 'data_on_node'],
+  ['no_place', 'no_other_node'],
+  ['follows_volume', 'data_not_moved'],
+] as const;
+
 /** Returns the possible downtimes, the longest first. */
 function predictForService(
   view: StoreView,
@@ -146,14 +152,10 @@ function predictForService(
     select(fate).find(({ service_id }) => service_id === service.id);
   // A move is finished only after the new task has run for `move_trial_ms`. A shorter deadline passes before that, and
   // so stops the moving tasks too.
-  const interrupted = timeToDeadline < limits.move_trial_ms ? select('moves') : [];
+  const interrupted = timeToDeadline < limits.move_trial_ms ? select('moves', 'follows_volume') : [];
   const overdue = timeToDeadline === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...interrupted];
   /** Why the tasks that are stopped at the deadline could not move. */
-  const reasonCode = findServiceTask('awaits_volume')
-    ? 'data_on_node'
-    : findServiceTask('no_place')
-      ? 'no_other_node'
-      : 'deadline';
+  const reasonCode = DEADLINE_REASONS.find(([fate]) => findServiceTask(fate))?.[1] ?? 'deadline';
   const taskMovingWithVolume = findServiceTask('follows_volume');
   const [volume] = taskMovingWithVolume ? listVolumesUsedByTask(taskMovingWithVolume, view) : [];
   const isSwitchover =
