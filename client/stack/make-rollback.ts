@@ -6,11 +6,13 @@ import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getFolderVersions } from '../../model/project/folder-versions.js';
 import {
+  findLastGoodStackRevision,
   hasRevisionFailed,
   isRemoval,
   findRemovalAfter,
   findRollbackTarget,
 } from '../../model/revision/stack-history.js';
+import type { StackRevision } from '../../proto/types.js';
 import { planRollback } from '../../stackfiles/plan/rollback.js';
 import type { DeployContext } from '../context.js';
 import { withFileChanges } from './filesets.js';
@@ -51,7 +53,7 @@ export async function makeRollbackPlan(
   const target =
     targetNumber === undefined ? findRollbackTarget(revisions) : getRevisionByNumber(revisions, stack, targetNumber);
   if (!target && numberBeforeRemoval) throw swarmError('STACK_REPLACED', { stack, number: numberBeforeRemoval });
-  if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
+  if (!target) throw swarmError('NO_EARLIER_REVISION', { stack, condition: describeMissingTarget(revisions) });
   if (targetNumber === undefined && hasRevisionFailed(target))
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // A revision without services is the state before the stack's first deploy.
@@ -65,3 +67,8 @@ export async function makeRollbackPlan(
   );
   return { plan, services: objects.services, history: { revisions }, credentials };
 }
+
+const describeMissingTarget = (revisions: readonly StackRevision[]): string =>
+  findLastGoodStackRevision(revisions.slice(0, -1))?.services.length
+    ? 'differs in more than its numbers of replicas, which a rollback keeps'
+    : 'succeeded';

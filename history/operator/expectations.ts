@@ -1,4 +1,5 @@
 /** What the operator knows to be harmless, and which effects it must have. The checker allows for faults. */
+import { isDeepStrictEqual } from 'node:util';
 import { isReadOnly, isRefused } from '../check/facts.js';
 import type { CommandRecord, Effect } from '../history.js';
 import { listStorage, type Project, type Service } from '../project/project.js';
@@ -63,7 +64,7 @@ export function listReleaseEffects(before: Project, after: Project): Effect[] {
   ];
 }
 
-/** Returns undefined unless the last change was a harmless deploy. */
+/** Returns undefined unless the last change was a harmless deploy that has done more than scale. */
 export function listRollbackEffects({ commands, harmlessDeploy, project }: Operator): Effect[] | undefined {
   const last = commands.findLast((command) => !isReadOnly(command));
   if (!harmlessDeploy || harmlessDeploy.record !== last) return undefined;
@@ -72,7 +73,8 @@ export function listRollbackEffects({ commands, harmlessDeploy, project }: Opera
     ...service,
     replicas: project.services.find(({ name }) => name === service.name)?.replicas ?? service.replicas,
   }));
-  return listReleaseEffects(project, { ...harmlessDeploy.before, services });
+  const target = { ...harmlessDeploy.before, services };
+  return isDeepStrictEqual(target, project) ? undefined : listReleaseEffects(project, target);
 }
 
 /**

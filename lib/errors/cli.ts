@@ -17,7 +17,7 @@ export const cliErrors = {
     'NOT_FOUND',
   ),
   NO_EARLIER_REVISION: defineError(
-    'stack {stack} has no earlier revision that succeeded: see "swarm stack history {stack}"',
+    'stack {stack} has no earlier revision that {condition}: see "swarm stack history {stack}"',
     'FAILED_PRECONDITION',
   ),
   EARLIER_REVISION_FAILED: defineError(

@@ -63,6 +63,19 @@ test('a bare rollback refuses if only failed releases are left', async (t) => {
   assert.match((await run('swarm stack rollback --dry-run shop 1')).out, /Warning: revision 1 has failed before: /);
 });
 
+test('a bare rollback says why a deploy that has only scaled leaves nothing to return to', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
+  const scale = (replicas: number) =>
+    deploy(`services: { web: { image: "web:1", deploy: { replicas: ${replicas} } } }`);
+  await scale(1);
+  assert.match((await run('swarm stack rollback shop')).err, /no earlier revision that succeeded/);
+  await scale(2);
+  assert.match(
+    (await run('swarm stack rollback shop')).err,
+    /no earlier revision that differs in more than its numbers/,
+  );
+});
+
 test('a bare rollback skips a release that crashed after its deploy', async (t) => {
   const { world, run, deploy } = await liveSwarm(t);
   for (const tag of ['1', 'late']) await deploy(file(tag));
