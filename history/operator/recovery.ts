@@ -2,6 +2,7 @@
 import { MINUTE, SECOND, sleep, type Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import { isUnfinished } from '../check/facts.js';
+import { getOutput } from '../history.js';
 import type { Monitor } from '../monitor.js';
 import { repairRelease } from '../project/edits.js';
 import { MAIN_STACK, SECOND_STACK } from '../project/stack-file.js';
@@ -43,13 +44,21 @@ export async function recover(operator: Operator, monitor: Pick<Monitor, 'sample
     if (remedy !== undefined) {
       applied.add(remedy);
       await applyRemedy(operator, remedy);
-    } else if (mayDeploy) {
+    } else if (mayDeploy || isDetachedDeployUndone(operator)) {
       mayDeploy = false;
       await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
       await startStack(operator);
     }
   }
   return true;
+}
+
+/** A deploy with --detach ends before its result. Only `status` then tells that the stack is not as its file says. */
+function isDetachedDeployUndone({ commands }: Operator): boolean {
+  const deploy = commands.findLast(({ args }) => args[1] === 'deploy' && args.includes(MAIN_STACK));
+  const status = commands.findLast(({ args }) => args[0] === 'status');
+  const rollback = new RegExp(`the managers rolled it back \\(revision \\d+ of stack ${MAIN_STACK}\\)`);
+  return deploy?.args.includes('--detach') === true && status !== undefined && rollback.test(getOutput(status));
 }
 
 /**
