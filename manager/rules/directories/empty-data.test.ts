@@ -80,6 +80,23 @@ test('empty data: a service that gets an earlier name back leaves the present da
   );
 });
 
+test('empty data: a removed service has its volume only at the last of its targets', async () => {
+  const moved = (name: string, target = '/srv/state') => service(name, [`data:${target}`]);
+  const shop = await startShop(moved('db'));
+  await shop.addFile(moved('db'));
+  const node = shop.cluster.view.nodes.get(shop.cluster.task('db').node_id)!;
+  const last = { ...node.description!.write_records[0]!, in_use: false };
+  const write_records = [{ ...last, target: '/data', last_write: '2020-01-01T00:00:00Z' }, last];
+  await shop.cluster.remove('db');
+  await shop.cluster.change({
+    action: 'update',
+    kind: 'node',
+    object: { ...node, description: { ...node.description!, write_records } },
+  });
+  assert.equal(listProblems(shop, [moved('db')]), '');
+  assert.match(listProblems(shop, [moved('db', '/data')]), /moves from \/srv\/state to \/data/);
+});
+
 test('empty data: a removal, an added volume and a cache ask nothing', async () => {
   const web = ['files:/data', 'pages:/app/cache'];
   const marked = (source: string): ServiceSpec =>

@@ -5,6 +5,7 @@ import type { WrittenDirectory } from '../../../model/directories/empty-data.js'
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
 import { isStaticPath } from '../../../model/directories/state.js';
 import {
+  compareByTime,
   getStartEpoch,
   hasSameDirectories,
   isSameLocation,
@@ -82,8 +83,14 @@ export function listPresentMounts(view: StoreView, spec: ServiceSpec): TrackedMo
   }
   const records = listOwnWrites(view, spec, '').filter(({ stack }) => stack === readStackLabel(spec.labels));
   const lastEpoch = Math.max(...records.map(getStartEpoch));
-  return records
-    .filter((record) => getStartEpoch(record) === lastEpoch)
+  const last = records.filter((record) => getStartEpoch(record) === lastEpoch);
+  // A change of only the target begins no epoch, so the time tells which target was the last.
+  const isFormerTarget = (record: NodeWriteRecord): boolean =>
+    last.some(
+      (other) => other.target !== record.target && isSameDataFolder(other, record) && compareByTime(other, record) > 0,
+    );
+  return last
+    .filter((record) => !isFormerTarget(record))
     .map((record) => ({ ...record, source: record.volume || record.path, isWritable: true }));
 }
 
