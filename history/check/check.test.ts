@@ -241,7 +241,7 @@ test('history checker: an automatic rollback and the advice must bring the site 
   ]);
 });
 
-test('history checker: a rollback may return to a broken release only after a warning that names it', () => {
+test('history checker: a rollback may return to a broken release only after a warning, or if its errors went unseen', () => {
   const warning = 'Warning: revision 3 of stack shop has not finished, so a failure may return to revision 2';
   const broken = (RELEASE: string, from: number, to: number): ContainerRun => ({
     ...database(`web${from}`, '', from, to),
@@ -261,6 +261,21 @@ test('history checker: a rollback may return to a broken release only after a wa
   assert.equal(staysDown(warning.replace('revision 2', 'revision 1'), broken('2', 104, 202)), true);
   assert.equal(staysDown(warning, broken('4', 102, 202)), true);
   assert.equal(staysDown(warning), true);
+
+  const staysDownAfter = (result: string): boolean => {
+    const rollback =
+      'Rolling back stack shop: returning to revision 2\nStack shop is back at revision 2 (stored as revision 5)';
+    const commands = [
+      command(52, 'stack deploy shop', result),
+      command(100, 'stack deploy shop', rollback, { outcome: 'failed' }),
+      command(200, 'stack deploy shop'),
+    ];
+    const runs = [database('a', 'h1:volume/db1', 0), broken('2', 50, 80), broken('2', 104, 202)];
+    return judge({ commands, runs }, failBetween(101, 202)).includes('failed rollback');
+  };
+  assert.equal(staysDownAfter('Stack shop is deployed as revision 2'), false);
+  assert.equal(staysDownAfter('Stack shop is deployed as revision 1'), true);
+  assert.equal(staysDownAfter('Warning: shop_blog answers worse\nStack shop is deployed as revision 2'), true);
 });
 
 test('history checker: it shares no code with the product but general utilities', () => {

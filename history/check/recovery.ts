@@ -48,11 +48,23 @@ function wouldLoseData({ calls, runs }: History, output: string): boolean {
   return runs.some((run) => newer.some((name) => hasDirectory(run, name)) && hasWritten(run));
 }
 
-/** Whether a rollback has returned, as announced, to a release that was broken before the deploy. */
+/** Simulated proxies count no requests, so a release that only answers with errors may have passed as a good one. */
+function hasPassedWithErrors(history: History, site: Site, revision: string): boolean {
+  const deploy = history.commands.find((each) =>
+    getOutput(each).split('\n').includes(`Stack ${site.stack} is deployed as revision ${revision}`),
+  );
+  if (!deploy || getOutput(deploy).includes('answers worse')) return false;
+  return listSiteRuns(history, site, 'SITE').some(
+    (run) => run.env.DEFECT === 'errors' && overlaps(getLife(run), { start: deploy.end, end: deploy.end }),
+  );
+}
+
+/** Whether a rollback has rightly returned to a release that was broken before the deploy. */
 function hasReturnedToDefect(history: History, site: Site, command: CommandRecord, deadline: Millis): boolean {
   const output = getOutput(command);
-  const target = SKIPS_UNFINISHED.exec(output)?.[1];
-  if (target === undefined || !output.includes(`is back at revision ${target} `)) return false;
+  const target = /is back at revision (\d+) /.exec(output)?.[1];
+  if (target === undefined) return false;
+  if (SKIPS_UNFINISHED.exec(output)?.[1] !== target && !hasPassedWithErrors(history, site, target)) return false;
   const broken = listSiteRuns(history, site, 'SITE').filter((run) => 'DEFECT' in run.env);
   const former = broken.filter((run) => getLife(run).start < command.start).map((run) => run.env.RELEASE);
   const current = broken.filter((run) => overlaps(getLife(run), { start: deadline - STEADY_TIME, end: deadline }));
