@@ -214,6 +214,18 @@ test('downtime of a dependency: the sites that need it wait or fail, and equal l
     ]);
 });
 
+test('downtime of a drain: a task that waits for a node that is down does not return with it', async () => {
+  const cluster = await deploy({});
+  const node = cluster.task('app').node_id;
+  assert.equal(forecastDrain(cluster), '');
+  await cluster.setNode(node, 'down');
+  assert.equal(forecastDrain(cluster), `Downtime: app is down while ${node} is drained: its data is there`);
+  await cluster.setSpec(node, { availability: 'drain' });
+  await cluster.setNode(node, 'ready');
+  await cluster.settle(MINUTE);
+  assert.doesNotMatch(cluster.shown('app'), /^running/);
+});
+
 test('downtime of a dependency: a site fails if any service that it needs lets it fail', async () => {
   const pinned = { constraints: ['node.hostname==h1'] };
   const cluster = await deploy(pinned);

@@ -113,6 +113,12 @@ function describePlacement(decision: SchedulingDecision | undefined): Partial<Dr
 type TasksByFate = ReadonlyMap<TaskFate, readonly Task[]>;
 type TaskFate = DrainedTask['fate'] | 'moves_later';
 
+const STAYING_REASONS = [
+  ['awaits_volume', 'data_on_node'],
+  ['no_place', 'no_other_node'],
+] as const;
+const DEADLINE_REASONS = [...STAYING_REASONS, ['follows_volume', 'data_not_moved']] as const;
+
 /**
  * Predicts which services are unavailable for some time. If `timeToDeadline` is Infinity, tasks that cannot move keep
  * running.
@@ -128,16 +134,28 @@ function predictDrainDowntimes(
   return completeDowntimes(
     view,
     services.flatMap((service) =>
-      predictForService(view, service, getNodeName(node), timeToDeadline, tasks).slice(0, 1),
+      [
+        ...predictAfterReturn(view, service, node, tasks),
+        ...predictForService(view, service, getNodeName(node), timeToDeadline, tasks),
+      ].slice(0, 1),
     ),
   );
 }
 
-const DEADLINE_REASONS = [
-  ['awaits_volume', 'data_on_node'],
-  ['no_place', 'no_other_node'],
-  ['follows_volume', 'data_not_moved'],
-] as const;
+/** A drain gives up the tasks of a node that is down. Those that cannot move would have run again on its return. */
+function predictAfterReturn(view: StoreView, service: Service, node: Node, tasks: TasksByFate): ServiceDowntime[] {
+  if (node.status.state !== 'down') return [];
+  const returned = createStoreDraft(view);
+  returned.nodes.put({ ...node, status: { ...node.status, state: 'ready' } });
+  for (const task of view.tasks.byNode(node.id))
+    if (task.service_id === service.id) returned.tasks.put({ ...task, status: { ...task.status, unheard: false } });
+  const mayBeRestored = (task: Task): boolean =>
+    listVolumesUsedByTask(task, view).some(({ policy }) => policy.on_loss === 'restore');
+  return STAYING_REASONS.flatMap(([fate, code]) => {
+    const staying = (tasks.get(fate) ?? []).filter((task) => !mayBeRestored(task));
+    return predictDowntime(returned, service, 'drain', staying, { node: getNodeName(node), exclusion: { code } });
+  });
+}
 
 /** Returns the possible downtimes, the longest first. */
 function predictForService(
