@@ -10,6 +10,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { computeNextScheduledTime } from '../service/schedule.js';
 import { getBackupActivity, type BackupActivity } from './activity.js';
+import { isReturnedTrueCopy } from './copies.js';
 import { isFrequentSchedule } from './frequent-schedule.js';
 import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
 import { truncateToSecond } from './spans.js';
@@ -61,7 +62,9 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
       ...restoreTestProblem,
       advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again`,
     });
-  return status.restore_failure === '' ? problems : [toRestoreProblem(status, ref), ...problems];
+  // If the lost host has joined again, the advice on the split leads to its data, and a restore would give that up.
+  const hasReturned = volume.copies.some((copy) => isReturnedTrueCopy(volume, copy));
+  return status.restore_failure === '' || hasReturned ? problems : [toRestoreProblem(status, ref), ...problems];
 }
 
 function toRestoreProblem({ restore_failure: cause, is_too_old }: BackupStatus, ref: string): BackupProblem {
