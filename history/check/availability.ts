@@ -19,6 +19,7 @@ import {
   formatTime,
   getLife,
   hasMetNewerData,
+  isPostgres,
   isReadOnly,
   isStopRequested,
   isUnfinished,
@@ -32,6 +33,7 @@ import type { Violation } from './violation.js';
 const GAP: Millis = 10 * SECOND;
 /** A task gets no requests a little before it stops, and a command's line may reach the operator a little late. */
 const TOLERANCE: Millis = 5 * SECOND;
+const INITIALIZATION_TIME: Millis = 15 * SECOND;
 
 const SERVICES_LINE = /^\s*(?:Warning: )?Downtime: (?:each of )?(\S+(?:, \S+)*) is down (.*)/;
 const SITES_LINE =
@@ -115,8 +117,23 @@ export class SiteTimeline {
           .filter((command) => isStopRequested(command, service))
           .map((command) => limit(this.#extendStop(service, command), this.#findStartDeadline(service, command))),
       ),
+      ...this.#listUnawaitedStarts(),
       ...this.#listAnnouncements().map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
+  }
+
+  /** With `service_started`, the stack file asks that the site go on to a new database before that is initialized. */
+  #listUnawaitedStarts(): Interval[] {
+    const { stack } = this.#site;
+    const databases = listSiteRuns(this.#history, this.#site, 'NEEDED_BY').filter(isPostgres);
+    return this.#history.commands.flatMap(({ lines, stackFile = '' }) =>
+      lines.flatMap(({ at, text }) => {
+        const name = new RegExp(`^Creating service ${stack}_(\\S+)$`).exec(text)?.[1];
+        if (!stackFile.replaceAll(/\s/g, '').includes(`"${name}":{"condition":"service_started"}`)) return [];
+        const first = databases.find((run) => run.service === `${stack}_${name}` && run.start >= at - TOLERANCE);
+        return first ? { start: first.start, end: first.start + INITIALIZATION_TIME } : [];
+      }),
+    );
   }
 
   /** Returns the time from the start of a command until the site serves again after it. */

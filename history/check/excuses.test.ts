@@ -72,6 +72,20 @@ test('history excuses: a restore leaves a service stopped only if its plan says 
   assert.deepEqual(judge({ runs, commands: restore('shop_cache stays') }, failBetween(101, 260)), UNANNOUNCED);
 });
 
+test('history excuses: a site that does not wait for the health of a new database may fail while that initializes', () => {
+  const runs = [{ ...database('a', ON_H1, 0), service: 'shop_old' }, database('b', ON_H1, 100)].map((run) => ({
+    ...run,
+    mounts: [],
+  }));
+  const deploy = (condition: string, line = 'Creating service shop_db') => {
+    const stackFile = JSON.stringify({ services: { blog: { depends_on: { db: { condition } } } } }, null, 2);
+    return { runs, commands: [command(100, 'stack deploy shop', line, { stackFile })] };
+  };
+  assertDeadline(deploy('service_started'), 101, 115);
+  for (const parts of [deploy('service_healthy'), deploy('service_started', 'Updating service shop_db')])
+    assert.deepEqual(judge(parts, failBetween(101, 110)), UNANNOUNCED);
+});
+
 test('history excuses: some requests may fail while an old container still calls a removed service', () => {
   const commands = [command(100, 'service rm shop_db'), command(200, 'stack deploy shop')];
   const judgeCaller = (name: string, until: number | undefined, failure: number, ...more: ContainerRun[]): string[] => {
