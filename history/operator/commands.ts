@@ -146,6 +146,8 @@ function drain(operator: Operator, dice: Dice): Promise<unknown> {
 
 async function undo(operator: Operator, dice: Dice): Promise<void> {
   const line = dice.pick([...operator.undoings]);
+  // If the removed stack was deployed again meanwhile, this undoes that deploy.
+  if (line.startsWith('stack rollback ')) operator.isFileDeployed = false;
   if ((await operator.run(line)).outcome === 'ok') operator.undoings.delete(line);
 }
 
