@@ -68,6 +68,15 @@ test('standby: a drain announces an outage if its deadline comes before the swit
   assert.match(forecast(0), /^Downtime: db is down from the deadline of \w+: it stops before another node can take/);
 });
 
+test('standby: a drain expects none to catch up with a primary that is down', async () => {
+  const { cluster, primary } = await loseSync();
+  await cluster.setNode(primary, 'down');
+  const { downtimes } = runToCompletion(
+    previewDrain(cluster.view, cluster.view.nodes.get(primary)!, cluster.clock.now()),
+  );
+  assert.match(describeDowntimes(downtimes).join(), /^Downtime: db is down while \w+ is drained: its data is there/);
+});
+
 test('standby: a drain is blocked once no node can have one', async () => {
   const world = await loseSync();
   const { cluster, primary, standby, spare } = world;

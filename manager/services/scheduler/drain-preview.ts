@@ -43,8 +43,9 @@ export function* previewDrain(
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
   const successors = new Map<Task, Task>();
   // A deadline may pass before the standby is in sync, which is the longer downtime.
+  const mayCatchUp = timeToDeadline === Infinity && node.status.state !== 'down';
   const followsVolume = (task: Task): boolean =>
-    movesWithVolume(task, view) || (timeToDeadline === Infinity && awaitsStandby(task, view));
+    movesWithVolume(task, view) || (mayCatchUp && awaitsStandby(task, view));
   /**
    * For each service, which tasks go (`leaving`) and which replace them (`added`). The draft's volume records are
    * computed from this.
