@@ -80,21 +80,21 @@ test('empty data: a service that gets an earlier name back leaves the present da
   );
 });
 
-test('empty data: a removed service has its volume only at the last of its targets', async () => {
-  const moved = (name: string, target = '/srv/state') => service(name, [`data:${target}`]);
-  const shop = await startShop(moved('db'));
-  await shop.addFile(moved('db'));
-  const node = shop.cluster.view.nodes.get(shop.cluster.task('db').node_id)!;
-  const last = { ...node.description!.write_records[0]!, in_use: false };
-  const write_records = [{ ...last, target: '/data', last_write: '2020-01-01T00:00:00Z' }, last];
-  await shop.cluster.remove('db');
-  await shop.cluster.change({
-    action: 'update',
-    kind: 'node',
-    object: { ...node, description: { ...node.description!, write_records } },
-  });
-  assert.equal(listProblems(shop, [moved('db')]), '');
-  assert.match(listProblems(shop, [moved('db', '/data')]), /moves from \/srv\/state to \/data/);
+test('empty data: a removed service has its volume only at the targets of its last task', async () => {
+  const redeploy = async (otherTargetAge: number): Promise<string> => {
+    const spec = service('db', ['data:/srv/state']);
+    const shop = await startShop(spec);
+    const node = shop.cluster.view.nodes.get(shop.cluster.task('db').node_id)!;
+    const last = { ...node.description!.write_records[0]!, in_use: false };
+    const last_write = new Date(Date.parse(last.last_write) - otherTargetAge).toISOString();
+    const write_records = [{ ...last, target: '/data', last_write }, last];
+    await shop.cluster.remove('db');
+    const object = { ...node, description: { ...node.description!, write_records } };
+    await shop.cluster.change({ action: 'update', kind: 'node', object });
+    return listProblems(shop, [spec]);
+  };
+  assert.equal(await redeploy(10_000), '');
+  assert.match(await redeploy(1), /moves from \/data to \/srv\/state/);
 });
 
 test('empty data: a removal, an added volume and a cache ask nothing', async () => {

@@ -1,5 +1,5 @@
 /** Says which directories a service has now, and what is known of the data in a directory. Pure. */
-import { parseTime } from '../../../lib/clock.js';
+import { parseTime, type Millis } from '../../../lib/clock.js';
 import { isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import type { WrittenDirectory } from '../../../model/directories/empty-data.js';
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
@@ -26,6 +26,9 @@ import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types
 import type { StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import { inferWrites, listOwnWrites, listWritesOfUsers } from './node-writes.js';
+
+/** A node stamps the records of one task one after the other. */
+const SAME_TASK_MS: Millis = 100;
 
 /** An automatic rollback may leave what a release has written if that has never become ready. */
 export type LeavingActor = 'user' | 'rollback';
@@ -87,7 +90,10 @@ export function listPresentMounts(view: StoreView, spec: ServiceSpec): TrackedMo
   // A change of only the target begins no epoch, so the time tells which target was the last.
   const isFormerTarget = (record: NodeWriteRecord): boolean =>
     last.some(
-      (other) => other.target !== record.target && isSameDataFolder(other, record) && compareByTime(other, record) > 0,
+      (other) =>
+        other.target !== record.target &&
+        isSameDataFolder(other, record) &&
+        compareByTime(other, record) > SAME_TASK_MS,
     );
   return last
     .filter((record) => !isFormerTarget(record))
