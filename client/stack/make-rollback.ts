@@ -70,5 +70,5 @@ export async function makeRollbackPlan(
 
 const describeMissingTarget = (revisions: readonly StackRevision[]): string =>
   findLastGoodStackRevision(revisions.slice(0, -1))?.services.length
-    ? 'differs in more than its numbers of replicas, which a rollback keeps'
+    ? 'succeeded, and differs in more than the numbers of replicas'
     : 'succeeded';

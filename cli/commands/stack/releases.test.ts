@@ -68,11 +68,11 @@ test('a bare rollback says why a deploy that has only scaled leaves nothing to r
   const scale = (replicas: number) =>
     deploy(`services: { web: { image: "web:1", deploy: { replicas: ${replicas} } } }`);
   await scale(1);
-  assert.match((await run('swarm stack rollback shop')).err, /no earlier revision that succeeded/);
+  assert.match((await run('swarm stack rollback shop')).err, /no earlier revision that succeeded:/);
   await scale(2);
   assert.match(
     (await run('swarm stack rollback shop')).err,
-    /no earlier revision that differs in more than its numbers/,
+    /no earlier revision that succeeded, and differs in more than the numbers/,
   );
 });
 
