@@ -17,9 +17,6 @@ updates:
       # The types are those of the oldest supported Node.js, so that the compiler refuses newer APIs.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # Version 15 needs Node.js 22.12.
-      - dependency-name: commander
-        update-types: ['version-update:semver-major']
       # @grpc/proto-loader needs version 7, so version 8 would be a second copy.
       - dependency-name: protobufjs
         update-types: ['version-update:semver-major']
@@ -39,9 +36,6 @@ updates:
     ignore:
       # The site also builds with the oldest supported Node.js.
       - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
-      # Version 12 needs Node.js 22.12.
-      - dependency-name: '@mermaid-js/tiny'
         update-types: ['version-update:semver-major']
       # Vue's compiler loads this package to resolve types, with the compiler API of version 6.
       - dependency-name: typescript

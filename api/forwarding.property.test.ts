@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { makeNode } from '../proto/objects.js';
 import { ask, stage, tunnelEnd, type Seen } from './testing/api.js';
 
@@ -142,7 +142,7 @@ for (const { name, at, prefix, allows } of WAYS)
   test(`behind ${name}, the engine gets exactly the requests that were checked`, async (t) => {
     const staged = await cluster(t);
     let passed = 0;
-    const property = fc.asyncProperty(requests, async (request) => {
+    const property = fc.property(requests, async (request) => {
       await send(staged[at], textOf(request, prefix));
       // The engine has read whatever was sent before, when it answers this.
       await ask(staged.socket, 'GET /last');
@@ -163,7 +163,7 @@ for (const { name, at, prefix, allows } of WAYS)
   test(`behind ${name}, requests that are sent without a pause add nothing to what the engine gets`, async (t) => {
     const staged = await cluster(t);
     const allowed = new Set<string>();
-    const property = fc.asyncProperty(fc.array(requests, { minLength: 2, maxLength: 4 }), async (all) => {
+    const property = fc.property(fc.array(requests, { minLength: 2, maxLength: 4 }), async (all) => {
       for (const { method, path, framing } of all.filter(allows)) allowed.add(`${method} ${path} ${framing.body}`);
       await send(staged[at], all.map((request) => textOf(request, prefix)).join(''));
       for (const line of staged.seen.splice(0).map(lineOf)) assert.ok(allowed.has(line), line);

@@ -110,7 +110,7 @@ export class EngineClient {
     { timeout, version, keepAlive = true, guard }: EngineClientOptions = {},
   ) {
     // A dedicated HTTP agent keeps connections without a timeout. Node's global agent closes idle connections after
-    // five seconds, and Node.js 24 then reports that timeout to a request that has just taken the connection.
+    // five seconds, and Node.js then reports that timeout to a request that has just taken the connection.
     this.#transport =
       typeof endpoint === 'string'
         ? { addr: endpoint, target: parseEngineAddress(endpoint), agent: new Agent({ keepAlive }) }

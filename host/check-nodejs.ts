@@ -1,17 +1,11 @@
 /** Checks that this host's Node.js is supported, and still gets security fixes. */
 import { DAY, parseTime, type Millis } from '../lib/clock.js';
 import type { HostCheckFinding, NodejsInfo } from './check-types.js';
-import { RECOMMENDED_NODEJS, isSupportedNodejs, OLDEST_NODEJS } from './nodejs-version.js';
+import { isSupportedNodejs, OLDEST_NODEJS } from './nodejs-version.js';
 import { isOurRuntime } from './runtime-file.js';
 
 /** The last day of each release line, from schedule.json in nodejs/Release. Later lines count as maintained. */
 const END_OF_LIFE_DATES: Partial<Record<number, string>> = {
-  20: '2026-04-30',
-  21: '2024-06-01',
-  22: '2027-04-30',
-  23: '2025-06-01',
-  24: '2028-04-30',
-  25: '2026-06-01',
   26: '2029-04-30',
   27: '2030-04-30',
 };
@@ -28,7 +22,7 @@ export function checkNodejs(nodejs: NodejsInfo, now: Millis): HostCheckFinding {
   const found = `Node.js ${nodejs.version}`;
   const fix = adviseOnNodejs(nodejs, now);
   if (!isSupportedNodejs(nodejs.version))
-    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS.join('.')} is needed`, fix };
+    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS} is needed`, fix };
   const line = parseInt(nodejs.version);
   if (!hasEnded(line, now + NOTICE_PERIOD)) return { subject, level: 'good', found };
   if (isFromDistribution(nodejs))
@@ -38,13 +32,13 @@ export function checkNodejs(nodejs: NodejsInfo, now: Millis): HostCheckFinding {
   return { subject, level: 'good', found: `${found}, which gets security fixes until ${END_OF_LIFE_DATES[line]}` };
 }
 
-/** A distribution maintains its own build after the Node.js project has stopped, as Debian 13 does with 20. */
+/** A distribution maintains its own build after the Node.js project has stopped. */
 const isFromDistribution = ({ path, hasSharedOpenssl }: NodejsInfo): boolean =>
   hasSharedOpenssl && path.startsWith('/usr/bin/');
 
 function adviseOnNodejs({ path }: NodejsInfo, now: Millis): string {
-  const lines = RECOMMENDED_NODEJS.split(' or ').filter((line) => !hasEnded(Number(line), now + NOTICE_PERIOD));
-  const release = lines.length > 0 ? `Node.js ${lines.join(' or ')}` : 'the latest LTS release of Node.js';
+  const isEnding = hasEnded(OLDEST_NODEJS, now + NOTICE_PERIOD);
+  const release = isEnding ? 'the latest LTS release of Node.js' : `Node.js ${OLDEST_NODEJS}`;
   return isOurRuntime(path)
     ? `name an archive of ${release} in $SWARM_NODEJS when you upgrade swarm-ts`
     : `install ${release} for the whole system, then install swarm-ts again`;

@@ -91,7 +91,7 @@ export class SystemClock implements Clock {
         cancel();
       };
     }
-    const timer = setTimeout(fn, Math.max(0, ms)); // Node.js 24 prints a warning for a negative delay
+    const timer = setTimeout(fn, Math.max(0, ms)); // Node.js prints a warning for a negative delay
     return () => clearTimeout(timer);
   }
 }

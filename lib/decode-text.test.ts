@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeText, encodeTextLike } from './decode-text.js';
 
 const decoded: [title: string, bytes: Uint8Array, text: string][] = [
@@ -41,9 +41,9 @@ for (const [title, bytes, error] of refused) {
   });
 }
 
-test('text: property: each encoding gives back the original text', () => {
+test('text: property: each encoding gives back the original text', async () => {
   const line = fc.string({ unit: 'grapheme' }).filter((text) => !/[\r\n\0\uFEFF]/.test(text));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       const text = lines.join('\n');
       const wide = Buffer.from(`\uFEFF${text}`, 'utf16le');

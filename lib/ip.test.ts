@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from './assert.js';
 import {
   toIpBlock,
@@ -41,8 +41,8 @@ test('addresses are parsed and formatted, IPv6 in its short form', () => {
   }
 });
 
-test('a formatted address is parsed as the same address', () => {
-  fc.assert(
+test('a formatted address is parsed as the same address', async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, (1n << 128n) - 1n), fc.bigInt(0n, 128n), (value, zeros) => {
       const address = { family: 6, value: (value >> zeros) << zeros } as const;
       assert.deepEqual(parseIpAddress(formatIpAddress(address)), address);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fromApiJson } from './api-json-read.js';
 import { toApiJson } from './api-json.js';
 import { getCodec } from './messages.js';
@@ -9,14 +9,14 @@ import { anyMessage } from './testing/arbitrary.js';
 const SEED = 20;
 
 for (const message of ['ServiceSpec', 'NodeSpec', 'SecretSpec', 'ConfigSpec', 'NetworkSpec']) {
-  test(`api json: a ${message} is read back as it was written`, () => {
+  test(`api json: a ${message} is read back as it was written`, async () => {
     const messages = getCodec<object, object>(message);
     const check = (input: object): void => {
       const before = messages.canonical(input);
       const sent = JSON.parse(JSON.stringify(toApiJson(before))) as unknown;
       assert.deepEqual(messages.canonical(fromApiJson(message, sent)), before);
     };
-    fc.assert(fc.property(anyMessage(message), check), { seed: SEED, numRuns: 100 });
+    await fc.assert(fc.property(anyMessage(message), check), { seed: SEED, numRuns: 100 });
   });
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs/light.js';
 import { blanks } from './gen/blanks.js';
 import { schema } from './gen/schema.js';
@@ -22,7 +22,7 @@ function newRoot(): protobuf.Root {
  */
 const root = newRoot();
 
-test('protobufjs reads what we write, and we read what it writes', () => {
+test('protobufjs reads what we write, and we read what it writes', async () => {
   for (const name of Object.keys(blanks)) {
     const type = root.lookupType(`swarm.v1.${name}`);
     const read = (bytes: Uint8Array) =>
@@ -37,7 +37,7 @@ test('protobufjs reads what we write, and we read what it writes', () => {
       // Scripts may read our output line by line.
       assert.equal(JSON.stringify(ours.canonical(input)), JSON.stringify(expected));
     };
-    fc.assert(fc.property(anyMessage(name), check), { seed: SEED, numRuns: 10 });
+    await fc.assert(fc.property(anyMessage(name), check), { seed: SEED, numRuns: 10 });
   }
 });
 

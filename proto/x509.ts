@@ -88,7 +88,7 @@ function readKey(pem: string) {
 export async function createReissueCsr(certificatePem: string, keyPem: string): Promise<string> {
   const { subjectName: name, publicKey } = new X509Certificate(certificatePem);
   const { key, algorithm } = await importSigningKey(keyPem);
-  const keys = { privateKey: key, publicKey: (await publicKey.export()) as webcrypto.CryptoKey };
+  const keys = { privateKey: key, publicKey: await publicKey.export() };
   const request = await Pkcs10CertificateRequestGenerator.create({ name, keys, signingAlgorithm: algorithm });
   return `${request.toString('pem')}\n`;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasCode } from '../lib/errors.js';
 import {
   changeMembership,
@@ -47,9 +47,9 @@ function tryChange(from: RaftMembership, changes: readonly MemberChange[]): Raft
   }
 }
 
-test('raft membership: 4.1, 4.3: any quorum of a configuration shares a member with any quorum of the next', () => {
+test('raft membership: 4.1, 4.3: any quorum of a configuration shares a member with any quorum of the next', async () => {
   let joint = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anySimple, anyChanges, (from, changes) => {
       const next = tryChange(from, changes);
       if (!next) return;
@@ -63,8 +63,8 @@ test('raft membership: 4.1, 4.3: any quorum of a configuration shares a member w
   assert.ok(joint > 50, 'some changes are joint');
 });
 
-test('raft membership: changes have the requested result, in one step or in several', () => {
-  fc.assert(
+test('raft membership: changes have the requested result, in one step or in several', async () => {
+  await fc.assert(
     fc.property(anySimple, anyChanges, (from, changes) => {
       const next = tryChange(from, changes);
       const expected = new Map<string, string>([

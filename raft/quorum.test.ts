@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   computeQuorumIndex,
   computeMajorityIndex,
@@ -14,8 +14,8 @@ const seed = 20260101;
 const matches = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 });
 const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 
-test('raft quorum: computeMajorityIndex: the highest index that more than half have (compared with trying all)', () => {
-  fc.assert(
+test('raft quorum: computeMajorityIndex: the highest index that more than half have (compared with trying all)', async () => {
+  await fc.assert(
     fc.property(matches, (all) => {
       let best = 0;
       for (let index = 0; index <= 20; index++) {
@@ -27,9 +27,9 @@ test('raft quorum: computeMajorityIndex: the highest index that more than half h
   );
 });
 
-test('raft quorum: countVotes: decided as soon as no later vote can change the result (compared with trying all)', () => {
+test('raft quorum: countVotes: decided as soon as no later vote can change the result (compared with trying all)', async () => {
   const answers = fc.array(fc.option(fc.boolean(), { nil: undefined }), { minLength: 1, maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(answers, (given) => {
       const members = ids.slice(0, given.length);
       const votes = new Map<string, boolean>([['stranger', true]]);
@@ -63,8 +63,8 @@ const plainly = (membership: { members: string[]; outgoing: string[] }, has: (id
     (half) => half.length === 0 || half.filter(has).length * 2 > half.length,
   );
 
-test('raft quorum: computeQuorumIndex and isQuorum: both halves of a joint configuration (compared with trying all)', () => {
-  fc.assert(
+test('raft quorum: computeQuorumIndex and isQuorum: both halves of a joint configuration (compared with trying all)', async () => {
+  await fc.assert(
     fc.property(anyJoint, fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }), (membership, numbers) => {
       const matchOf = (id: string): number => numbers[ids.indexOf(id)] ?? 0;
       const reached = Array.from({ length: 10 }, (_, i) => i).filter((i) =>
@@ -80,9 +80,9 @@ test('raft quorum: computeQuorumIndex and isQuorum: both halves of a joint confi
   );
 });
 
-test('raft quorum: computeElectionResult: decided as soon as no later vote can change the result (compared with trying all)', () => {
+test('raft quorum: computeElectionResult: decided as soon as no later vote can change the result (compared with trying all)', async () => {
   const answers = fc.array(fc.option(fc.boolean(), { nil: undefined }), { minLength: 7, maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyJoint, answers, (membership, given) => {
       const votes = new Map<string, boolean>();
       given.forEach((vote, i) => vote !== undefined && votes.set(ids[i] ?? '', vote));

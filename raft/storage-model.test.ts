@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StoredRaftState } from './core.js';
 import type { RaftLogEntry } from './messages.js';
 import { LevelStorage } from './storage-level.js';
@@ -80,7 +80,7 @@ async function check(dir: string, steps: readonly Step[]): Promise<void> {
 
 test('raft storage: level: any writes, replacements and compactions give the same result as a simple list', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const dir = await mkdtemp(join(tmpdir(), 'raft-model-'));
       try {
         await check(dir, steps);

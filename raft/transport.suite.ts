@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once, EventEmitter } from 'node:events';
 import test, { type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SystemClock, sleep } from '../lib/clock.js';
 import type { Heartbeat, PeerMessage } from './messages.js';
 import { arbitraryMessage, plain } from './testing/arbitrary.js';
@@ -83,7 +83,7 @@ export function transportSuite(area: string, makeWorld: (t: TestContext) => Prom
     const { a, earB } = await pair(t);
     // A transport may drop an append without entries if another append follows.
     const arbitrary = arbitraryMessage('a', 'b').filter((each) => each.kind !== 'append' || each.entries.length > 0);
-    const sent = fc.sample(arbitrary, { numRuns: 500, seed: 1 });
+    const sent = await fc.sample(arbitrary, { numRuns: 500, seed: 1 });
     a.transport.send(sent);
     assert.deepEqual((await earB.until(sent.length)).map(plain), sent.map(plain));
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
 import { getCodec } from '../proto/messages.js';
@@ -15,9 +15,9 @@ function overTheWire(message: PeerMessage): PeerMessage | undefined {
   return wire && fromWire(message.from, message.to, wire);
 }
 
-test('wire: every message arrives unchanged', () => {
+test('wire: every message arrives unchanged', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryMessage('a', 'b'), (message) => {
       seen.add(message.kind);
       const arrived = overTheWire(message);
@@ -28,8 +28,8 @@ test('wire: every message arrives unchanged', () => {
   assert.equal(seen.size, 13, 'all kinds were drawn');
 });
 
-test('wire: the size of a message is never estimated too low', () => {
-  fc.assert(
+test('wire: the size of a message is never estimated too low', async () => {
+  await fc.assert(
     fc.property(
       arbitraryMessage('a', 'b').filter(({ kind }) => kind !== 'snapshot' && kind !== 'forward-reply'),
       (message) => assert.ok(estimateMessageSize(message) >= batches.encode({ messages: [toWire(message)] }).length),

@@ -34,7 +34,7 @@ export async function linked(name: string, module: string): Promise<string> {
   const { code } = await transform(`${body}\n__exports = { ${exports.join()} };`, {
     sourcefile: name,
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     supported: { 'dynamic-import': false },
     define: { 'import.meta.dirname': '__chunkFolder' },
     minifySyntax: true,

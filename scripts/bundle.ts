@@ -38,7 +38,7 @@ const FOR_NODE = {
   absWorkingDir: ROOT,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   legalComments: 'none', // licences.txt has the full texts
   logLevel: 'warning',
 } as const satisfies BuildOptions;

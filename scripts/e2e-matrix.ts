@@ -13,7 +13,7 @@ import type { Selection } from './unit.js';
  */
 const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
   {
-    software: { ...OWN_SOFTWARE, engine: NEWEST, tools: 'trixie', node: '26' },
+    software: { ...OWN_SOFTWARE, engine: NEWEST, tools: 'trixie' },
     scenarios: [
       'supported',
       'engine.e2e',
@@ -36,7 +36,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
     ],
   },
   {
-    software: { ...OWN_SOFTWARE, tools: 'bullseye', node: '24' },
+    software: { ...OWN_SOFTWARE, tools: 'bullseye' },
     scenarios: ['supported', 'networks-kernel', 'lost-tasks', 'narrow-path', 'repairs'],
   },
 ];

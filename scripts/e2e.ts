@@ -19,7 +19,7 @@ import { compiledFiles, readSource, type Selection } from './unit.js';
 
 /*
  * Runs the end-to-end tests: `npm run e2e`, or some of them: `npm run e2e -- drain scenarios/data`. `--engine
- * sid`, `--tools bullseye` and `--node 24` run them on the engine and the tools of a Debian release, and on another
+ * sid`, `--tools bullseye` and `--node 26.0` run them on the engine and the tools of a Debian release, and on another
  * Node.js. `--store containerd` chooses the image store. To find tests that fail by chance, `--times 10` runs each file
  * ten times, and `--busy 2` runs them beside two processes that never rest.
  * If they cannot run, they are skipped, except in CI (CI=true), where that is a failure.

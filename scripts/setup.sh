@@ -20,11 +20,7 @@ cannot_have_lab() {
   say "$* (going on without the lab)"
 }
 
-node_is_new_enough() {
-  local major minor
-  IFS=. read -r major minor _ <<<"$(node -p process.versions.node)"
-  [ "$major" -gt 20 ] || { [ "$major" -eq 20 ] && [ "$minor" -ge 19 ]; }
-}
+node_is_new_enough() { [ "$(node -p 'parseInt(process.versions.node)')" -ge 26 ]; }
 
 npm_packages() {
   if [ -e node_modules/.package-lock.json ] && [ ! package-lock.json -nt node_modules/.package-lock.json ]; then return; fi
@@ -105,8 +101,8 @@ restore_policy() {
   [ ! -e $policy.before-setup ] || mv $policy.before-setup $policy
 }
 
-command -v node >/dev/null || fail "Node.js 20.19 or newer is needed: none is on the path"
-node_is_new_enough || fail "Node.js 20.19 or newer is needed: this is $(node --version)"
+command -v node >/dev/null || fail "Node.js 26 or newer is needed: none is on the path"
+node_is_new_enough || fail "Node.js 26 or newer is needed: this is $(node --version)"
 installing=
 if [ "$(uname -s)" = Linux ] && [ "$(id -u)" -eq 0 ]; then
   debian_packages & # beside the rest, because each of them leaves a core unused

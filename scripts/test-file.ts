@@ -9,11 +9,6 @@ import type { Times } from './test-record.js';
 import type { TestReport, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
-/**
- * Most test files end before optimized code has paid for its compilation, so only functions that run 7 times as long as
- * usual get it. Later versions of V8 do not have this flag.
- */
-const FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : [];
 /** How many characters of a file's output to keep for its failure. */
 const KEPT = 4000;
 /**
@@ -56,7 +51,7 @@ export class TestFile {
   constructor(path: string, output: boolean, onTold: (told: TestReport) => void, variables: NodeJS.ProcessEnv = {}) {
     this.#onTold = onTold;
     const begin = performance.now();
-    const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
+    const flags = [`--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
     const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots({ ...process.env, ...NO_DOWNLOADS, ...variables });
     env['GOGC'] ??= '400'; // the engines and their many short processes collect garbage less often
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasCode } from '../lib/errors.js';
 import { loadStack, type LoadedStack } from './load.js';
 import { StackFileError } from './problems.js';
@@ -404,13 +404,13 @@ test('load: files: a merge keeps values that Docker loses or mixes', () => {
   assert.deepEqual(web?.healthcheck?.test, ['CMD', '1x']);
 });
 
-test('load: property: a damaged file is either read or refused with a position', () => {
+test('load: property: a damaged file is either read or refused with a position', async () => {
   const whole = readFileSync(new URL('../../stackfiles/testdata/anchors.yml', import.meta.url), 'utf8');
   const piece = fc.oneof(
     fc.constantFrom(...'$ ${ } *common & << : - [ ] # ! !!str | > " \' ~ 0x \n'.split(' '), '\n', ' ', '\t'),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), fc.nat(20), piece, (at, cut, insert) => {
       try {
         load(whole.slice(0, at) + insert + whole.slice(at + cut));

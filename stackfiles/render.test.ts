@@ -1,7 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LoadInput } from './load.js';
 import { renderConfig } from './render.js';
 import { loadFiles } from './testing/files.js';
@@ -57,8 +57,8 @@ const written = (stack: unknown): string =>
     return Object.is(inner, -0) ? 0 : inner;
   });
 
-test('config: property: the output reads back as the same stack', () => {
-  fc.assert(
+test('config: property: the output reads back as the same stack', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(key, service, { minKeys: 1 }), value, (services, own) => {
       const printed = config(written({ services, 'x-own': own }));
       assert.equal(config(printed), printed);
@@ -67,8 +67,8 @@ test('config: property: the output reads back as the same stack', () => {
   );
 });
 
-test('config: property: a text reads back unchanged', () => {
-  fc.assert(
+test('config: property: a text reads back unchanged', async () => {
+  await fc.assert(
     fc.property(text, (user) => {
       const command = [user];
       const printed = config(written({ services: { web: { image: 'b', command } } }));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseEnvFile } from './variables/env-file.js';
 import { formatNumberLikeGo, parsePlainScalar } from './yaml/plain-scalar.js';
 import { parsePort, parseTmpfs, parseVolume } from './schema/short-forms.js';
@@ -45,8 +45,8 @@ table('duration as text', formatDuration, [
   [-2e9, '-2s'],
 ]);
 
-test('duration: property: a formatted duration parses back to the same value', () => {
-  fc.assert(
+test('duration: property: a formatted duration parses back to the same value', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 10 ** 15 }), (value) => parseDuration(formatDuration(value)) === value),
   );
 });
@@ -94,8 +94,8 @@ table('shell words', splitShellWords, [
   ['a\\', { error: 'a backslash at the end has nothing to escape' }],
 ]);
 
-test('shell words: property: quoted words are restored', () => {
-  fc.assert(
+test('shell words: property: quoted words are restored', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
       const line = words.map((word) => `'${word.replaceAll("'", `'"'"'`)}'`).join(' ');
       assert.deepEqual(splitShellWords(line), { words });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { computeNetworkFacts } from '../../model/network/facts.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { diffEntries, toCommandBatches } from './batches.js';
@@ -292,8 +292,8 @@ const history = fc.array(
   },
 );
 
-test('program: after any history, the entries and the table equal those of a fresh start', () => {
-  fc.assert(
+test('program: after any history, the entries and the table equal those of a fresh start', async () => {
+  await fc.assert(
     fc.property(history, (changes) => {
       const program = new Program();
       const table = new FakeTable();
@@ -326,8 +326,8 @@ test('program: reads a range of addresses that somebody has added to our table, 
   ]);
 });
 
-test('program: what is read back equals what the managers derive from the same records', () => {
-  fc.assert(
+test('program: what is read back equals what the managers derive from the same records', async () => {
+  await fc.assert(
     fc.property(history, (changes) => {
       const program = new Program();
       for (const change of changes) program.apply(changesOf(change), 'increment');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { silentLog } from '../../lib/log.js';
 import { diffEntries, toCommandBatches } from './batches.js';
@@ -95,7 +95,7 @@ const EVIL = [
 const text = fc.oneof(fc.constantFrom(...EVIL), fc.string(), fc.string({ unit: 'binary' }));
 
 for (const [name, admit] of Object.entries({ 'records that were checked': filter, 'records as they come': noFilter })) {
-  test(`lines: no text in any field of a record adds a line: ${name}`, () => {
+  test(`lines: no text in any field of a record adds a line: ${name}`, async () => {
     const most = linesOf(good(), admit).length;
     const property = fc.property(fc.constantFrom(...places), text, ({ list, path }, evil) => {
       const changes = good();
@@ -108,7 +108,7 @@ for (const [name, admit] of Object.entries({ 'records that were checked': filter
           /^(?:address replace|neigh replace|fdb replace|link (?:add|set)|(?:add|flush) [a-z]+ inet swarm) /,
         );
     });
-    fc.assert(property, { seed: 15, numRuns: 200 });
+    await fc.assert(property, { seed: 15, numRuns: 200 });
   });
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { computeRecordsBefore, createDirtyRecords, NetworkRecordIndex } from './records.js';
 import { changesOf, endpointRecord, networkRecord, serviceRecord } from '../testing/network.js';
 
@@ -10,7 +10,7 @@ const changes = fc.record({
   services: fc.array(fc.tuple(key, fc.constantFrom('10.0.1.2', '', undefined)), { maxLength: 3 }),
 });
 
-test('records: `before` returns the state before the changes', () => {
+test('records: `before` returns the state before the changes', async () => {
   const property = fc.property(
     fc.array(changes, { maxLength: 3 }),
     fc.array(changes, { maxLength: 6 }),
@@ -45,5 +45,5 @@ test('records: `before` returns the state before the changes', () => {
       );
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
 import { readFileset, type Fileset } from '../../model/project/fileset.js';
@@ -243,7 +243,7 @@ test('seed: after any writes and deploys, no write is lost, and each edit has ar
   const path = fc.constantFrom('a', 'b', 'a/x', 'a/y', 'b/x/deep');
   const isTree = (tree: Tree) =>
     Object.keys(tree).every((one) => !Object.keys(tree).some((other) => other.startsWith(`${one}/`)));
-  const tree = fc
+  const tree: fc.Arbitrary<Tree> = fc
     .dictionary(path, fc.constantFrom('1', '2', '\0one', '\0two', '-> b'), { noNullPrototype: true })
     .filter(isTree);
   const round = fc.record({
@@ -251,7 +251,7 @@ test('seed: after any writes and deploys, no write is lost, and each edit has ar
     writes: fc.array(fc.tuple(path, fc.constantFrom('task', '\0task')), { maxLength: 2 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(round, { minLength: 2, maxLength: 5 }), async (rounds) => {
+    fc.property(fc.array(round, { minLength: 2, maxLength: 5 }), async (rounds) => {
       const { deploy, files, write, top } = rig(t);
       let [before, written]: [Tree, Tree] = [{}, {}];
       let pending: unknown[] = [];

@@ -134,7 +134,7 @@ export class TcpClient {
     this.socket = connect({ host: to, port: PORT, localAddress: from });
     this.socket.on('error', () => undefined); // "close" follows anyway
     this.closed = new Promise((resolve) => this.socket.on('close', resolve));
-    this.socket.on('data', (chunk) => {
+    this.socket.on('data', (chunk: Buffer) => {
       this.replies.push(...(this.#frames.push(chunk) ?? []));
       this.#events.emit('told');
     });
@@ -171,7 +171,7 @@ export class Upstream {
     });
     this.#tcp.on('connection', (socket) => {
       const frames = new DnsFrameDecoder(0xffff);
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         for (const message of frames.push(chunk) ?? []) {
           const reply = this.#take(message, true, socket.remotePort ?? 0);
           if (reply) socket.write(encodeFrame(reply));

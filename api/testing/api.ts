@@ -18,7 +18,7 @@ import type { HostApi } from '../host.js';
 import { DockerApi } from '../server.js';
 import { BuiltImageCleaner } from '../../agent/disk/built-images.js';
 import { NodeServer } from '../../agent/server/node-server.js';
-import { readUpgradeBody } from '../../engine/proxy/upgrade-body.js';
+import { readRequestBody } from '../../engine/http/body.js';
 import { VolumeArchiveService } from '../../agent/volumes/volumes.js';
 
 export interface Seen {
@@ -98,8 +98,8 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
   server.on('connection', (socket: Socket) => atEngine.add(socket.on('close', () => atEngine.delete(socket))));
   if (upgrade)
     server.on('upgrade', (asked, connection: Socket, head) => {
-      void readUpgradeBody(asked, connection, head).then(({ body, rest }) => {
-        if (rest.length > 0) connection.unshift(rest);
+      void readRequestBody(asked).then((body) => {
+        if (head.length > 0) connection.unshift(head);
         upgrade(asked, connection, body);
         if (connection.listenerCount('data') > 0) connection.resume();
       });

@@ -18,12 +18,12 @@ import { FakeSwarm } from '../testing/fake-swarm.js';
 import { checkHost, isProblem, type HostView } from '../../host/check.js';
 import { checkNodejs } from '../../host/check-nodejs.js';
 import { findPackaging } from '../../host/distributions.js';
-import { RECOMMENDED_NODEJS, canStartOnNodejs, isSupportedNodejs, OLDEST_NODEJS } from '../../host/nodejs-version.js';
+import { isSupportedNodejs, OLDEST_NODEJS } from '../../host/nodejs-version.js';
 import { checkPeers, createNetworkProber, type NetworkProber } from './peers.js';
 import { createHostView } from '../../host/view.js';
 
 const HANGS_MS = 300_000;
-const NODE = { version: '24.1.0', path: '/usr/bin/node', hasSharedOpenssl: false };
+const NODE = { version: '26.1.0', path: '/usr/bin/node', hasSharedOpenssl: false };
 const NOW = Date.parse('2027-01-01');
 const info = { ServerVersion: '28.5.2', DockerRootDir: '/images', Swarm: { LocalNodeState: 'inactive' } };
 
@@ -61,22 +61,14 @@ test('check: a host that has everything a node needs passes', async () => {
 });
 
 test('check: the supported versions of Node.js are those of the docs and the package', () => {
-  const tried = ['18.20.0', '20.18.1', '20.19.0', '21.7.3', '22.1.0', '22.2.0', '23.0.0', '100.0.0'];
-  assert.deepEqual(tried.filter(isSupportedNodejs), ['20.19.0', '22.2.0', '23.0.0', '100.0.0']);
-  assert.deepEqual(['20.14.0', '20.15.0', '21.7.3'].filter(canStartOnNodejs), ['20.15.0']);
-  assert.equal(checkNodejs({ ...NODE, version: '20.18.1' }, NOW).found, 'Node.js 20.18.1, but 20.19 is needed');
-  const versions = ['20.19.0', '22.2.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
-    checkNodejs({ ...NODE, version }, NOW),
-  );
-  const levels = versions.map(({ level }) => level);
-  assert.deepEqual(levels, ['poor', 'good', 'good', 'poor', 'good']);
-  assert.equal(versions[0]?.found, 'Node.js 20.19.0, which no longer gets security fixes');
-  for (const { fix } of versions.filter(isProblem))
-    assert.match(fix ?? '', /^install Node\.js 24 or 26 for the whole system/);
+  assert.deepEqual(['20.19.0', '25.9.0', '26.0.0', '100.0.0'].filter(isSupportedNodejs), ['26.0.0', '100.0.0']);
+  const { found, fix } = checkNodejs({ ...NODE, version: '24.1.0' }, NOW);
+  assert.equal(found, 'Node.js 24.1.0, but 26 is needed');
+  assert.match(fix ?? '', /^install Node\.js 26 for the whole system/);
   const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-  assert.ok(text('docs/guides/install.md').includes(`Use Node.js ${RECOMMENDED_NODEJS} if you can`));
+  assert.ok(text('docs/guides/install.md').includes(`Node.js ${OLDEST_NODEJS} or`));
   const { engines } = JSON.parse(text('package.json')) as { engines: { node: string } };
-  assert.equal(engines.node, `>=${OLDEST_NODEJS.join('.')}`);
+  assert.equal(engines.node, `>=${OLDEST_NODEJS}`);
 });
 
 test('check: a release line of Node.js passes until its last day, and the advice names no line that has ended', async () => {
@@ -87,19 +79,18 @@ test('check: a release line of Node.js passes until its last day, and the advice
     );
     return [finding?.level, finding?.found, finding?.fix].filter(Boolean).join('; ');
   };
-  assert.equal(await checkOn('2027-01-01', '22.2.0'), 'good; Node.js 22.2.0');
-  assert.match(await checkOn('2027-04-30T23:59Z', '22.2.0'), /^good; .* gets security fixes until 2027-04-30$/);
-  assert.match(await checkOn('2027-05-01', '22.2.0'), /^poor; .* no longer .*; install Node\.js 24 or 26 for/);
-  assert.match(await checkOn('2028-05-01', '24.1.0'), /^poor; .*; install Node\.js 26 for/);
+  assert.equal(await checkOn('2029-01-01', '26.1.0'), 'good; Node.js 26.1.0');
+  assert.match(await checkOn('2029-04-30T23:59Z', '26.1.0'), /^good; .* gets security fixes until 2029-04-30$/);
   assert.match(await checkOn('2029-05-01', '26.1.0'), /^poor; .*; install the latest LTS release/);
   assert.equal(await checkOn('2040-01-01', '28.0.0'), 'good; Node.js 28.0.0');
 });
 
 test("check: a distribution's own Node.js passes, unless it is too old", () => {
-  const debian = { version: '20.19.2', path: '/usr/bin/node', hasSharedOpenssl: true };
-  const others = [{ version: '20.18.1' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
-  assert.equal(checkNodejs(debian, NOW).level, 'good');
-  for (const other of others) assert.equal(checkNodejs({ ...debian, ...other }, NOW).level, 'poor');
+  const debian = { version: '26.1.0', path: '/usr/bin/node', hasSharedOpenssl: true };
+  const others = [{ version: '20.19.2' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
+  const afterEndOfLife = Date.parse('2029-05-01');
+  assert.equal(checkNodejs(debian, afterEndOfLife).level, 'good');
+  for (const other of others) assert.equal(checkNodejs({ ...debian, ...other }, afterEndOfLife).level, 'poor');
 });
 
 /** An enforcing host. `type`: that of its Node.js. `started`: the program of its unit, if it has one. */

@@ -8,7 +8,7 @@ import { hostDir } from './state.js';
 const PORT = 8443;
 const FOLDER = '/run/lab/nodejs';
 
-const PUBLISH = `cd ${FOLDER}; mkdir latest-v24.x; (cd v*; sha256sum *) >latest-v24.x/SHASUMS256.txt
+const PUBLISH = `cd ${FOLDER}; mkdir latest-v26.x; (cd v*; sha256sum *) >latest-v26.x/SHASUMS256.txt
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=mirror \
   -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem`;
 const SERVE = `cd ${FOLDER}; exec openssl s_server -quiet -WWW -accept 127.0.0.1:${PORT} -key key.pem -cert cert.pem`;

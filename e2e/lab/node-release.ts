@@ -6,10 +6,10 @@ import { cached, SoftwareUnavailable } from './cache.js';
 import { extraRoots } from './extra-roots.js';
 import { must } from './run.js';
 
-/** Returns the folder with the program `node` of a release such as "24". Throws SoftwareUnavailable. */
+/** Returns the folder with the program `node` of a release such as "26". Throws SoftwareUnavailable. */
 export async function nodeOf(release: string, arch: string = process.arch): Promise<string> {
   if (!/^\d+(\.\d+){0,2}$/.test(release))
-    throw new Error(`"${release}" is no release of Node.js: say installed, 24 or 26`);
+    throw new Error(`"${release}" is no release of Node.js: say installed, 26 or 26.1`);
   const folder = await cached(`node-${release}-${arch}`, async (draft) => {
     const name = `node-${process.platform}-${arch}@${release}`;
     try {

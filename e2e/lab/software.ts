@@ -17,8 +17,8 @@ export type Software = Record<Kind | 'node' | 'store', string>;
 
 /** Needs no download. */
 export const OWN_SOFTWARE: Software = { engine: INSTALLED, store: 'classic', tools: INSTALLED, node: INSTALLED };
-/** What users run today: the engine of Debian 13, the image store of new engines, and the Node.js that we install. */
-export const CURRENT_SOFTWARE: Software = { engine: 'trixie', store: 'containerd', tools: INSTALLED, node: '24' };
+/** What users run today: the engine of Debian 13, and the image store of new engines. */
+export const CURRENT_SOFTWARE: Software = { engine: 'trixie', store: 'containerd', tools: INSTALLED, node: INSTALLED };
 
 const VARIABLES: Software = {
   engine: 'SWARM_LAB_ENGINE',

@@ -27,7 +27,7 @@ export const SUPPORTED: readonly Supported[] = [
     command: ['docker', 'version', '--format', '{{.Server.Version}}'],
   },
   { program: 'nft', from: '0.9.8', tried: ['0.9.8', '1.0.6', '1.1'], command: ['nft', '--version'] },
-  { program: 'Node.js', from: '20.19', tried: ['20.20', '24', '26'], command: ['node', '--version'] },
+  { program: 'Node.js', from: '26', tried: ['26'], command: ['node', '--version'] },
 ];
 
 /** Returns a row of the table in docs/guides/install.md. */

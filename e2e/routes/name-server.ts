@@ -39,7 +39,7 @@ export async function serveNames(names: Names, { host, port }: { host: string; p
   });
   const tcp = createServer((socket) => {
     socket.on('error', () => socket.destroy());
-    socket.on('data', (query) => {
+    socket.on('data', (query: Buffer) => {
       void answer(dns.decode(query.subarray(2)), socket.remoteAddress).then((reply) =>
         socket.write(dns.streamEncode(reply)),
       );

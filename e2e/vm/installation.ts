@@ -18,8 +18,8 @@ export interface Installation {
   machines: VirtualMachine[];
 }
 
-/** The laptop lends its Node.js to the servers. */
-const SOFTWARE = { ...OWN_SOFTWARE, node: '24' };
+/** The laptop lends its Node.js to the servers, which a distribution's build could not do. */
+const SOFTWARE = { ...OWN_SOFTWARE, node: '26' };
 
 /** The laptop has `swarmTs` as swarm-ts.tgz. Everything is removed after the test. Throws SoftwareUnavailable. */
 export async function startMachines(t: TestContext, count: number, swarmTs: Promise<Buffer>): Promise<Installation> {

@@ -4,9 +4,9 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { pipeCoalesced } from './coalesce.js';
-import { formatHttpHead, HOP_BY_HOP, toHeaderPairs, buildForwardedHeaders } from '../http/headers.js';
+import { readRequestBody } from '../http/body.js';
+import { formatHttpHead, HOP_BY_HOP, parseFraming, toHeaderPairs, buildForwardedHeaders } from '../http/headers.js';
 import { sendWithRetry } from '../http/reply.js';
-import { readUpgradeBody } from './upgrade-body.js';
 
 interface UpgradeRequest {
   request: IncomingMessage;
@@ -32,7 +32,8 @@ export async function hijack(
   { request, client, head }: UpgradeRequest,
   { connectOptions, path, clock }: HijackTarget,
 ): Promise<void> {
-  const { body, rest } = await readUpgradeBody(request, client, head);
+  parseFraming(request); // rejects an unsupported transfer coding
+  const body = await readRequestBody(request);
   const headers = buildForwardedHeaders(request, body.length, ['connection', 'upgrade', 'http2-settings']);
   let call: ClientRequest | undefined;
   client.on('close', () => call?.destroy());
@@ -45,7 +46,7 @@ export async function hijack(
   const statusLine = `HTTP/1.1 ${statusCode} ${statusMessage}`;
   if (stream) {
     client.write(formatHttpHead(statusLine, toHeaderPairs(rawHeaders)));
-    client.unshift(rest);
+    client.unshift(head);
     return splice(client, stream, clock);
   }
   // The engine declined the upgrade, and sent an ordinary response. The connection must close after it, since no HTTP

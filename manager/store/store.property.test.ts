@@ -1,7 +1,7 @@
 /** Compares the store with a simple model: every index with a full scan, and every refusal with no change at all. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimClock } from '../../lib/clock.js';
 import { makeConfig, makeNode, makeSecret, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -94,7 +94,7 @@ function checkIndexes(view: StoreView): void {
 test('indexes agree with a full scan, refusals change nothing, a snapshot contains everything', async () => {
   let applied = 0;
   await fc.assert(
-    fc.asyncProperty(transactions, async (all) => {
+    fc.property(transactions, async (all) => {
       const clock = new SimClock();
       const store = new MemoryStore({ clock });
       const replica = new MemoryStore({ clock });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HIDDEN } from '../../lib/hidden.js';
 import { describeEntry } from '../timeline/sentences.js';
 import { diffServiceSpecs } from '../words/differences.js';
@@ -52,9 +52,9 @@ function marked(message: string, input: object): object {
 const marksIn = (value: unknown): string[] => JSON.stringify(value).match(/(?<=<)[A-Z]\w+\.[a-z_]{2,}(?=>)/g) ?? [];
 const anySpec = anyMessage('ServiceSpec').map((input) => makeServiceSpec(marked('ServiceSpec', input)));
 
-test('of all texts in a specification, view gets only the harmless ones', () => {
+test('of all texts in a specification, view gets only the harmless ones', async () => {
   const ofOperator = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.option(anySpec), anySpec, (old, next) => {
       const all = diffServiceSpecs(old, next);
       for (const mark of marksIn(hideDifferenceValues('admin', all))) ofOperator.add(mark);

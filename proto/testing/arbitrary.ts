@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { blanks } from '../gen/blanks.js';
 import { getMessageFields, findEnumValues, type ProtoField } from '../messages.js';
 

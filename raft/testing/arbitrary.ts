@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeMembership } from '../membership.js';
 import type { RaftLogEntry, PeerMessage } from '../messages.js';
 

@@ -10,7 +10,7 @@ const INPUTS = 400;
 for (const name of TARGET_NAMES) {
   test(`fuzz: ${name} passes the first ${INPUTS} inputs of \`npm run fuzz -- ${name} --seed ${SEED}\``, async () => {
     const target = await loadTarget(name);
-    assert.deepEqual(generateInput(target, SEED, 0).input, generateInput(target, SEED, 0).input);
+    assert.deepEqual((await generateInput(target, SEED, 0)).input, (await generateInput(target, SEED, 0)).input);
     for (let index = 0; index < INPUTS; index++) await checkInput(target, SEED, index);
   });
 }

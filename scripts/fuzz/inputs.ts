@@ -1,12 +1,12 @@
 /** Makes the inputs of a target. Each depends only on the seed and its number, so that it can be made again. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { must } from '../../lib/assert.js';
 import { SeededRandom, type Random } from '../../lib/random.js';
 
 /** A parser, with its inputs and properties. */
 export interface Target {
   /** Returns a well-formed input, or nearly so. */
-  sample(random: Random): Buffer;
+  sample(random: Random): Buffer | Promise<Buffer>;
   /** Pieces that mean something to the parser. Mutations insert them. */
   words: readonly (string | Buffer)[];
   /** Length of the long inputs, which show quadratic work. */
@@ -19,16 +19,20 @@ const LONG_EVERY = 200;
 const MUTATIONS_MAX = 4;
 
 /** Returns an input, and the source of chance for its check. */
-export function generateInput(target: Target, seed: number, index: number): { input: Buffer; random: Random } {
+export async function generateInput(
+  target: Target,
+  seed: number,
+  index: number,
+): Promise<{ input: Buffer; random: Random }> {
   const random = new SeededRandom(Math.imul(seed, 0x2545f491) + index);
-  let input = target.sample(random);
+  let input = await target.sample(random);
   const mutations = random.int(2) * (1 + random.int(MUTATIONS_MAX));
   for (let i = 0; i < mutations; i++) input = mutated(input, target, random);
   return { input: index % LONG_EVERY === LONG_EVERY - 1 ? lengthened(input, target, random) : input, random };
 }
 
 export async function checkInput(target: Target, seed: number, index: number): Promise<void> {
-  const { input, random } = generateInput(target, seed, index);
+  const { input, random } = await generateInput(target, seed, index);
   await target.check(input, random);
 }
 
@@ -67,8 +71,8 @@ export const pick = <T>(random: Random, items: readonly T[]): T => items[random.
 export const some = <T>(random: Random, most: number, make: () => T): T[] =>
   Array.from({ length: random.int(most + 1) }, make);
 
-export const drawn = <T>(random: Random, arbitrary: fc.Arbitrary<T>): T =>
-  must(fc.sample(fc.tuple(arbitrary), { seed: random.int(2 ** 31), numRuns: 1 })[0], 'a sample')[0];
+export const drawn = async <T>(random: Random, arbitrary: fc.Arbitrary<T>): Promise<T> =>
+  must((await fc.sample(fc.tuple(arbitrary), { seed: random.int(2 ** 31), numRuns: 1 }))[0], 'a sample')[0];
 
 /** Splits the bytes into chunks of any size. */
 export function splitRandomly(bytes: Buffer, random: Random): Buffer[] {

@@ -53,7 +53,7 @@ async function supervise(job: Job, minutes: number): Promise<void> {
 
 async function reportFailure({ name, seed, index }: Job, error: unknown): Promise<void> {
   const number = Atomics.load(index, 0);
-  const { input } = generateInput(await loadTarget(name), seed, number);
+  const { input } = await generateInput(await loadTarget(name), seed, number);
   const file = join(mkdtempSync(join(tmpdir(), 'fuzz-')), name);
   writeFileSync(file, input);
   console.error(`${name}: FAILED with seed ${seed} at input ${number} (${input.length} bytes, saved as ${file})`);

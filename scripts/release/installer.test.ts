@@ -28,7 +28,7 @@ async function laptop(t: TestContext) {
   const release = async (version: string, exitCode = 0): Promise<string> => {
     for (const platform of PLATFORMS) {
       const node = Buffer.from(`#!/bin/sh\necho ${version} ${platform}; exit ${exitCode}`);
-      const { name, data } = await publish('24.1.0', platform, node);
+      const { name, data } = await publish('26.1.0', platform, node);
       writeFileSync(join(files, name), data);
     }
     await writeRelease(files, {

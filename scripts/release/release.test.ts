@@ -17,7 +17,7 @@ import { IO } from './script.js';
 test('a release has an archive for each platform that it is given, which runs anywhere through a link', async (t) => {
   const cwd = folderFor(t);
   const echo = Buffer.from(`#!/bin/sh\nprintf '%s\\n' "$@"`);
-  for (const { name, data } of [await publish('24.1.0', 'linux-x64', echo), await publish('24.1.0', 'darwin-arm64')])
+  for (const { name, data } of [await publish('26.1.0', 'linux-x64', echo), await publish('26.1.0', 'darwin-arm64')])
     writeFileSync(join(cwd, name), data);
   const contents = {
     version: '1.2.3',
@@ -41,7 +41,7 @@ test('a release has an archive for each platform that it is given, which runs an
   assert.equal(run('cat', 'again/SHA256SUMS'), run('cat', 'SHA256SUMS'));
   assert.deepEqual(run('cat', 'sbom.cdx.json').match(/pkg:[^"]+/g), [
     'pkg:npm/%40grpc/grpc-js@1.0.0',
-    'pkg:generic/node@24.1.0',
+    'pkg:generic/node@26.1.0',
   ]);
 
   run('tar', '-xf', `${top}.tar.gz`);
@@ -65,8 +65,8 @@ test('checksums are pinned only from a list that a key of the keyring has signed
   const home = folderFor(t);
   const gpg = (args: string[], input = ''): Buffer =>
     execFileSync('gpg', ['--homedir', home, '--batch', '--quiet', '--passphrase', '', ...args], { input });
-  const archive = await publish('24.1.0', 'linux-arm64');
-  const list = `${listOf([archive])}${archive.sum}  node-v24.1.0-aix-ppc64.tar.gz\n`;
+  const archive = await publish('26.1.0', 'linux-arm64');
+  const list = `${listOf([archive])}${archive.sum}  node-v26.1.0-aix-ppc64.tar.gz\n`;
   for (const name of ['maker', 'stranger']) gpg(['--quick-generate-key', name, 'ed25519']);
   const [good, foreign] = ['maker', 'stranger'].map((name) => gpg(['--local-user', name, '--detach-sign'], list));
   const keyring = join(home, 'keys.gpg');
@@ -80,7 +80,7 @@ test('checksums are pinned only from a list that a key of the keyring has signed
     return signedChecksums(mirror, LATEST_CHECKSUMS_PATH, keyring);
   };
   await assert.rejects(pin(list, foreign), /does not accept the signature/);
-  await assert.rejects(pin(list.replaceAll('24.1.0', '24.2.0'), good), /does not accept the signature/);
+  await assert.rejects(pin(list.replaceAll('26.1.0', '26.2.0'), good), /does not accept the signature/);
 
   const source = readFileSync(join(ROOT, 'dist/cli/hosts/runtime/pinned.js'), 'utf8');
   writeFileSync(join(home, 'pinned.mjs'), withPins(withPins(source, { older: '00' }), await pin(list, good)));

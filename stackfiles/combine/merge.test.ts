@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { convertProject } from '../convert/convert.js';
 import { StackFileError } from '../problems.js';
@@ -216,7 +216,7 @@ test('merge: a problem is reported in its own file', () => {
   assert.equal(refusal(() => loadFiles(files, { names: ['a.yml', 'b.yml'] })).split(': ')[0], 'b.yml:2:35');
 });
 
-test('merge: property: merged files are either read or refused with a position', () => {
+test('merge: property: merged files are either read or refused with a position', async () => {
   const leaf = fc.constantFrom(
     'null',
     '[]',
@@ -242,7 +242,7 @@ test('merge: property: merged files are either read or refused with a position',
     });
     return `x-a: &a [q]\nservices:${text.length > 0 ? '' : ' {}'}\n${text.join('\n')}\n`;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(file, file, file, (a, b, c) => {
       try {
         const loaded = loadFiles({ 'a.yml': a, 'b.yml': b, 'c.yml': c }, { names: ['a.yml', 'b.yml', 'c.yml'] });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatDotenvLine, parseDotenv } from './dotenv.js';
 import type { LoadInput } from '../load.js';
 import { loadFiles, refusal, web, type Files } from '../testing/files.js';
@@ -61,9 +61,9 @@ test('dotenv: warns about a value with a variable that is not set', () => {
   });
 });
 
-test('dotenv: property: any text is read, line by line', () => {
+test('dotenv: property: any text is read, line by line', async () => {
   const piece = fc.constantFrom('A', '=', '"', "'", '\\', '$', '{', '}', '#', ' ', '\n', '\r\n', 'export ', ':-', 'x');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const text = pieces.join('');
       const { errors } = parseDotenv(text, {});
@@ -245,7 +245,9 @@ configs: {c: {file: gone}}`;
   assert.deepEqual([Object.keys(secrets), configs], [['both', 'none'], {}]);
 });
 
-test('dotenv: a formatted line reads back as its value', () => {
+test('dotenv: a formatted line reads back as its value', async () => {
   const value = fc.string({ unit: fc.constantFrom(...'an ä#$\\\'"{}=\n\r\t') });
-  fc.assert(fc.property(value, (text) => parseDotenv(formatDotenvLine('A', text), {}).variables.get('A') === text));
+  await fc.assert(
+    fc.property(value, (text) => parseDotenv(formatDotenvLine('A', text), {}).variables.get('A') === text),
+  );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { interpolate as interpolateWith, type InterpolationResult } from './interpolate.js';
 import { getVariable, type Environment } from '../origin.js';
 
@@ -109,9 +109,9 @@ test('interpolate: names of object methods are not variables', () => {
   assert.deepEqual(interpolate('$constructor${toString}', {}), { text: '', unset: ['constructor', 'toString'] });
 });
 
-test('interpolate: property: any text gives a result, never an exception', () => {
+test('interpolate: property: any text gives a result, never an exception', async () => {
   const piece = fc.constantFrom('$', '{', '}', ':', '-', '?', '+', 'SET', 'NONE', 'EMPTY', ' ', 'é');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const result = interpolate(pieces.join(''), env);
       return 'text' in result || (result.error.length > 0 && result.at < pieces.filter((p) => p === '$').length);
@@ -120,8 +120,8 @@ test('interpolate: property: any text gives a result, never an exception', () =>
   );
 });
 
-test('interpolate: property: a text with all dollar signs doubled is restored', () => {
-  fc.assert(
+test('interpolate: property: a text with all dollar signs doubled is restored', async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       assert.deepEqual(interpolate(text.replaceAll('$', '$$$$'), env), { text, unset: [] });
     }),

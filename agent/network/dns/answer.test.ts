@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decode } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SeededRandom } from '../../../lib/random.js';
 import { resolveQuery } from './answer.js';
 import { buildTruncatedReply, fitsMessage, parseQuery, isReplyTo, withId } from './message.js';
@@ -154,7 +154,7 @@ test('answer: messages that are no valid query for us', () => {
   for (const [what, bytes, expected] of cases) assert.equal(text(bytes), expected, what);
 });
 
-test('answer: any bytes get a valid answer or silence', () => {
+test('answer: any bytes get a valid answer or silence', async () => {
   const mutated = fc
     .tuple(
       fc.constantFrom(
@@ -171,7 +171,7 @@ test('answer: any bytes get a valid answer or silence', () => {
       return copy.subarray(0, Math.max(kept, 12));
     });
   const anything = fc.uint8Array({ maxLength: 600 }).map((bytes) => Buffer.from(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anything, mutated), fc.boolean(), (message, overTcp) => {
       const reply = said(message, { ...fromWeb, overTcp });
       if (typeof reply === 'string') return;
@@ -184,7 +184,7 @@ test('answer: any bytes get a valid answer or silence', () => {
   );
 });
 
-test('message: which replies are accepted, and how one is truncated', () => {
+test('message: which replies are accepted, and how one is truncated', async () => {
   const query = parseQuery(question('Example.com'));
   assert.ok(query && !('reply' in query));
   const reply = withId(answering(query.bytes, ['192.0.2.1']), 7);
@@ -201,7 +201,7 @@ test('message: which replies are accepted, and how one is truncated', () => {
   ];
   for (const [what, bytes, expected] of cases) assert.equal(isReplyTo(query, 7, bytes), expected, what);
   assert.equal(told(buildTruncatedReply(query, reply)), 'NOERROR TC');
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void isReplyTo(query, 7, Buffer.from(bytes))));
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => void isReplyTo(query, 7, Buffer.from(bytes))));
 });
 
 test('message: names that it can contain', () => {

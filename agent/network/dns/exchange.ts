@@ -51,7 +51,7 @@ export function queryOverTcp({ address, port, message, isReply, signal }: DnsExc
     });
     socket.on('error', ({ message }) => settle({ err: message }));
     socket.on('close', () => settle({ err: 'closed the connection' }));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const reply = decoder.push(chunk)?.find(isReply);
       if (reply) settle({ reply });
     });

@@ -69,7 +69,7 @@ class DnsConnection {
   start(): void {
     const socket = this.#socket;
     this.#resetIdleTimer();
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.#resetIdleTimer();
       /** Undefined if the client has sent a message that is too long. */
       const messages = this.#decoder.push(chunk);

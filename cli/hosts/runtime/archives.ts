@@ -5,7 +5,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { isSupportedNodejs, SUPPORTED_NODEJS } from '../../../host/nodejs-version.js';
+import { isSupportedNodejs, OLDEST_NODEJS } from '../../../host/nodejs-version.js';
 import { getErrorMessage, swarmError, type SwarmError } from '../../../lib/errors.js';
 import { toFileError } from '../../../lib/files.js';
 import { limits } from '../../../lib/limits.js';
@@ -15,7 +15,7 @@ export const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm6
 export type NodejsPlatform = (typeof PLATFORMS)[number];
 
 export interface NodejsArchive {
-  /** The archive's file name, such as "node-v24.1.0-linux-x64.tar.gz". */
+  /** The archive's file name, such as "node-v26.1.0-linux-x64.tar.gz". */
   name: string;
   version: string;
   platform: NodejsPlatform;
@@ -52,7 +52,7 @@ export function findNewestArchive(
       undefined,
     );
   if (!newest || isSupportedNodejs(newest.version)) return newest;
-  throw nodejsUnusableError(newest.origin, `it is too old, and ${SUPPORTED_NODEJS} is needed`);
+  throw nodejsUnusableError(newest.origin, `it is too old, and ${OLDEST_NODEJS} or later is needed`);
 }
 
 /**
@@ -73,7 +73,7 @@ export function findArchives(path: string, pinned: Checksums): NodejsArchive[] {
   if (archives.length > 0) return archives;
   throw nodejsUnusableError(
     path,
-    'an archive must have the name that nodejs.org gives it, such as node-v24.1.0-linux-x64.tar.gz',
+    'an archive must have the name that nodejs.org gives it, such as node-v26.1.0-linux-x64.tar.gz',
   );
 }
 

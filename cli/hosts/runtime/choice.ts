@@ -30,8 +30,10 @@ export interface RuntimeFacts {
   glibc: string | undefined;
   /** The host's own Node.js, if it is new enough. */
   system: NodejsInstallation | undefined;
-  /** The Node.js that is bundled with the installed version of swarm-ts. */
+  /** The Node.js that is bundled with the installed version of swarm-ts, if it is new enough. */
   bundled: NodejsInstallation | undefined;
+  /** Whether the installed version has a bundled Node.js, however old. */
+  hasBundled: boolean;
   /** The Node.js that a command has uploaded last. */
   uploaded: NodejsInstallation | undefined;
 }
@@ -48,6 +50,7 @@ export function parseRuntimeFacts(output: string): RuntimeFacts {
     glibc,
     system: parseInstallation('own'),
     bundled: parseInstallation('ours'),
+    hasBundled: getFact('ours') !== '',
     uploaded: parseInstallation('sent'),
   };
 }
@@ -64,7 +67,7 @@ export function resolvePlatform({ machine, glibc }: RuntimeFacts): NodejsPlatfor
   const platform = PLATFORM_BY_MACHINE.get(machine);
   if (platform !== undefined && glibc !== undefined && !isOlderVersion(glibc, OLDEST_GLIBC)) return platform;
   const library = glibc === undefined ? 'a system without glibc' : `glibc ${glibc}`;
-  const install = `Install Node.js ${OLDEST_NODEJS.join('.')} or later from its distribution, such as with "apk add nodejs"`;
+  const install = `Install Node.js ${OLDEST_NODEJS} or later from its distribution, such as with "apk add nodejs"`;
   return { why: `swarm-ts has none for ${platform === undefined ? machine : library}. ${install}` };
 }
 
@@ -72,5 +75,4 @@ export function resolvePlatform({ machine, glibc }: RuntimeFacts): NodejsPlatfor
  * A host that has a bundled Node.js keeps using it, so that swarmd never comes to depend on a Node.js that somebody
  * installs for other work.
  */
-export const usesSystemNodejs = ({ system, bundled }: RuntimeFacts): boolean =>
-  system !== undefined && bundled === undefined;
+export const usesSystemNodejs = ({ system, hasBundled }: RuntimeFacts): boolean => system !== undefined && !hasBundled;

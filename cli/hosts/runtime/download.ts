@@ -1,4 +1,4 @@
-/** An HTTP GET that follows redirects and uses proxies. The `fetch` of Node.js 20 cannot use a proxy. */
+/** An HTTP GET that follows redirects and uses proxies. */
 import { once } from 'node:events';
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
@@ -62,8 +62,9 @@ async function sendThroughProxy(proxy: HttpProxy, url: URL, signal: AbortSignal)
     socket.destroy();
     throw new Error(`the proxy answers with status ${statusCode}`);
   }
-  // The socket is wrapped, since Node.js 24 rejects a socket with unread bytes, and a nearby server may already have
+  // The socket is wrapped, since Node.js rejects a socket with unread bytes, and a nearby server may already have
   // answered the handshake.
+  // @ts-expect-error: @types/node lacks the pair of Node.js streams that `from` accepts.
   const stream = Duplex.from({ readable: socket, writable: socket });
   return send(url, {
     signal,

@@ -21,7 +21,7 @@ import { isNodejsMirrorOff } from './origin.js';
  * The checksums of the newest release in the major version that we ship. From 25 on, Node.js needs libatomic, which
  * minimal hosts lack.
  */
-export const LATEST_CHECKSUMS_PATH = 'latest-v24.x/SHASUMS256.txt';
+export const LATEST_CHECKSUMS_PATH = 'latest-v26.x/SHASUMS256.txt';
 /** There is no total timeout: a slow download continues as long as data arrives. */
 const IDLE_TIMEOUT_MS: Millis = 60_000;
 

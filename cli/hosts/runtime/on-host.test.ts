@@ -42,73 +42,81 @@ function setUp(t: TestContext) {
   return { sent, put, says, link, command };
 }
 
-test('a host keeps to its own Node.js from 20.19 on, and one that is older stays untouched', async (t) => {
+test('a host keeps to its own Node.js from 26 on, and one that is older stays untouched', async (t) => {
   const { sent, put, command } = setUp(t);
-  const own = put('bin/node', fakeNode('20.19.0'));
-  const first = command('24.1.0');
+  const own = put('bin/node', fakeNode('26.0.0'));
+  const first = command('26.1.0');
   assert.deepEqual(
     [await first.findNeeded(), await first.provideForNewVersion(), await first.provideForInstaller()],
     [undefined, undefined, own],
   );
 
-  put('bin/node', fakeNode('20.9.0'));
-  const second = command('24.1.0');
-  assert.equal((await second.findNeeded())?.description, 'Node.js 24.1.0 (from this machine)');
+  put('bin/node', fakeNode('24.9.0'));
+  const second = command('26.1.0');
+  assert.equal((await second.findNeeded())?.description, 'Node.js 26.1.0 (from this machine)');
   assert.ok(!existsSync(dirname(sent)), 'the plan changes nothing');
   assert.equal(await second.provideForInstaller(), sent);
-  assert.deepEqual([readFileSync(sent), readFileSync(own)], [fakeNode('24.1.0'), fakeNode('20.9.0')]);
+  assert.deepEqual([readFileSync(sent), readFileSync(own)], [fakeNode('26.1.0'), fakeNode('24.9.0')]);
 });
 
 test('an upload that breaks leaves nothing, and one that has arrived is not repeated', async (t) => {
   const { sent, link, command } = setUp(t);
   for (link.cutAfter of [0, 30]) {
-    await assert.rejects(command('24.1.0').provideForNewVersion(), /has not arrived whole/);
+    await assert.rejects(command('26.1.0').provideForNewVersion(), /has not arrived whole/);
     assert.deepEqual(readdirSync(dirname(sent)), []);
   }
   Object.assign(link, { cutAfter: Infinity, uploads: 0 });
-  for (let runs = 0; runs < 2; runs++) assert.equal(await command('24.1.0').provideForNewVersion(), sent);
+  for (let runs = 0; runs < 2; runs++) assert.equal(await command('26.1.0').provideForNewVersion(), sent);
   assert.equal(link.uploads, 1);
 });
 
 test('a Node.js that does not run on the host says why, and replaces none', async (t) => {
   const { sent, command } = setUp(t);
-  await command('24.1.0').provideForNewVersion();
+  await command('26.1.0').provideForNewVersion();
   const broken = Buffer.from('#!/bin/sh\necho libatomic.so.1 is missing >&2; exit 127');
   await assert.rejects(
-    command('26.1.0', '', broken).provideForNewVersion(),
-    /26.1.0 does not run here: libatomic.so.1.*Install the package/,
+    command('28.1.0', '', broken).provideForNewVersion(),
+    /28.1.0 does not run here: libatomic.so.1.*Install the package/,
   );
-  assert.deepEqual(readFileSync(sent), fakeNode('24.1.0'));
+  assert.deepEqual(readFileSync(sent), fakeNode('26.1.0'));
 });
 
 test('ours is replaced by a newer one or a named one, while the installer runs with the old', async (t) => {
   const { sent, put, says, command } = setUp(t);
-  const ours = put(`version/${RUNTIME_FILE}`, fakeNode('24.2.0'));
-  put('bin/node', fakeNode('26.0.0'));
-  for (const version of ['22.2.0', '24.2.0']) assert.equal(await command(version).provideForNewVersion(), ours);
-  const newer = command('24.10.0');
+  const ours = put(`version/${RUNTIME_FILE}`, fakeNode('26.2.0'));
+  put('bin/node', fakeNode('28.0.0'));
+  for (const version of ['26.1.0', '26.2.0']) assert.equal(await command(version).provideForNewVersion(), ours);
+  const newer = command('26.10.0');
   assert.deepEqual([await newer.provideForNewVersion(), await newer.provideForInstaller()], [sent, ours]);
-  const { name, data } = await publish('22.2.0', 'linux-x64');
+  const { name, data } = await publish('26.1.0', 'linux-x64');
   assert.match(
-    (await command('24.10.0', put(name, data)).findNeeded())?.description ?? '',
-    /^Node.js 22.2.0 \(from .*tar.gz\)$/,
+    (await command('26.10.0', put(name, data)).findNeeded())?.description ?? '',
+    /^Node.js 26.1.0 \(from .*tar.gz\)$/,
   );
   says('uname', 'Linux aarch64');
-  assert.equal(await command('24.10.0').provideForNewVersion(), ours);
+  assert.equal(await command('26.10.0').provideForNewVersion(), ours);
+});
+
+test('ours is replaced if it is too old, even if the host has a newer one of its own', async (t) => {
+  const { sent, put, command } = setUp(t);
+  put(`version/${RUNTIME_FILE}`, fakeNode('24.2.0'));
+  assert.equal(await command('26.1.0').provideForInstaller(), sent);
+  put('bin/node', fakeNode('26.0.0'));
+  assert.equal(await command('26.1.0').provideForNewVersion(), sent);
 });
 
 test('a host for which there is none is told what to do', async (t) => {
   const { says, put, command } = setUp(t);
   const refused = (why: RegExp): Promise<void> =>
-    assert.rejects(command('24.1.0').findNeeded(), { code: 'NO_RUNTIME', message: why });
+    assert.rejects(command('26.1.0').findNeeded(), { code: 'NO_RUNTIME', message: why });
   says('getconf', 'glibc 2.17');
-  await refused(/none for glibc 2.17. Install Node.js 20.19 or later from its distribution/);
+  await refused(/none for glibc 2.17. Install Node.js 26 or later from its distribution/);
   put('bin/getconf', '#!/bin/sh\nexit 1');
   says('ldd', 'musl libc (x86_64)');
   await refused(/none for a system without glibc/);
   says('ldd', 'ldd (GNU libc) 2.28');
   says('uname', 'Linux aarch64');
-  await refused(/node-v24.\*-linux-arm64.tar.gz: .* is "off". \$SWARM_NODEJS/);
+  await refused(/node-v26.\*-linux-arm64.tar.gz: .* is "off". \$SWARM_NODEJS/);
   says('uname', 'Linux armv7l');
   await refused(/none for Linux armv7l/);
 });

@@ -121,7 +121,7 @@ export class HostRuntime {
       return { kind: 'send', offer: await this.#nodejsProvider.provide(platform) };
     } catch (error) {
       if (!hasCode(error, 'NODEJS_UNUSABLE')) throw error;
-      const why = `needs one such as node-v24.*-${platform}.tar.gz: ${getErrorMessage(error)}`;
+      const why = `needs one such as node-v26.*-${platform}.tar.gz: ${getErrorMessage(error)}`;
       throw swarmError('NO_RUNTIME', { host: this.#host, why }, { cause: error });
     }
   }

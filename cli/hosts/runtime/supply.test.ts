@@ -11,7 +11,7 @@ import type { NodejsPlatform } from './archives.js';
 import { LATEST_CHECKSUMS_PATH } from './mirror.js';
 import { NodejsProvider, type NodejsSources } from './supply.js';
 
-const [X64, ARM] = [await publish('24.1.0', 'linux-x64'), await publish('24.1.0', 'linux-arm64', Buffer.from('arm'))];
+const [X64, ARM] = [await publish('26.1.0', 'linux-x64'), await publish('26.1.0', 'linux-arm64', Buffer.from('arm'))];
 const PINS = { [X64.name]: X64.sum, [ARM.name]: ARM.sum };
 
 async function setUp(t: TestContext) {
@@ -20,7 +20,7 @@ async function setUp(t: TestContext) {
   const mirror = await serveMirror(t, files);
   const clock = new SimClock();
   const said: string[] = [];
-  const own = { version: '26.2.0', platform: 'linux-x64', path: join(home, 'node') };
+  const own = { version: '28.2.0', platform: 'linux-x64', path: join(home, 'node') };
   writeFileSync(own.path, 'own');
   const supply = (sources: Partial<NodejsSources>, SWARM_NODEJS = ''): NodejsProvider =>
     new NodejsProvider(
@@ -47,7 +47,7 @@ test('a pinned archive is downloaded once for all hosts and commands, and again 
 
 test('an archive that differs from its pin is refused from every source, whatever the mirror lists', async (t) => {
   const { supply, files, url, home } = await setUp(t);
-  const other = await publish('24.1.0', 'linux-x64', Buffer.from('changed'));
+  const other = await publish('26.1.0', 'linux-x64', Buffer.from('changed'));
   files.set(X64.path, other.data).set(LATEST_CHECKSUMS_PATH, listOf([other]));
   writeFileSync(join(home, X64.name), other.data);
   for (const named of ['', url, X64.name])
@@ -55,19 +55,19 @@ test('an archive that differs from its pin is refused from every source, whateve
   assert.deepEqual(readdirSync(join(home, '.cache/swarm/nodejs')), []);
 });
 
-test('without pins, hosts get the newest Node.js 24, whatever runs the command', async (t) => {
+test('without pins, hosts get the newest Node.js 26, whatever runs the command', async (t) => {
   const { supply, files, asked, own } = await setUp(t);
   files.set(LATEST_CHECKSUMS_PATH, listOf([X64, ARM]));
   const ofMac = supply({});
   assert.equal(await programOf(ofMac, 'linux-arm64'), 'arm');
   for (const each of [ofMac, supply({ local: own })])
-    assert.equal(await programOf(each, 'linux-x64'), fakeNode('24.1.0').toString());
+    assert.equal(await programOf(each, 'linux-x64'), fakeNode('26.1.0').toString());
   assert.deepEqual(asked, [LATEST_CHECKSUMS_PATH, ARM.path, X64.path, LATEST_CHECKSUMS_PATH]);
 });
 
 test('nothing is downloaded if the pinned release runs the command, or if downloads are off', async (t) => {
   const { supply, asked, said, own } = await setUp(t);
-  assert.equal(await programOf(supply({ local: { ...own, version: '24.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
+  assert.equal(await programOf(supply({ local: { ...own, version: '26.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
   assert.equal(await programOf(supply({ local: own, origin: 'OFF' }), 'linux-x64'), 'own');
   assert.deepEqual([asked, said], [[], []]);
 });
@@ -97,12 +97,12 @@ test("after a failed download, this machine's Node.js serves its own platform, w
 test('an upgrade downloads only a newer release, and without a download keeps the major version', async (t) => {
   const { supply, files, asked, said, own } = await setUp(t);
   const after = async (installed: string) => (await supply({ local: own }).findUpdate('linux-x64', installed))?.version;
-  assert.deepEqual([await after('24.0.0'), await after('26.1.0')], [undefined, '26.2.0']);
+  assert.deepEqual([await after('26.0.0'), await after('28.1.0')], [undefined, '28.2.0']);
   assert.match(said.join(), /^Warning: going on without the newest Node.js: .*404/);
   files.set(LATEST_CHECKSUMS_PATH, listOf([X64]));
-  assert.equal(await after('24.1.0'), undefined);
+  assert.equal(await after('26.1.0'), undefined);
   assert.ok(!asked.includes(X64.path));
-  assert.deepEqual([await after('22.9.0'), await after('26.1.0')], ['24.1.0', '26.2.0']);
+  assert.deepEqual([await after('22.9.0'), await after('28.1.0')], ['26.1.0', '28.2.0']);
 });
 
 test('without pins, a mirror that the user names is checked against its own list', async (t) => {
@@ -129,16 +129,16 @@ test('a mirror that is silent, is gone, or has a login in its URL is named as th
 
 test('a folder gives its newest archive for each platform, also one of xz', async (t) => {
   const { supply, home } = await setUp(t);
-  for (const { name, data } of [X64, await publish('24.10.0', 'linux-x64'), await publish('24.9.0', 'linux-x64')])
+  for (const { name, data } of [X64, await publish('26.10.0', 'linux-x64'), await publish('26.9.0', 'linux-x64')])
     writeFileSync(join(home, name), data);
   writeFileSync(join(home, ARM.name.replace(/gz$/, 'xz')), execFileSync('xz', { input: gunzipSync(ARM.data) }));
-  assert.equal((await supply({}, '.').provide('linux-x64')).version, '24.10.0');
+  assert.equal((await supply({}, '.').provide('linux-x64')).version, '26.10.0');
   assert.equal(await programOf(supply({}, home), 'linux-arm64'), 'arm');
 });
 
 test('a file that is missing, renamed, cut off, too old or for another processor is refused', async (t) => {
   const { supply, home } = await setUp(t);
-  const old = await publish('18.20.0', 'linux-x64');
+  const old = await publish('24.1.0', 'linux-x64');
   const refused = async (name: string, data: Buffer, why: RegExp): Promise<void> => {
     writeFileSync(join(home, name), data);
     await assert.rejects(programOf(supply({}, name), 'linux-x64'), why);
@@ -146,6 +146,6 @@ test('a file that is missing, renamed, cut off, too old or for another processor
   await assert.rejects(programOf(supply({}, 'nothing'), 'linux-x64'), /nothing.*no such file or folder/);
   await refused('node.tar.gz', X64.data, /must have the name that nodejs.org gives it/);
   await refused(X64.name, X64.data.subarray(0, 60), /does not unpack \(\S/);
-  await refused(old.name, old.data, /too old, and 20.19 or a later 20, or 22.2 or later is needed/);
+  await refused(old.name, old.data, /too old, and 26 or later is needed/);
   await refused(ARM.name, ARM.data, /has none for linux-x64/);
 });

@@ -65,8 +65,8 @@ async function examinations(t: TestContext, version: PostgresVersion): Promise<v
         '',
       );
       for (let i = 0; i < 15; i++) {
-        const [found] = await Promise.all([continued(), i % 5 === 0 && pair.sql('SELECT pg_switch_wal()')]);
-        assert.ok(found.replica);
+        const hasReplica = continued().then(({ replica }) => assert.ok(replica));
+        await Promise.all([hasReplica, i % 5 === 0 && pair.sql('SELECT pg_switch_wal()')]);
       }
       await pair.docker('kill', 'primary');
       assert.notEqual((await load).code, 0);

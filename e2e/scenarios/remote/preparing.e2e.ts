@@ -139,7 +139,7 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
 
   await chapter('both firewalls take the rule for a node behind NAT, and then let any address in', async () => {
     for (const [at, firewall] of FIREWALLS.entries()) {
-      const server = at === 0 ? h1 : h2;
+      const server: typeof h1 = at === 0 ? h1 : h2;
       const rule = firewall.formatRule({ protocol: 'tcp', first: 2377, last: 2377, from: ANYWHERE });
       await on(server, `set -- '${rule}'; ${firewall.addScript}`);
       assert.ok((await on(server, firewall.listScript)).includes(rule), firewall.name);

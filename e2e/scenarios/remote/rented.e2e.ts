@@ -36,16 +36,16 @@ const COMPOSE = `services:
 test('rented: the README leads from bare servers to a site, which outlasts an upgrade and reboots', async (t) => {
   const software = await available(
     t,
-    Promise.all([minimalDebian('trixie'), rootOf('nodejs', 'trixie', { withData: true }), nodeOf('24')]),
+    Promise.all([minimalDebian('trixie'), rootOf('nodejs', 'sid', { withData: true }), nodeOf('26')]),
   );
   if (!software) return;
-  const [debian, debianNode, node24] = software;
+  const [debian, debianNode, node26] = software;
   const lab = await Lab.up({ name: `rented-${process.pid}`, hosts: 4, owned: true });
   t.after(() => lab.down());
   const user = await Customer.of(lab, debian, await packageWith());
   await user.type(`cp -a ${shellWord(debianNode)}/usr/share/nodejs /usr/share/`);
   await user.useNode([...loaderOf(debianNode), `${debianNode}/usr/bin/node`]);
-  const online = await serveNode(lab, user.laptop, `${node24}/node`);
+  const online = await serveNode(lab, user.laptop, `${node26}/node`);
   const chapter = chapters(t);
   const swarm = (words: string): Promise<string> => user.type(`swarm -H ssh://root@h1 ${words}`);
   const onServers = (script: string): Promise<string[]> =>
@@ -62,7 +62,7 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
   await chapter('without a download, this laptop has no Node.js for the servers, and says which it needs', async () => {
     const { code, stderr } = await user.try('npm install -g ./swarm-ts.tgz; swarm -H ssh://root@h1 init --yes');
     assert.equal(code, 1);
-    assert.match(stderr, /needs one such as node-v24.*\$SWARM_NODEJS_MIRROR is "off"/);
+    assert.match(stderr, /needs one such as node-v26.*\$SWARM_NODEJS_MIRROR is "off"/);
     await user.type('npm uninstall -g swarm-ts');
   });
 
@@ -82,7 +82,7 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     for (const host of SERVERS) assert.equal(await lab.fetch(user.laptop, siteAt(host)), 'shop\n');
     assert.equal(terminal.screen().match(/Downloading https:/g)?.length, 1);
     for (const version of await onServers('/proc/$(systemctl show --property MainPID --value swarmd)/exe --version'))
-      assert.match(version, /^v24\./);
+      assert.match(version, /^v26\./);
     // No node must count as down only because the test's machine is busy.
     await swarm('update --dispatcher-heartbeat 10s');
   });

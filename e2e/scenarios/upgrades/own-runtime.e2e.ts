@@ -80,7 +80,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
   );
   const containers = () => Promise.all(['h1', 'h2'].map((host) => cluster.containers(host)));
   const [atFirst, ofH2] = [await containers(), await daemonOf('h2')];
-  const other = join(await nodeOf(NODE.startsWith('24.') ? '26' : '24'), 'node');
+  const other = join(await nodeOf(NODE.startsWith('26.14.') ? '26.15' : '26.14'), 'node');
   const otherVersion = (await must([other, '-p', 'process.versions.node'])).trim();
   const archive = `/run/lab/${await nodeArchiveOf(other, otherVersion, hostDir(lab.name, LAPTOP))}`;
 

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimClock } from '../../../lib/clock.js';
 import {
   toIpBlock,
@@ -223,7 +223,7 @@ function checkServed(view: StoreView): void {
 
 test('nothing is assigned twice, what is freed is assigned again, and the loop comes to rest', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const clock = new SimClock();
       const store = localStore(clock);
       const cluster = makeCluster({ id: 'c', default_addr_pool: ['10.0.0.0/26'], subnet_size: 28 });

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
 import { getJobSize } from '../../../model/service/mode.js';
@@ -223,7 +223,7 @@ function checkNodes(w: World, id: string): void {
 
 test('from any stored state, decisions come to an end and leave the tasks in order', async () => {
   await fc.assert(
-    fc.asyncProperty(scene, async (drawn) => {
+    fc.property(scene, async (drawn) => {
       const w = await build(drawn);
       await w.clock.advance(1); // an update counts the tasks created after its start
       await w.settle(2_000);

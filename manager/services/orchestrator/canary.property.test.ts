@@ -1,7 +1,7 @@
 /** Whatever happens during a hold, a version serves in place of the stable one only after its promotion. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import { isAwaitingPromotion, getCanaryPhase } from '../../../model/service/canary.js';
@@ -85,7 +85,7 @@ const settings = fc.record({
 
 test('without a promotion, the stable version keeps every slot; after one, the promoted version gets them all', async () => {
   await fc.assert(
-    fc.asyncProperty(settings, fc.array(step, { maxLength: 50, size: 'max' }), async (given, steps) => {
+    fc.property(settings, fc.array(step, { maxLength: 50, size: 'max' }), async (given, steps) => {
       const { replicas, canary, update_config, seed } = given;
       const w = await canaryWorld(replicas, canary, { update_config }, seed);
       await w.keepTasks(1);

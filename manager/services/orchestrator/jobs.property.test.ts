@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getCurrentIteration } from '../../../model/service/job-runs.js';
 import type { Task } from '../../../proto/types.js';
 import { World } from '../../testing/orchestrator.js';
@@ -68,7 +68,7 @@ function checkBounds(w: World, before: readonly Task[]): void {
 
 test('a replicated job does each slot of a run once, within its limits, and stops when all are done', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 60, size: 'max' }),
       fc.nat(3),
       fc.nat(5),

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
@@ -75,7 +75,7 @@ test('from any stored tasks and nodes, the decisions come to an end', async () =
     seed: fc.nat(),
   });
   await fc.assert(
-    fc.asyncProperty(scene, async ({ mode, order, tasks, nodes, seed }) => {
+    fc.property(scene, async ({ mode, order, tasks, nodes, seed }) => {
       const w = new World(seed);
       await w.addNode('n1');
       await w.addNode('n2', { status: { state: nodes[0] }, spec: { availability: nodes[1] } });
@@ -172,7 +172,7 @@ const mayRun = (w: World, task: Task): boolean =>
 
 test('with stop first, a slot never has two tasks wanted running, whatever happens, and the decisions come to an end', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 40, size: 'max' }),
       fc.integer({ min: 0, max: 3 }),
       fc.nat(),
@@ -211,7 +211,7 @@ test('with stop first, a slot never has two tasks wanted running, whatever happe
 test('with start first, a slot has at most two wanted tasks, and one of them replaces the other', async () => {
   const steps = fc.array(step, { maxLength: 40, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(steps, fc.integer({ min: 0, max: 3 }), fc.nat(), async (steps, parallelism, seed) => {
+    fc.property(steps, fc.integer({ min: 0, max: 3 }), fc.nat(), async (steps, parallelism, seed) => {
       const w = new World(seed);
       await w.keepRevisions();
       for (const id of NODES) await w.addNode(id);

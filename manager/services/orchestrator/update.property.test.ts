@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { UpdateConfigInput } from '../../../proto/gen/swarm/v1/UpdateConfig.js';
@@ -76,7 +76,7 @@ async function take(w: World, s: Step): Promise<void> {
 test('updates, newer updates, drains and moves together: never too few tasks serve, and never too many are wanted', async () => {
   let checksWithPrepared = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 50, size: 'max' }),
       fc.integer({ min: 1, max: 5 }),
       fc.integer({ min: 0, max: 3 }),
@@ -124,7 +124,7 @@ test('updates, newer updates, drains and moves together: never too few tasks ser
 
 test('an update whose tasks fail stops after its failure ratio and one batch', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 6 }),
       fc.integer({ min: 0, max: 3 }),
       fc.constantFrom(0, 0.2, 0.5, 0.9),

@@ -1,7 +1,7 @@
 import { runToCompletion } from '../../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { Scene } from '../../testing/rebalance.js';
@@ -147,9 +147,9 @@ test('one service at a time: the first that needs moves, found in one iteration 
   assert.deepEqual(runToCompletion(planFirstServiceMoves(scene.view, even ? [even] : [])), []);
 });
 
-test('from any spread, the result is even, needs as few moves as possible, and causes no more', () => {
+test('from any spread, the result is even, needs as few moves as possible, and causes no more', async () => {
   const counts = fc.array(fc.nat({ max: 9 }), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(counts, (drawn) => {
       const scene = new Scene();
       drawn.forEach((_, i) => scene.view.nodes.put(makeNode({ id: `n${i}`, status: { state: 'ready' } })));
@@ -171,7 +171,7 @@ test('from any spread, the result is even, needs as few moves as possible, and c
   );
 });
 
-test('with preferences, limits and several services, the moves come to an end too', () => {
+test('with preferences, limits and several services, the moves come to an end too', async () => {
   const node = fc.record({ zone: fc.constantFrom('a', 'b', ''), gib: fc.integer({ min: 1, max: 8 }) });
   const scene = fc.record({
     nodes: fc.array(node, { minLength: 1, maxLength: 5 }),
@@ -179,7 +179,7 @@ test('with preferences, limits and several services, the moves come to an end to
     spread: fc.boolean(),
     most: fc.nat({ max: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(scene, ({ nodes, tasks, spread, most }) => {
       const scene = new Scene();
       nodes.forEach(({ zone, gib }, i) =>

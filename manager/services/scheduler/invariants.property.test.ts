@@ -1,7 +1,7 @@
 import { occupiesNode } from '../../../model/task/state.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimClock } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
@@ -135,7 +135,7 @@ function assertWithinBounds(node: Node, there: readonly Task[]): void {
 
 test('scheduler: no node gives more than it has, and each task gets what it reserves', async () => {
   await fc.assert(
-    fc.asyncProperty(nodes, tasks, async (all, waiting) => {
+    fc.property(nodes, tasks, async (all, waiting) => {
       const clock = new SimClock();
       const placed = (await place(await stored(clock, all, waiting), clock)).filter(occupiesNode);
       for (const node of all) {
@@ -168,7 +168,7 @@ test('scheduler: no node gives more than it has, and each task gets what it rese
 
 test('scheduler: each task can be followed by a similar one, and no node gives more than it has after the old ones have left', async () => {
   await fc.assert(
-    fc.asyncProperty(nodes, tasks, async (all, first) => {
+    fc.property(nodes, tasks, async (all, first) => {
       const clock = new SimClock();
       const store = await stored(clock, all, first);
       const tried = await place(store, clock);
@@ -208,7 +208,7 @@ test('scheduler: each task can be followed by a similar one, and no node gives m
 
 test('scheduler: the same cluster always gets the same placement, and then no further decisions', async () => {
   await fc.assert(
-    fc.asyncProperty(nodes, tasks, async (all, waiting) => {
+    fc.property(nodes, tasks, async (all, waiting) => {
       const clock = new SimClock();
       const store = await stored(clock, all, waiting);
       const first = runToCompletion(

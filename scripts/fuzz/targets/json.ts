@@ -1,6 +1,6 @@
 /** The JSON of requests, and its conversion to specifications. The oracle is `JSON.parse`. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJsonBody } from '../../../engine/http/body.js';
 import { stringifyExactJson, parseExactJson } from '../../../engine/http/exact-json.js';
 import { rejectServicePorts } from '../../../api/host-ports.js';
@@ -127,9 +127,13 @@ function checkContainer(input: Buffer): void {
 export const json: Target = {
   words: [...ODD_VALUES, ...'[]{}",:\\ 09-e', '\\"', '\\u0000', '{},', '{"a":', '"",', '12345678901234567890,'],
   longBytes: LONG_BYTES,
-  sample(random) {
-    const make = [() => drawn(random, ANY_MESSAGE), () => drawn(random, ANY_JSON), () => pick(random, BODIES)];
-    return Buffer.from(spoiled(pick(random, make)(), pick(random, [8, 30, 200]), random));
+  async sample(random) {
+    const make: (() => Promise<unknown>)[] = [
+      () => drawn(random, ANY_MESSAGE),
+      () => drawn(random, ANY_JSON),
+      () => Promise.resolve(pick(random, BODIES)),
+    ];
+    return Buffer.from(spoiled(await pick(random, make)(), pick(random, [8, 30, 200]), random));
   },
   check(input, random) {
     const text = input.toString();

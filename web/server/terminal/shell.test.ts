@@ -17,6 +17,7 @@ function opened(places: ContainerLocation[], output: string | Error, task = 't')
     post: () => (output instanceof Error ? Promise.reject(output) : Promise.resolve({ Id: 'e' })),
     upgrade: () => {
       streams.unshift(
+        // @ts-expect-error: @types/node lacks the pair of Node.js streams that `from` accepts.
         Duplex.from({ readable: Readable.from([Buffer.from(String(output))]), writable: new PassThrough() }),
       );
       return Promise.resolve(streams[0]);

@@ -34,7 +34,7 @@ async function relay(t: TestContext, server: string, change: (answer: Buffer) =>
   const front = createServer((client) => {
     const back = connect(Number(server.split(':')[1]), '127.0.0.1');
     client.on('error', () => back.destroy()).pipe(back);
-    back.on('data', (answer) => {
+    back.on('data', (answer: Buffer) => {
       const changed = change(answer);
       if (changed) client.end(changed);
     });
