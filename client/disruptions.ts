@@ -4,7 +4,6 @@
  * that got a server error from the proxy itself (`lost`).
  */
 import { sleep, type Millis } from '../lib/clock.js';
-import { groupBy } from '../lib/group-by.js';
 import { limits } from '../lib/limits.js';
 import { subtractDisruptions } from '../model/route/disruption-counts.js';
 import { getServedRoutes } from '../model/route/hosts.js';
@@ -81,7 +80,7 @@ export function watchDisruptions(
       const earlier = baseline.get(getCounterKey(counter));
       return earlier ? { ...counter, ...subtractDisruptions(counter, earlier), cut: counter.cut - earlier.cut } : [];
     });
-    return [...groupBy(increases, ({ service_id }) => service_id)]
+    return [...Map.groupBy(increases, ({ service_id }) => service_id)]
       .map(([id, counters]) => ({
         service: counters[0]?.service_name || (routed.find((service) => service.id === id)?.spec.name ?? id),
         ...sumIncreases(counters),

@@ -1,7 +1,6 @@
 /** Words for what the loss of a volume's host would cost. `swarm status` and the web UI share them. */
 import { MINUTE, parseTime, type Millis } from './clock.js';
 import { formatSpan } from './format.js';
-import { groupBy } from './group-by.js';
 import { formatShortList } from './short-list.js';
 
 export const DATA_AT_RISK_TITLE = 'The loss of its host would cost a volume';
@@ -41,7 +40,7 @@ function describeCost({ protection, saved_until, caveat }: VolumeRisk, now: Mill
 
 /** Returns one line for each cost, in the order of `risks`, with up to `maxNames` volumes. */
 export const describeDataAtRisk = (risks: readonly VolumeRisk[], now: Millis, maxNames?: number): string[] =>
-  [...groupBy(risks, (risk) => describeCost(risk, now))].map(
+  [...Map.groupBy(risks, (risk) => describeCost(risk, now))].map(
     ([cost, group]) =>
       `${cost}: ${formatShortList(
         group.map(({ volume }) => volume),

@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { groupBy } from '../lib/group-by.js';
 import { committedTimes } from './test-record.js';
 
 const FILES_PER_BATCH = 50;
@@ -30,7 +29,7 @@ export function inBatches(files: readonly string[], root: string): string[] {
   const alone = new Set(files.filter(runsAlone));
   const others = files.filter((path) => !alone.has(path));
   const batches: string[] = [];
-  for (const [folder, members] of groupBy(others, (path) => relative(dist, path).split('/', 1).join()))
+  for (const [folder, members] of Map.groupBy(others, (path) => relative(dist, path).split('/', 1).join()))
     for (let at = 0; at < members.length; at += FILES_PER_BATCH)
       batches.push(writeBatch(join(dist, folder), members.slice(at, at + FILES_PER_BATCH)));
   return [...batches, ...alone];

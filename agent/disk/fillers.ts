@@ -4,7 +4,6 @@
  */
 import { findContainerTask, type ContainerLog } from '../../engine/log-files.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { FillerKind } from '../../model/usage/disks.js';
 import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
@@ -36,7 +35,7 @@ export const sumBytes = (items: readonly { bytes: number }[]): number => sumBy(i
  * `unlimitedIds` are the containers whose logs have no size limit.
  */
 export function toLogFillers(logs: readonly ContainerLog[], unlimitedIds: ReadonlySet<string>): DiskFiller[] {
-  return [...groupBy(logs, ({ task }) => task?.slot).values()].map((slotLogs) => {
+  return [...Map.groupBy(logs, ({ task }) => task?.slot).values()].map((slotLogs) => {
     const task = slotLogs[0]?.task;
     if (!task) return createFiller('other_logs', sumBytes(slotLogs));
     const is_unlimited = slotLogs.some(({ id }) => unlimitedIds.has(id));
@@ -59,7 +58,7 @@ export function toEngineFillers(usage: DiskUsageResponse): DiskFiller[] {
     createFiller('unused_images', unused),
     createFiller('images', (usage.LayersSize ?? 0) - unused),
     ...(usage.Volumes ?? []).map(({ Name, UsageData }) => createFiller('volume', UsageData?.Size ?? 0, { name: Name })),
-    ...[...groupBy(written, ({ slot }) => slot)].map(([name, items]) =>
+    ...[...Map.groupBy(written, ({ slot }) => slot)].map(([name, items]) =>
       createFiller('task_files', sumBytes(items), { name }),
     ),
     createFiller(

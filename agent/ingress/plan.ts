@@ -3,7 +3,6 @@
  * map leads from "host/path/" to a destination: a backend, or a fixed response of the proxy itself. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { renderMaintenancePage } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
@@ -47,7 +46,7 @@ export function computeProxyPlan(
    */
   const queueDeadlines = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
-  const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
+  const targetsByService = Map.groupBy(sortByKey(targets), (target) => target.service_id);
   /**
    * The response to the HTTP-01 challenges of an ACME certificate authority. Until the cluster has an ACME account, it
    * is the fixed response `unknown`, which is a 404.
@@ -143,7 +142,7 @@ function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRule
   const cached = rulesCache.get(service);
   if (cached) return cached;
   /** The routes that restrict access by address, password or rate. */
-  const guardedRoutesByHost = groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
+  const guardedRoutesByHost = Map.groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
   const rules = new Map(
     service.routes.map((route) => [
       route,

@@ -12,7 +12,6 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { nextTurn, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { Log } from '../../lib/log.js';
 import { FIRST_STAMP, incrementLogStamp, toLogStamp, type LogStamp } from '../../lib/log-stamp.js';
 import type { ProxyFolder } from './folder.js';
@@ -102,7 +101,7 @@ export class RequestLogListener {
 
   #publish(requests: readonly LoggedRequest[]): void {
     const { records, onRequests } = this.#options;
-    for (const [serviceId, serviceRequests] of groupBy(requests, (request) => request.serviceId)) {
+    for (const [serviceId, serviceRequests] of Map.groupBy(requests, (request) => request.serviceId)) {
       const service = records.services.get(serviceId);
       if (!service) continue;
       const lines = serviceRequests.map(({ at, text }) => ({

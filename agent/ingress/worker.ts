@@ -8,7 +8,6 @@
  */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { TaskConnection } from './reset-connections.js';
 import {
   parseServerConnections,
@@ -155,7 +154,9 @@ export class HaproxyWorker {
     for (const closed of this.#closedServers.values())
       if (needsProgressCheck(closed, records, now))
         closed.progressAt = now - (await kernel.measureIdleTime(closed.server));
-    const serversByAction = groupBy([...this.#closedServers], ([, closed]) => decideDrainAction(closed, records, now));
+    const serversByAction = Map.groupBy([...this.#closedServers], ([, closed]) =>
+      decideDrainAction(closed, records, now),
+    );
     const toReset = new Map(serversByAction.get('reset'));
     await kernel.reset(await this.#listConnections(toReset, records));
     for (const closed of toReset.values()) closed.resetAt = now;

@@ -9,7 +9,6 @@
  * must be loaded again.
  */
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { HistoryDb, HistoryWrite } from '../../lib/history/sealed-db.js';
 import { SegmentSeries, iterateValuesWithPrefix, type SegmentLayout } from '../../lib/history/segments.js';
 import { limits } from '../../lib/limits.js';
@@ -252,7 +251,7 @@ export class BlockStore {
 }
 
 const groupByService = (heads: readonly BlockHead[]): Iterable<BlockHead[]> =>
-  groupBy(heads, (head) => head.origin.service_name).values();
+  Map.groupBy(heads, (head) => head.origin.service_name).values();
 
 const canAppend = (head: BlockHead, origin: KeptLogOrigin, lines: readonly KeptLine[]): boolean =>
   head.size < APPENDABLE_BYTES &&

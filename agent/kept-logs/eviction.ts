@@ -3,7 +3,6 @@
  * when that database exceeds its size limit. It also merges "gaps": records of a period in which a service's lines were
  * lost, and why. `first` and `last` are the timestamps that bound a block or a gap. Pure.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { LogGap } from '../../proto/gen/swarm/v1/LogGap.js';
 import type { KeptLogOrigin, StampRange } from './block.js';
@@ -37,7 +36,7 @@ export const estimateBlockBytes = (head: BlockHead): number => head.stored + IND
  * the most space.
  */
 export function selectBlocksToEvict(heads: readonly BlockHead[], excess: number): BlockHead[] {
-  const services = [...groupBy(heads, (head) => head.origin.service_name).values()].map((serviceHeads) => ({
+  const services = [...Map.groupBy(heads, (head) => head.origin.service_name).values()].map((serviceHeads) => ({
     newestFirst: serviceHeads.toReversed(),
     bytes: serviceHeads.reduce((sum, head) => sum + estimateBlockBytes(head), 0),
   }));
@@ -67,7 +66,9 @@ export const createGap = (
  * from evictions are always merged.
  */
 export function mergeGaps(gaps: readonly KeptLogGap[], added: readonly KeptLogGap[]): KeptLogGap[] {
-  const groups = groupBy([...gaps, ...added], (gap) => [gap.service_name, gap.stack, gap.requests, gap.cause].join());
+  const groups = Map.groupBy([...gaps, ...added], (gap) =>
+    [gap.service_name, gap.stack, gap.requests, gap.cause].join(),
+  );
   const merged = [...groups.values()].flatMap((group) => {
     const sorted = group.toSorted((a, b) => (a.first < b.first ? -1 : 1));
     const disjoint: KeptLogGap[] = [];

@@ -3,7 +3,6 @@
  * host and for each task slot. The label `canary` marks a task of a new version that runs beside the old tasks on
  * trial.
  */
-import { groupBy } from '../../lib/group-by.js';
 import {
   defineCounter,
   defineGauge,
@@ -43,7 +42,7 @@ export const createUsagePrinters = ({ host, tasks }: NodeUsageSample): MetricPri
  * new usage.
  */
 function groupTotalsBySlot(tasks: NodeUsageSample['tasks']): SlotTotals {
-  const slots = groupBy(tasks, ({ task }) => `${task.service_name} ${task.slot} ${task.canary}`);
+  const slots = Map.groupBy(tasks, ({ task }) => `${task.service_name} ${task.slot} ${task.canary}`);
   return [...slots.values()].map((slotTasks) => {
     const { task, totals } = slotTasks.reduce((a, b) => (b.task.created_at < a.task.created_at ? b : a));
     const stack = task.service_labels[STACK_LABEL] ?? '';

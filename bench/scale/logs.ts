@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { MANAGERS } from '../../e2e/fleet/managers.js';
 import type { Lab } from '../../e2e/lab/lab.js';
 import { hostDir } from '../../e2e/lab/state.js';
-import { groupBy } from '../../lib/group-by.js';
 
 /** A line of pino with the level warn, error or fatal. */
 const WARNING = /^\{"level":[456]0,.*"msg":"(.*)"\}$/;
@@ -23,7 +22,7 @@ export function complaints(lab: Lab): string[] {
     const warnings = readFileSync(logOf(lab, host), 'utf8')
       .split('\n')
       .filter((line) => WARNING.test(line));
-    const frequent = [...groupBy(warnings, (line) => WARNING.exec(line)?.[1]).values()]
+    const frequent = [...Map.groupBy(warnings, (line) => WARNING.exec(line)?.[1]).values()]
       .sort((a, b) => b.length - a.length)
       .slice(0, KINDS_SHOWN)
       .map((lines) => `${host}: ${lines.length} × ${lines.at(-1)?.slice(0, 300)}`);

@@ -1,6 +1,5 @@
 /** Compares the network records of the witnesses with what the stored tasks demand. */
 import type { Testimony } from '../../e2e/fleet/orders.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Task } from '../../proto/types.js';
 
@@ -17,8 +16,8 @@ export function differences(testimonies: readonly Testimony[], { tasks, ingressI
     .flatMap(({ id, node_id, networks }) =>
       networks.map(({ network_id }) => ({ key: `${id}/${network_id}`, node_id, network_id })),
     );
-  const byNode = groupBy(endpoints, ({ node_id }) => node_id);
-  const byNetwork = groupBy(endpoints, ({ network_id }) => network_id);
+  const byNode = Map.groupBy(endpoints, ({ node_id }) => node_id);
+  const byNetwork = Map.groupBy(endpoints, ({ network_id }) => network_id);
   return testimonies.flatMap((has) => {
     const own = [ingressId, ...(byNode.get(has.nodeId) ?? []).map(({ network_id }) => network_id)];
     // A node keeps a network for a while after its last task there. The records must be right then too.

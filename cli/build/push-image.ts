@@ -7,7 +7,6 @@ import {
   type PlatformImage,
 } from '../../engine/images/platforms.js';
 import { swarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { App } from '../app.js';
 import { forEachNode, type NodeTarget } from '../containers/node-engines.js';
 import { isImageUsable } from '../containers/node-images.js';
@@ -47,7 +46,7 @@ export async function pushImage(
     else nodesToUpdate.push({ node, build: choice.build });
   });
   const nodeExitCodes = [inspectExitCode];
-  for (const [build, group] of groupBy(nodesToUpdate, (entry) => entry.build)) {
+  for (const [build, group] of Map.groupBy(nodesToUpdate, (entry) => entry.build)) {
     const transfer = { ...buildTransfer(tools, localImage, build), nodes: group.map(({ node }) => node) };
     for await (const { node, error } of sender.send(transfer)) {
       if (error) nodeExitCodes.push(await forEachNode(app, [node], () => Promise.reject(error)));

@@ -7,7 +7,6 @@ import { choosePlatformImage, getHostPlatform, describePlatformMismatch } from '
 import { renameArchive } from '../../engine/images/confined-archive.js';
 import { must } from '../../lib/assert.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { matchesImageName } from '../../model/image/built.js';
 import type { ImageName } from '../../model/image/layers.js';
 import type { Node } from '../../proto/types.js';
@@ -46,7 +45,7 @@ export async function sendImages(
   ).flat();
   const imageStates: NodeImageState[] = initialStates.filter((imageState) => !('variant' in imageState));
   const pendingCopies = initialStates.filter((imageState) => 'variant' in imageState);
-  for (const [variant, sameVariant] of groupBy(pendingCopies, (pending) => pending.variant))
+  for (const [variant, sameVariant] of Map.groupBy(pendingCopies, (pending) => pending.variant))
     for await (const { node, error } of sender.send(buildTransfer(variant, sameVariant)))
       for (const pending of sameVariant.filter((other) => other.node === node)) {
         if (error === undefined) reportCopied(io, pending);

@@ -5,7 +5,6 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatHumanDuration } from '../../lib/human.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { MethodResponse } from '../../model/cluster-api.js';
@@ -52,7 +51,7 @@ export const dnsNameColumns: ListColumn<DnsNameRow>[] = [
 export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, now: Millis): string[] {
   const advice = toDnsNameRows(zones).map(adviseOnDnsName).filter(Boolean);
   const zonesWithAddresses = zones.filter(({ status }) => status.addresses.length > 0);
-  const nodesByProblem = groupBy(zonesWithAddresses.length > 0 ? nodes : [], (node) =>
+  const nodesByProblem = Map.groupBy(zonesWithAddresses.length > 0 ? nodes : [], (node) =>
     describeNodeProblem(node, zonesWithAddresses, now),
   );
   return [

@@ -5,7 +5,6 @@
  * version is too old. A route's "rules" are options such as allowed networks.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatHumanDuration } from '../../lib/human.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { RouteList, RouteState } from '../../model/cluster-api.js';
@@ -103,7 +102,7 @@ export function listClosedRouteNotes(routes: readonly RouteState[]): string[] {
 
 /** Returns one line for each distinct problem, with the nodes that have it. */
 export function listProxyNotes(proxies: readonly ProxyReport[]): string[] {
-  return [...groupBy(proxies, describeProxyProblem)].flatMap(([problem, nodes]) =>
+  return [...Map.groupBy(proxies, describeProxyProblem)].flatMap(([problem, nodes]) =>
     problem === '' ? [] : [`On ${formatShortList(nodes.map(formatProxyNode))}, ${problem}`],
   );
 }

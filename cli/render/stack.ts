@@ -1,5 +1,4 @@
 /** The rows and columns of `swarm stack ls`. */
-import { groupBy } from '../../lib/group-by.js';
 import type { Service } from '../../proto/types.js';
 import { compareNaturally } from '../../lib/human.js';
 import type { ListColumn } from './list.js';
@@ -24,7 +23,7 @@ function formatServiceCount({ services, stopped }: StackRow): string {
 
 /** Returns the stacks that `services` belong to, sorted by name. */
 export function toStackRows(services: readonly Service[]): StackRow[] {
-  return [...groupBy(services, ({ spec }) => spec.labels[STACK_LABEL])]
+  return [...Map.groupBy(services, ({ spec }) => spec.labels[STACK_LABEL])]
     .flatMap(([name, members]) =>
       name === undefined
         ? []

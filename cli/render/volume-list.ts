@@ -10,7 +10,6 @@
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { getNodeName } from '../../model/node/name.js';
 import { listVolumeNamesOnNode } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
@@ -78,7 +77,7 @@ export function toVolumeRows({
   const uses = tasks.flatMap((task) =>
     listVolumeNamesOnNode(nodes.get(task.node_id), task).map((name) => ({ task, name })),
   );
-  const usesByVolume = groupBy(uses, ({ task, name }) => getKey(task.node_id, name));
+  const usesByVolume = Map.groupBy(uses, ({ task, name }) => getKey(task.node_id, name));
   const copies = records.filter(({ has_driver }) => !has_driver).flatMap(listKnownCopies);
   const copiesByVolume = new Map(copies.map((copy) => [getKey(copy.nodeId, copy.name), copy]));
   const standbyVolumes = new Set(records.flatMap(listClonesWithData).map((clone) => formatCloneVolumeName(...clone)));

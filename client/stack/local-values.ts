@@ -8,7 +8,6 @@
  * it from the shell).
  */
 import { getErrorMessage } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -44,7 +43,7 @@ export async function checkLocalValues(
   const matching = await matchSealedValues(context, stack, unverified, stored);
   const differing = unverified.filter(({ name }) => !matching.has(name));
   const overridden = differing.filter(({ origin }) => origin === 'file' || origin === 'login');
-  const warnings = [...groupBy(overridden, describeOrigin)].map(([origin, locals]) => {
+  const warnings = [...Map.groupBy(overridden, describeOrigin)].map(([origin, locals]) => {
     const names = formatShortList(locals.map(({ name }) => name).sort());
     const isImported = locals.some((local) => local.origin === 'file' && local.isImported);
     const explanation = isImported ? 'Deploys ignore it since the import' : 'The stored values win';

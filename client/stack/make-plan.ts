@@ -3,7 +3,6 @@
  * stored deploy in the stack's history, "payloads" are secrets and configs, and stored variables are the values that
  * the cluster keeps for a stack's `${VAR}` references.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
 import { evaluateConvergence } from '../../model/convergence/converge.js';
 import { createObservedState } from '../../model/convergence/observed.js';
@@ -259,7 +258,7 @@ async function findFailedMigrations(
     services: new Map(jobs.map((job) => [job.id, { ...job, stopped: false }])),
   };
   const { tasks } = await cluster.listTasks({ filters: { service: { values: jobs.map(({ id }) => id) } } }, call);
-  for (const [id, jobTasks] of groupBy(await collectItems(tasks), ({ service_id }) => service_id))
+  for (const [id, jobTasks] of Map.groupBy(await collectItems(tasks), ({ service_id }) => service_id))
     observed.tasks.set(id, new Map(jobTasks.map((task) => [task.id, task])));
   return new Set(
     jobs.filter(({ id }) => evaluateConvergence(observed, id).phase === 'failed').map(({ spec }) => spec.name),

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { must } from '../../lib/assert.js';
-import { groupBy } from '../../lib/group-by.js';
 import { EngineApi } from '../lab/engine-api.js';
 import type { Lab } from '../lab/lab.js';
 import { must as mustRun, shellWord, until } from '../lab/run.js';
@@ -112,7 +111,7 @@ export class Trial {
         state !== 'running' || health === 'healthy';
       return containers.every(isHealthy) && this.#side.isSettled(name, containers);
     });
-    const running = groupBy(await this.#listRunning(), ({ service }) => service);
+    const running = Map.groupBy(await this.#listRunning(), ({ service }) => service);
     for (const [service, ofService] of Object.entries(probes))
       await this.#probe(service, must(running.get(service), `a container of ${name} ${service}`), ofService);
     if (this.project.orders) {
@@ -148,7 +147,7 @@ export class Trial {
   #readJournal(orders: NonNullable<Project['orders']>): void {
     const events = readFileSync(join(this.#getJournalFolder(), 'events'), 'utf8').split('\n').filter(Boolean);
     const words = events.map((event) => event.split(' '));
-    for (const [service, own] of groupBy(words, ([name]) => name))
+    for (const [service, own] of Map.groupBy(words, ([name]) => name))
       this.#report.facts.set(`${service}: events`, own.map(([, event]) => event).join(', '));
     for (const { first, second } of orders.filter(({ steps }) => steps.includes(this.#step))) {
       const [a, b] = [events.indexOf(first), events.indexOf(second)];

@@ -1,7 +1,6 @@
 /** More requests than may wait for a task. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { until } from '../lab/run.js';
 import { pemOf } from './certificate.js';
@@ -30,7 +29,7 @@ export async function crowdTests(t: TestContext, it: ProxyStage): Promise<void> 
     await until('the others are refused', () => answered >= CROWD - limits.route_held_max);
     await it.untilHeld(limits.route_held_max);
     await serve('a');
-    const counts = groupBy(await Promise.all(statuses), String);
+    const counts = Map.groupBy(await Promise.all(statuses), String);
     assert.deepEqual(
       [counts.get('200')?.length, counts.get('503')?.length],
       [limits.route_held_max, CROWD - limits.route_held_max],

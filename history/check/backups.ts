@@ -1,6 +1,5 @@
 /** After the recovery, a backup succeeds, and scheduled ones go on by themselves. No backup is suspect without a cause. */
 import { MINUTE, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
 import { getOutput, type CommandRecord, type History, type StatusReport } from '../history.js';
 import { formatCommand, isBackup, isRefused } from './facts.js';
@@ -75,7 +74,7 @@ export const checkSuspectBackups = (history: History): Violation[] =>
 
 export function checkBackups({ commands, reports, recovery }: History): Violation[] {
   const backups = commands.filter((command) => command.start >= recovery.start && isBackup(command));
-  const bySubject = groupBy(backups, ({ args }) => args.filter((word) => !word.startsWith('-')).join(' '));
+  const bySubject = Map.groupBy(backups, ({ args }) => args.filter((word) => !word.startsWith('-')).join(' '));
   const failures = [...bySubject.values()].flatMap((attempts) =>
     attempts.slice(-1).flatMap((command): Violation[] => {
       const message = `"swarm ${formatCommand(command)}" fails after the recovery:\n${getOutput(command)}`;

@@ -1,7 +1,6 @@
 /** Every acknowledged number is read later, unless the operator has accepted its loss. */
 import { SECOND, type Millis } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun } from '../backend.js';
 import type { CallRecord, FaultRecord, History, Site } from '../history.js';
 import { hasDirectory, listConsents, type Consent } from './consents.js';
@@ -273,7 +272,7 @@ function isUnknowable(history: History, site: Site, { read, proof: write }: Miss
 
 /** Reports each pair of a server that has confirmed numbers and a server that lacks them, once for each rule. */
 function reportLosses(history: History, site: Site, losses: readonly Loss[]): Violation[] {
-  const pairs = groupBy(losses, ({ read, proof, rule }) => `${proof.server} ${read.server} ${rule}`);
+  const pairs = Map.groupBy(losses, ({ read, proof, rule }) => `${proof.server} ${read.server} ${rule}`);
   return [...pairs.values()].flatMap((misses) =>
     misses.slice(0, 1).map(({ read, write, proof, rule, reason }): Violation => {
       const [reader, writer] = [read.run, proof.run];

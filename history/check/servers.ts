@@ -1,5 +1,4 @@
 /** The rules on directories. They see only the containers and their real mounts. */
-import { groupBy } from '../../lib/group-by.js';
 import type { ContainerRun, RunMount } from '../backend.js';
 import { getOutput, type CommandRecord, type History, type Interval, type Site } from '../history.js';
 import {
@@ -23,7 +22,7 @@ type Pair = readonly [first: ContainerRun, second: ContainerRun];
 /** Returns the servers of each directory, in the order of their starts. */
 function groupServers({ runs }: History): ContainerRun[][] {
   const servers = runs.filter(findData).sort((a, b) => a.start - b.start);
-  return [...groupBy(servers, (run) => findData(run)?.directory).values()];
+  return [...Map.groupBy(servers, (run) => findData(run)?.directory).values()];
 }
 
 /** SQLite locks its files, but that fails across hosts. */
@@ -52,7 +51,7 @@ export function listUnpreventableSharing(history: History, { key }: Site): Inter
 
 export function checkSingleServers(history: History): Violation[] {
   const pairs = listOverlaps(history).filter((pair) => !involvesOutsider(history, pair));
-  const byServices = groupBy(
+  const byServices = Map.groupBy(
     pairs,
     ([first, second]) => `${first.service} ${second.service} ${findData(first)?.directory}`,
   );
@@ -145,7 +144,7 @@ export function checkSharedVolumes({ runs, recovery, commands }: History): Viola
     .filter(({ end }) => end === undefined)
     .flatMap((run) => run.mounts.map((mount) => ({ ...mount, service: run.service, run })))
     .filter(({ service, source }) => !isAnnounced(service, source));
-  return [...groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
+  return [...Map.groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
     const comparesHosts = users.some((user) => hasRolledBackSubpath(commands, user.service, user));
     const locate = ({ directory }: RunMount): string => (comparesHosts ? directory.replace(/\/.*/, '') : directory);
     const directories = [...new Set(users.map(locate))];

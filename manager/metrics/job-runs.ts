@@ -3,7 +3,6 @@
  * record of a run, so the outcome is derived from the run's tasks. A run is identified by its `iteration` number.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { getSlotKey } from '../../model/convergence/observed.js';
 import { getCurrentIteration, isGlobal, isJobService, isInCurrentRun } from '../../model/service/job-runs.js';
 import { getJobSize } from '../../model/service/mode.js';
@@ -37,7 +36,7 @@ export class JobRunTracker {
     const { view } = moment;
     for (const id of this.#jobs.keys()) if (!view.services.get(id)) this.#jobs.delete(id);
     for (const job of [...view.services.values()].filter(isJobService)) {
-      const runs = groupBy([...view.tasks.byService(job.id)], (task) => task.job_iteration?.index ?? 0);
+      const runs = Map.groupBy([...view.tasks.byService(job.id)], (task) => task.job_iteration?.index ?? 0);
       for (const [iteration, tasks] of [...runs].sort(([a], [b]) => a - b)) {
         const run =
           iteration === getCurrentIteration(job)
@@ -98,7 +97,7 @@ function findSuccessfulRun(view: StoreView, job: Service, tasks: readonly Task[]
 function groupIntoSlots(view: StoreView, job: Service, tasks: readonly Task[]): Task[][] | undefined {
   const isRelevant = (task: Task): boolean =>
     exitedOnItsOwn(task) || (isDesiredToRun(task) && !isOnLostNode(task, view));
-  const slots = [...groupBy(tasks, getSlotKey).values()].filter(
+  const slots = [...Map.groupBy(tasks, getSlotKey).values()].filter(
     (slot) => !isGlobal(job) || slot.slice(-1).some(isRelevant),
   );
   return slots.length >= (isGlobal(job) ? 1 : getJobSize(job.spec).completions) ? slots : undefined;

@@ -3,7 +3,6 @@
  * group of open problems with one cause, a channel is a destination for alerts, and a notice is an alert message that
  * waits for delivery.
  */
-import { groupBy } from '../../lib/group-by.js';
 import {
   defineCounter,
   defineGauge,
@@ -63,8 +62,8 @@ export const LEADER_METRICS: ScrapedMetric<LeaderMetricsInput>[] = [
     ['rule', 'severity'],
     'Open incidents. A rule without any has no series',
     ({ view }) =>
-      [...groupBy([...view.incidents.values()], ({ rule }) => rule)].flatMap(([rule, incidents]) =>
-        [...groupBy(incidents, ({ severity }) => severity)].map(
+      [...Map.groupBy([...view.incidents.values()], ({ rule }) => rule)].flatMap(([rule, incidents]) =>
+        [...Map.groupBy(incidents, ({ severity }) => severity)].map(
           ([severity, { length }]) => [{ rule, severity }, length] as const,
         ),
       ),

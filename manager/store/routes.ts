@@ -4,7 +4,6 @@
  * cannot get a route while the other publishes a port that the reverse proxies need.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { coversStack } from '../../lib/stack-patterns.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { RevisionTable } from '../../model/revision/stack-history.js';
@@ -51,7 +50,7 @@ export function findRouteConflict(
   const { id, spec } = service;
   const existingKeys = new Set(stored?.spec.routes.map(getRouteKey));
   const gained = spec.routes.filter((route) => !existingKeys.has(getRouteKey(route)));
-  for (const [host, routes] of groupBy(gained, (route) => route.host)) {
+  for (const [host, routes] of Map.groupBy(gained, (route) => route.host)) {
     const paths = new Set(routes.map(({ path }) => path));
     for (const other of lookup.byRouteHost(host)) {
       const taken =

@@ -3,7 +3,6 @@
  * run beside the old tasks until they are promoted. In the resulting verdict, `pause` explains a deliberate wait, and
  * `loop` describes a crash loop.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -59,13 +58,13 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
 
 /** Returns for each slot the task that is closest to serving, sorted by slot. */
 function pickBestPerSlot(tasks: readonly Task[]): Task[] {
-  const slots = [...groupBy(tasks.filter(isDesiredToRun), (task) => task.slot).values()];
+  const slots = [...Map.groupBy(tasks.filter(isDesiredToRun), (task) => task.slot).values()];
   return slots.flatMap((slot) => slot.find(isTaskUp) ?? slot.slice(-1)).sort((a, b) => a.slot - b.slot);
 }
 
 /** Returns the message for the first canary that is in a crash loop. */
 function findCanaryCrashLoop(canaries: readonly Task[], tasks: readonly Task[]): string | undefined {
-  const bySlot = groupBy(tasks, (task) => (task.canary ? task.slot : 0));
+  const bySlot = Map.groupBy(tasks, (task) => (task.canary ? task.slot : 0));
   const crashLoopMessages = canaries.flatMap((task) => {
     const attempts =
       bySlot.get(task.slot)?.filter(({ spec_version }) => spec_version.index === task.spec_version.index) ?? [];

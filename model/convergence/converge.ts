@@ -3,7 +3,6 @@
  * current specification, no other task of the service runs unless it is draining, and no update is in progress. The
  * caller checks that the verdict stays stable for a short time.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { isUpdateOnlyMonitoring } from '../service/update-state.js';
 import { compareStates, isTerminal, isDesiredToRun } from '../task/state.js';
 import { isUpToDate, type NodeGetter } from '../task/up-to-date.js';
@@ -180,7 +179,7 @@ function summarizeSlots(service: Service, tasks: readonly Task[], nodes: NodeGet
     slots.set(getSlotKey(task), { best, running, err: running ? '' : err, loop: undefined });
   }
   const stoppedFirstSlots = new Set(tasks.filter(isStoppedFirst).map(getSlotKey));
-  const currentBySlot = groupBy(
+  const currentBySlot = Map.groupBy(
     current.filter((task) => task.spec_version.index === service.spec_version.index),
     getSlotKey,
   );

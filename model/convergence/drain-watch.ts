@@ -3,7 +3,6 @@
  * switch the host off.
  */
 import type { Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { Node, Task } from '../../proto/types.js';
 import { hasFailed } from '../health/slots.js';
@@ -60,7 +59,7 @@ export class DrainMonitor {
 
     /** A task with an `owner_task` shares that task's network namespace, and just follows it. */
     const pending = [...remaining.filter((task) => !task.owner_task), ...unreplaced];
-    const tasksByService = [...groupBy(pending, ({ service_id }) => service_id).values()];
+    const tasksByService = [...Map.groupBy(pending, ({ service_id }) => service_id).values()];
     const reasons = tasksByService.flatMap((serviceTasks) =>
       serviceTasks
         .filter(isReplacedByDrain)

@@ -1,6 +1,5 @@
 /** Reports the progress of a node's drain, from the node's tasks and their replacements. */
 import { formatCount } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { explainMemberWait, FORCE_DRAIN_ADVICE } from '../disruption/member-wait.js';
 import { isDraining } from '../route/drain.js';
 import { formatTaskName } from '../task/name.js';
@@ -25,7 +24,7 @@ export function listUndrainedServices(
   tasks: readonly Task[],
   getNodeName: (nodeId: string) => string,
 ): UndrainedService[] {
-  const byService = groupBy(listRemainingTasks(node.id, tasks), (task) => task.service_name);
+  const byService = Map.groupBy(listRemainingTasks(node.id, tasks), (task) => task.service_name);
   return [...byService].sort().map(([service, left]) => ({
     service,
     remaining: left

@@ -5,7 +5,6 @@
  * count. A run is identified by its `job_iteration`: the version of the specification at which it began. `run_skipped`
  * marks a job that a rollback has restored, and that does not run again.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { describeNextRun } from '../service/schedule.js';
 import { isTerminal, isDesiredToRun } from '../task/state.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -26,7 +25,7 @@ export function assessJob(observed: ObservedState, service: Service): Convergenc
   if (service.run_skipped) return { ...NO_PROGRESS, phase: 'converged', isSkipped: true };
   const tasks = listCurrentRunTasks(observed, service);
   const slots = listJobSlots(service, tasks);
-  const bySlot = groupBy(tasks, getSlotKey);
+  const bySlot = Map.groupBy(tasks, getSlotKey);
   const complete = slots.filter((slot) => bySlot.get(slot)?.some(isComplete)).length;
   const activeCount = tasks.filter((task) => !isTerminal(task.status.state)).length;
   const isReplicated = Boolean(service.spec.mode.replicated_job);

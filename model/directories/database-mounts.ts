@@ -2,7 +2,6 @@
  * Decides which mounts of a service have a database's files. Write records say so only while their node and its copy of
  * the data exist, so the service keeps the fact.
  */
-import { groupBy } from '../../lib/group-by.js';
 import type { ContainerSpec, DatabaseMount, Node, Service, ServiceSpec, WriteRecord } from '../../proto/types.js';
 import { isJob } from '../service/mode.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
@@ -31,7 +30,7 @@ export class DatabaseEvidence {
   readonly #usualMounts: { spec: ServiceSpec; mount: TrackedMount }[];
 
   constructor(nodes: readonly Node[], services: readonly Service[]) {
-    this.#recordsByService = groupBy(nodes.flatMap(listDatabaseRecords), ({ service }) => service);
+    this.#recordsByService = Map.groupBy(nodes.flatMap(listDatabaseRecords), ({ service }) => service);
     this.#databaseServices = services.filter(({ database_mounts }) => database_mounts.length > 0);
     this.#usualMounts = services
       .filter(({ spec }) => !isJob(spec) && getContainer(spec).mounts.some(({ target }) => isDatabasePath(target)))

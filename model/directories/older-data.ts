@@ -1,5 +1,4 @@
 /** Finds the mounts that would give a service older data than it last wrote, and says how certain that is. */
-import { groupBy } from '../../lib/group-by.js';
 import type { Service, WriteRecord } from '../../proto/types.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath } from '../host-paths/entries.js';
@@ -103,7 +102,7 @@ const compareByRelevance = (a: OlderDataMount, b: OlderDataMount): number =>
 export function findOlderData(task: MountingTask, writes: ServiceWrites): OlderDataMount[] {
   const { own, others = [], hasUsed, dataEpoch = Infinity, givenUp = [] } = writes;
   const mounts = listTrackedMounts(task);
-  const othersByService = [...groupBy(others, ({ service }) => service).values()];
+  const othersByService = [...Map.groupBy(others, ({ service }) => service).values()];
   const underOwnName = own.filter(({ service }) => service === task.service_name);
   const findForMount = (mount: TrackedMount): Finding[] => {
     const originals = own.filter((record) => isOriginal(task, mount, record));

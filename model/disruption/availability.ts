@@ -3,7 +3,6 @@
  * consists of the replicas of a clustered data store, such as etcd, which must stop one at a time.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
@@ -99,7 +98,7 @@ const isNodeDown = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>): 
 
 function listServiceMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
   const serviceTasks = [...view.tasks.byService(service.id)].filter(({ canary }) => !canary);
-  const bySlot = groupBy(serviceTasks, ({ slot }) => slot);
+  const bySlot = Map.groupBy(serviceTasks, ({ slot }) => slot);
   // After a scale-down, the remaining slot numbers may have gaps.
   const slots = new Set(serviceTasks.filter(isDesiredToRun).map(({ slot }) => slot));
   for (let slot = 1; slots.size < (service.spec.mode.replicated?.replicas ?? 0); slot++) slots.add(slot);

@@ -5,7 +5,6 @@
  */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import { formatCount } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { AffectedSite } from '../../proto/gen/swarm/v1/AffectedSite.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -134,7 +133,7 @@ function describeOutage(downtime: ServiceDowntime): string {
 
 /** Services whose outages differ at most in their subjects share a line. */
 const describeServices = (downtimes: readonly ServiceDowntime[]): string[] =>
-  [...groupBy(downtimes, (downtime) => describeOutage({ ...downtime, subject: '' }))].map(([general, alike]) => {
+  [...Map.groupBy(downtimes, (downtime) => describeOutage({ ...downtime, subject: '' }))].map(([general, alike]) => {
     const [outage, otherOutage] = new Set(alike.map(describeOutage));
     const services = new Set(alike.map(({ service }) => service));
     return `Downtime: ${services.size > 1 ? 'each of ' : ''}${formatNames([...services])} ${otherOutage ? general : outage}`;
@@ -161,8 +160,8 @@ function describeSites(downtimes: readonly ServiceDowntime[], when: string): str
   const effects = downtimes.flatMap(({ service: needed, sites }) =>
     sites.filter((site) => !isObvious(site)).map((site) => ({ ...site, needed })),
   );
-  const bySite = groupBy(effects, ({ service, route }) => route || `the published ports of ${service}`);
-  return [...groupBy(bySite, ([, siteEffects]) => describeSiteEffects(siteEffects, when))].map(
+  const bySite = Map.groupBy(effects, ({ service, route }) => route || `the published ports of ${service}`);
+  return [...Map.groupBy(bySite, ([, siteEffects]) => describeSiteEffects(siteEffects, when))].map(
     ([outcome, sites]) => `Downtime: requests to ${formatNames(sites.map(([name]) => name))} ${outcome}`,
   );
 }
@@ -172,7 +171,7 @@ function describeSites(downtimes: readonly ServiceDowntime[], when: string): str
  * their own, since a deploy also announces those that will run later.
  */
 export function describeDowntimes(downtimes: readonly ServiceDowntime[]): string[] {
-  const byTime = groupBy(downtimes, (downtime) =>
+  const byTime = Map.groupBy(downtimes, (downtime) =>
     downtime.action === 'backup' ? WHEN_BY_ACTION.backup(downtime) : '',
   );
   return [...byTime.keys()].sort().flatMap((when) => {

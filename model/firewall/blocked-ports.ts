@@ -2,7 +2,6 @@
  * Detects whether ufw, firewalld or plain iptables rules block the reverse proxy's ports for visitors, and which
  * command opens the ports. It traces a simulated packet through the firewall's rules.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isPrivateAddress } from '../dns/addresses.js';
 import { LISTEN_PORTS } from '../route/ports.js';
@@ -97,7 +96,7 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
     });
     const isPartlyOpen =
       blocked.length < Object.keys(LISTEN_PORTS).length || blocked.some(({ reason }) => reason.exceptions.length > 0);
-    return [...groupBy(blocked, ({ reason }) => JSON.stringify(reason)).values()].flatMap((group) =>
+    return [...Map.groupBy(blocked, ({ reason }) => JSON.stringify(reason)).values()].flatMap((group) =>
       group[0] ? [{ firewall, ports: group.map(({ port }) => port), isPartlyOpen, ...group[0].reason }] : [],
     );
   });

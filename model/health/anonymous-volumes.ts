@@ -3,7 +3,6 @@
  * has failed, and it is not urgent, since the volume outlives its task. `view` is the stored cluster state, and
  * `samples` has what nodes report.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { getNodeName } from '../node/name.js';
 import { isJob } from '../service/mode.js';
@@ -22,7 +21,7 @@ export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext,
       return spec !== undefined && !isJob(spec) && !isCacheVolume(spec, target);
     });
   if (writtenVolumes.length === 0) return [];
-  const mounts = [...groupBy(writtenVolumes, ({ service, target }) => `${service} at ${target}`)]
+  const mounts = [...Map.groupBy(writtenVolumes, ({ service, target }) => `${service} at ${target}`)]
     .map(([place, volumes]) => ({
       place,
       bytes: volumes.reduce((sum, { written_bytes }) => sum + written_bytes, 0),

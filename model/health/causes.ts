@@ -8,7 +8,6 @@
  * data, and "split" two diverged copies of a volume.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -89,11 +88,11 @@ class CauseTracer {
   constructor(scan: HealthScan, context: HealthContext) {
     this.#scan = scan;
     this.#context = context;
-    this.#bySubject = groupBy(
+    this.#bySubject = Map.groupBy(
       scan.problems.filter((problem) => !isCertificateProblem(problem)),
       ({ subject }) => toSubjectKey(subject),
     );
-    const lost = groupBy(scan.problems.filter(isNodeLoss), ({ key }) => key);
+    const lost = Map.groupBy(scan.problems.filter(isNodeLoss), ({ key }) => key);
     this.#nodeLosses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
     this.#lossByNode = new Map(this.#nodeLosses.map((loss) => [loss.subject.id, loss]));
     const states = [...scan.services.values()];

@@ -5,7 +5,6 @@
  * Only in that last case is a rollback offered. After an app upgrade, a restore is offered instead.
  */
 import { formatSpan } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import { findUpgradeRestore } from './app-upgrades.js';
@@ -78,7 +77,7 @@ function diagnoseNodeLoss(
   const losses = problems.filter(({ rule }) => rule.topic === 'lost');
   if (mainProblem.rule.code === 'nodes_silent')
     return { title: mainProblem.title, advice: mainProblem.advice, wayBack: null };
-  const names = [...groupBy(losses, ({ key }) => key).values()].flatMap(([first]) => first?.subject.name ?? []);
+  const names = [...Map.groupBy(losses, ({ key }) => key).values()].flatMap(([first]) => first?.subject.name ?? []);
   const ids = losses.filter(({ rule }) => rule.code === 'node_down').map(({ subject }) => subject.id);
   const nodes = ids.flatMap((id) => context.view.nodes.get(id) ?? []);
   return {

@@ -4,7 +4,6 @@
  * encrypt with WireGuard, but two nodes that have never had a tunnel may use plain VXLAN. The mode "required" has no
  * such exception. A node's data path address is the one at which other nodes should send it overlay traffic.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import { isPrivateAddress } from '../dns/addresses.js';
@@ -47,7 +46,7 @@ export function describeNodesUnableToEncrypt(cluster: Cluster, nodes: readonly N
   if (mode === 'off') return [];
   const unable = nodes.filter((node) => node.status.state !== 'down' && getEncryptionState(node) === 'unable');
   const effect = mode === 'required' ? 'Overlay networks cannot be used on' : 'Traffic cannot be encrypted on';
-  return [...groupBy(unable, getEncryptionProblem)]
+  return [...Map.groupBy(unable, getEncryptionProblem)]
     .slice(0, CAUSES_MAX)
     .map(([cause, group]) => `${effect} ${formatNodeNames(group)}: ${cause}`);
 }

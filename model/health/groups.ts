@@ -1,6 +1,5 @@
 /** Groups the problems that share a cause. An incident is the stored record of a group that has raised an alert. */
 import { parseTime } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { Incident } from '../../proto/types.js';
 import { isBlockedFailover, TASK_TOPICS, type TracedProblem } from './causes.js';
 import { getLastChangeKey, isRolloutOutcome } from './change-keys.js';
@@ -21,7 +20,7 @@ export interface ProblemGroup {
 export function groupProblemsByCause(traced: readonly TracedProblem[], context: HealthContext): ProblemGroup[] {
   const incidents = [...context.view.incidents.values()];
   const byProblem = new Map(incidents.flatMap((incident) => incident.problems.map((key) => [key, incident] as const)));
-  const byCause = groupBy(
+  const byCause = Map.groupBy(
     incidents.flatMap((incident) => incident.causes.map((cause) => ({ cause, incident }))),
     ({ cause }) => cause,
   );
@@ -32,7 +31,7 @@ export function groupProblemsByCause(traced: readonly TracedProblem[], context: 
     if (incident && subject.kind === 'service' && cause === getLastChangeKey(subject, context))
       byService.set(cause, incident);
   }
-  const groups = groupBy(traced, (problem) => {
+  const groups = Map.groupBy(traced, (problem) => {
     const root = problem.causeChain.at(-1) ?? problem;
     const causeIncidents = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
     // Each database that cannot fail over has its own remedy, which an earlier incident of several databases would

@@ -3,7 +3,6 @@
  * themselves. The node knows the cause and the remedy, so it supplies most of the text. The fault code `degraded` is for
  * what breaks nothing, such as a missing optional feature.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { Node } from '../../proto/types.js';
@@ -52,7 +51,7 @@ export function buildDegradationNotes(nodes: readonly Node[]): string[] {
       words: `${text}. ${advice}`,
     })),
   );
-  return [...groupBy(entries, ({ words: message }) => message)]
+  return [...Map.groupBy(entries, ({ words: message }) => message)]
     .slice(0, NOTES_MAX)
     .map(([message, group]) => `On ${formatShortList(group.map(({ name }) => name).sort())}, ${message}`);
 }

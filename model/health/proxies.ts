@@ -1,6 +1,5 @@
 /** The health rules for the reverse proxies that nodes run. */
 import { parseTime } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
@@ -51,7 +50,7 @@ export function describeRestrictedProxies(nodes: readonly Node[]): string[] {
     if (!obstacle?.may_be_intended || node.status.state === 'down') return [];
     return [{ name: getNodeName(node), words: `${obstacle.cause}. ${obstacle.advice}` }];
   });
-  return [...groupBy(entries, ({ words }) => words)]
+  return [...Map.groupBy(entries, ({ words }) => words)]
     .slice(0, NOTES_MAX)
     .map(([words, group]) => `On ${formatShortList(group.map(({ name }) => name).sort())}, ${words}`);
 }

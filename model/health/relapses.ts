@@ -3,7 +3,6 @@
  * (it has run successfully), so that a rollback still finds it, but users must see that it crashes.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { ServiceRevision, Task } from '../../proto/types.js';
 import { getSlotKey } from '../convergence/observed.js';
 import { isSameTaskTemplate } from '../revision/version.js';
@@ -16,14 +15,14 @@ export function findRelapsedRevisions(
   tasks: Iterable<Task>,
   now: Millis,
 ): Set<number> {
-  const tasksByVersion = [...groupBy(tasks, ({ spec_version }) => spec_version.index).values()];
+  const tasksByVersion = [...Map.groupBy(tasks, ({ spec_version }) => spec_version.index).values()];
   const hasRelapsed = ({ outcome, spec }: ServiceRevision): boolean => {
     if (outcome !== 'well' || isJob(spec)) return false;
     const revisionTasks = tasksByVersion
       .filter(([first]) => first && isSameTaskTemplate(first.spec, spec.task_template))
       .flat();
     revisionTasks.sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at));
-    return [...groupBy(revisionTasks, getSlotKey).values()].some((slotTasks) => endsInCrashLoop(slotTasks, now));
+    return [...Map.groupBy(revisionTasks, getSlotKey).values()].some((slotTasks) => endsInCrashLoop(slotTasks, now));
   };
   return new Set(history.filter(hasRelapsed).map(({ number }) => number));
 }

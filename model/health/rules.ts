@@ -6,7 +6,6 @@
  * `waits` is how long a problem must last before an alert, in multiples of the alert delay. Within a table, and from
  * table to table, the most informative rule comes first: its problem gives the alert its title.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { BackupTarget, DnsZone, Network, Node, StackFollow, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -321,7 +320,7 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     return service && assessServiceHealth(service, context);
   });
   const services = serviceHealths.filter((state) => state !== undefined);
-  const servicesByStack = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
+  const servicesByStack = Map.groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
   const stacks = yield* mapInSteps(listDeployedStacks(view.stackRevisions), (name): StackHealthInput => ({
     name,
     history: view.stackRevisions.byStack(name),

@@ -3,7 +3,6 @@
  * services build on this.
  */
 import { parseTime, type Millis, type Nanos } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { Service, Task } from '../../proto/types.js';
 import { getSlotKey } from '../convergence/observed.js';
 import { isHeldForData, getTaskReason } from '../reasons.js';
@@ -70,7 +69,7 @@ export function assessServiceHealth(service: Service, context: HealthContext): S
   const relevantTasks = allTasks.filter(
     (task) => !task.canary && !task.prepared_ahead && task.desired_state !== 'remove',
   );
-  const slots = [...groupBy(relevantTasks, getSlotKey).values()].flatMap(
+  const slots = [...Map.groupBy(relevantTasks, getSlotKey).values()].flatMap(
     (tasks) => assessSlot(tasks.sort(compareByCreation), context) ?? [],
   );
   const count = (state: SlotHealth['state']): number => slots.filter((slot) => slot.state === state).length;

@@ -1,5 +1,4 @@
 /** Formats the DNS record for an address, such as "A 10.0.0.1". */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { parseIpAddress } from '../../lib/ip.js';
 import type { Node, Route } from '../../proto/types.js';
@@ -27,7 +26,7 @@ export function adviseOnStaleDnsRecords(node: Node, view: HealthView): string {
     if (!nodeAddresses) unresolvedHosts.add(host);
     else if (nodeAddresses.length > 0) addressesByHost.set(host, nodeAddresses);
   }
-  const sentences = [...groupBy(addressesByHost, ([, addresses]) => addresses.map(formatRecord).join(' and '))].map(
+  const sentences = [...Map.groupBy(addressesByHost, ([, addresses]) => addresses.map(formatRecord).join(' and '))].map(
     ([records, hosts]) =>
       `DNS still sends visitors there: remove the record ${records} of ${formatShortList(hosts.map(([host]) => host).sort())}. `,
   );

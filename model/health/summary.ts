@@ -7,7 +7,6 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { truncateToBytes } from '../../lib/truncate.js';
 import { formatSpan } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { Incident } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
@@ -35,7 +34,9 @@ export function summarizeProblems(
   // service's failures also says how many tasks it has.
   const toLineKey = ({ subject, rule }: HealthProblem): string =>
     toSubjectKey(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
-  const [primary, ...others] = [...groupBy(problems, toLineKey).values()].flatMap((sameLine) => sameLine.slice(0, 1));
+  const [primary, ...others] = [...Map.groupBy(problems, toLineKey).values()].flatMap((sameLine) =>
+    sameLine.slice(0, 1),
+  );
   if (!primary) return undefined;
   return {
     ...diagnoseProblems(primary, problems, context),

@@ -4,7 +4,6 @@
  * chance, or on the order of the caller's networks. The "full name" of a service includes its stack ("shop_db"), and is
  * never ambiguous. Only a caller that mentions the name counts, so that the use of full names ends the warning. Pure.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -82,14 +81,14 @@ function findAmbiguousNames(
       [service, ...aliases].map((name): ServiceDnsName => ({ name: name.toLowerCase(), network, service, stack })),
     ),
   );
-  const namesInSeveralStacks = [...groupBy(dnsNames, ({ name }) => name).values()].filter(spansStacks).flat();
+  const namesInSeveralStacks = [...Map.groupBy(dnsNames, ({ name }) => name).values()].filter(spansStacks).flat();
   const byNetwork = new Map<string, Map<string, ServiceDnsName[]>>();
-  for (const [network, all] of groupBy(namesInSeveralStacks, (dnsName) => dnsName.network))
+  for (const [network, all] of Map.groupBy(namesInSeveralStacks, (dnsName) => dnsName.network))
     byNetwork.set(
       network,
-      groupBy(all, ({ name }) => name),
+      Map.groupBy(all, ({ name }) => name),
     );
-  const byStack = groupBy(namesInSeveralStacks, ({ stack, network, name }) => `${stack} ${network} ${name}`);
+  const byStack = Map.groupBy(namesInSeveralStacks, ({ stack, network, name }) => `${stack} ${network} ${name}`);
 
   /**
    * Keyed by the name and the networks that have it. A value of undefined means that the name is not ambiguous there.
@@ -131,7 +130,7 @@ const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].s
 
 /** Returns one text for each network, or set of networks. */
 function describeAmbiguousNames(all: readonly AmbiguousDnsName[]): string[] {
-  return [...groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
+  return [...Map.groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
     const networksText = `network${networks.includes(',') ? 's' : ''} ${networks}`;
     const names = sortUnique(group.map(({ name, services }) => `"${name}" (${formatShortList(services, 3)})`));
     const callers = formatShortList(sortUnique(group.flatMap((entry) => entry.callers)), 3);

@@ -6,7 +6,6 @@
  * expected facts from the store, and the node reads the actual facts back from its kernel and its table of DNS names.
  * The command prints the differences as the sentences of fact-text.ts.
  */
-import { groupBy } from '../../lib/group-by.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -264,7 +263,7 @@ export function selectBackends(endpoints: readonly NetworkEndpoint[]): NetworkEn
 /** Groups the backends by the key of their service's record. With `onlyNetworkId`, includes just that network. */
 function groupBackends({ endpoints }: NetworkRecords, onlyNetworkId?: string): Map<string, NetworkEndpoint[]> {
   const included = [...endpoints.values()].filter(({ network_id }) => (onlyNetworkId ?? network_id) === network_id);
-  const groups = groupBy(included, ({ service_id, network_id }) => `${service_id}/${network_id}`);
+  const groups = Map.groupBy(included, ({ service_id, network_id }) => `${service_id}/${network_id}`);
   return new Map([...groups].map(([key, group]) => [key, selectBackends(group)]));
 }
 

@@ -3,7 +3,6 @@
  * that break this rule. A hostname can do so because an engine resolves the hostnames of its own containers before it
  * asks our name server. That happens also in the ingress network, which stacks share, and it cannot be disabled. Pure.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
@@ -57,9 +56,9 @@ export function findHostnameConflicts(
       names: names.filter(({ name }) => hostnames.has(name)),
     };
   });
-  const byHostname = groupBy(serviceEntries, ({ hostname }) => hostname);
+  const byHostname = Map.groupBy(serviceEntries, ({ hostname }) => hostname);
   const conflicts = new Map<string, { services: Set<string>; callers: Set<string> }>();
-  for (const [stack, stackServices] of groupBy(serviceEntries, (member) => member.stack)) {
+  for (const [stack, stackServices] of Map.groupBy(serviceEntries, (member) => member.stack)) {
     const names = stack === '' ? [] : stackServices.flatMap((member) => member.names);
     for (const { service, networks, hostname } of stackServices) {
       for (const name of new Set(

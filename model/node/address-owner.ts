@@ -2,7 +2,6 @@
  * Recognizes that a node's address now belongs to another node: the host has joined again, was restored
  * as a new node, or has been replaced. Whatever answers at that address then says nothing about the first node.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';
 import { isBehindNat } from '../network/encryption.js';
@@ -14,7 +13,7 @@ export type FindNewOwner = (node: Node) => Node | undefined;
 /** Reads all nodes once, so that each lookup is cheap. */
 export function indexAddressOwners(nodes: Iterable<Node>): FindNewOwner {
   const readyOwners = [...nodes].filter((node) => node.status.state === 'ready' && ownsAddress(node));
-  const byAddress = groupBy(readyOwners, ({ status }) => status.addr);
+  const byAddress = Map.groupBy(readyOwners, ({ status }) => status.addr);
   return (node) =>
     isBehindNat(node)
       ? undefined

@@ -4,7 +4,6 @@
  * service label `swarm-ts.route` (the route label). A route may name secrets, for its certificate or its basic-auth
  * users. A deploy stores each new content of a secret as a version, with names such as "cert" and "cert.v2". Pure.
  */
-import { groupBy } from '../../lib/group-by.js';
 import type { Route, ServiceSpec } from '../../proto/types.js';
 import { ROUTE_LABEL } from '../labels.js';
 import { isVersionName } from '../stack/payload-versions.js';
@@ -41,7 +40,7 @@ export function mergeRoutes(
   }));
   const all = withInferredPort([...routes.filter(({ from_label }) => !from_label), ...labelRoutes], targetPorts);
   // Drop duplicates. A stack file that is written for both Docker and swarm-ts may have a route twice.
-  const duplicates = groupBy(all, (route) =>
+  const duplicates = Map.groupBy(all, (route) =>
     formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: getSecretBaseName(secret) }))),
   );
   return [...duplicates.values()].flatMap((same) => same.slice(0, 1)).sort(compareByHostAndPath);

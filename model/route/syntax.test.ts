@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasCode } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { makeRoute } from '../../proto/objects.js';
 import { findRouteProblem } from './check.js';
 import { findRedirectLoop } from './loops.js';
@@ -100,9 +99,9 @@ test('routes: no character that is syntax for a proxy gets in, by text or by a m
   }
 });
 
-test('routes: whatever is accepted is plain, and reads back as the same', () => {
+test('routes: whatever is accepted is plain, and reads back as the same', async () => {
   const parts = ['a', 'B', 'ü', '.', '.com', '-', '*.', ':8', '/', '/x', '%41', ' ', ',redirect=', ',tls=none', '\n'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 6 }), (chosen) => {
       try {
         parseRoute(chosen.join(''));
@@ -133,7 +132,7 @@ test('routes: the label and x-route may name the same one, also after its secret
 test('routes: a redirect is followed as the proxy would', () => {
   const loopOf = (text: string): string | undefined => {
     const routes = parseRoutes(text);
-    const byHost = groupBy(routes, ({ host }) => host);
+    const byHost = Map.groupBy(routes, ({ host }) => host);
     return findRedirectLoop(routes[0]!, (host) => byHost.get(host) ?? []);
   };
   assert.match(loopOf('a,redirect=b b,redirect=a') ?? '', /circle: a > b > a$/);

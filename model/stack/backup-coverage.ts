@@ -3,7 +3,6 @@
  * a stack file, for one volume or for the whole stack. Only named local volumes can be backed up. They include "project
  * folders": local folders that a deploy uploads into volumes. Pure.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { BackupPolicy, Mount, ServiceSpec, Volume } from '../../proto/types.js';
 import { classifyStorage, findHostFolder } from '../directories/storage.js';
@@ -33,7 +32,7 @@ export interface StackDataLocation {
  * has no data yet, and is left out too. `specs` must include all services, since stacks may share a volume.
  */
 export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
-  const volumeRecords = groupBy(volumes, ({ name }) => name);
+  const volumeRecords = Map.groupBy(volumes, ({ name }) => name);
   const dataMounts = specs.flatMap((spec) =>
     spec.task_template.container_spec.mounts
       .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
@@ -110,7 +109,7 @@ export function describeMissingBackups(
   if (unprotected.length === 0) return [];
   const formatLocation = ({ name, obstacle }: StackDataLocation): string =>
     name.replace(/\{\{.*?\}\}/g, '*') + (obstacle ? ` (${obstacle})` : '');
-  const stacks = [...groupBy(unprotected, ({ stack }) => stack)].map(
+  const stacks = [...Map.groupBy(unprotected, ({ stack }) => stack)].map(
     ([stack, data]) => `${formatShortList(data.map(formatLocation), maxNames)} in stack ${stack}`,
   );
   const more = stacks.length > MAX_STACKS_SHOWN ? '; and more, which "swarm stack plan" names' : '';

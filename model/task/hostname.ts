@@ -3,7 +3,6 @@
  * task. Programs such as RabbitMQ keep their data under their host name, and would then start empty. Pure.
  */
 import { createHash } from 'node:crypto';
-import { groupBy } from '../../lib/group-by.js';
 import type { Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 import { hasState } from '../directories/state.js';
 import { classifyStorage } from '../directories/storage.js';
@@ -70,7 +69,7 @@ interface SlotHostname {
 /** `tasks` are those of one service. */
 export function listSlotHostnames(tasks: readonly Task[]): SlotHostname[] {
   const sorted = tasks.toSorted((a, b) => a.created_at.localeCompare(b.created_at));
-  return [...groupBy(sorted, getSlotKey)].flatMap(([slotKey, slotTasks]) => {
+  return [...Map.groupBy(sorted, getSlotKey)].flatMap(([slotKey, slotTasks]) => {
     const hostname = findLastHostname(slotTasks);
     if (hostname === undefined) return [];
     return { slotKey, hostname, isInherited: !slotTasks.some((task) => deriveHostname(task) === hostname) };

@@ -3,7 +3,6 @@
  * have exited, so that users can rescue their data. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { CACHE_LABEL } from '../labels.js';
@@ -73,7 +72,7 @@ export function selectRetainedVolumes<T extends RetainedVolume>(volumes: readonl
   const byLongestLifetime = (a: RetainedVolume, b: RetainedVolume): number =>
     b.endedAt - b.startedAt - (a.endedAt - a.startedAt);
   const unexpired = volumes.filter((volume) => volume.isWanted && getRetentionDeadline(volume) > now);
-  const bySlotAndTarget = groupBy(unexpired, ({ slot, target }) => `${slot} ${target}`);
+  const bySlotAndTarget = Map.groupBy(unexpired, ({ slot, target }) => `${slot} ${target}`);
   return [...bySlotAndTarget.values()]
     .flatMap((group) => {
       const latestFirst = group.toSorted((a, b) => b.endedAt - a.endedAt);

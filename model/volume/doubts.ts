@@ -7,7 +7,6 @@
 import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { BACKUP_CAVEATS } from '../../lib/data-at-risk-text.js';
 import { formatSpan } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
@@ -52,7 +51,7 @@ export function createDoubtView(
   cluster: Cluster,
 ): DoubtView {
   const volumesById = new Map(volumes.map((volume) => [volume.id, volume]));
-  const volumesByName = groupBy(volumes, ({ name }) => name);
+  const volumesByName = Map.groupBy(volumes, ({ name }) => name);
   return {
     nodes: new Map([...nodes].map((node) => [node.id, node])),
     volumes: { get: (id) => volumesById.get(id), byName: (name) => volumesByName.get(name) ?? [] },

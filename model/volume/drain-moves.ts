@@ -6,7 +6,6 @@
  * follow a move. The policy `on_loss` says whether tasks that cannot run there `wait`, or start `empty` elsewhere.
  */
 import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
@@ -73,7 +72,7 @@ export async function ensureReplicasFollowMoves(
      */
     const replicas = mountingTasks.filter(({ slot, job_iteration, run }) => slot > 0 && job_iteration === null && !run);
     const [strandedService] =
-      [...groupBy(replicas, ({ service_name }) => service_name)].find(
+      [...Map.groupBy(replicas, ({ service_name }) => service_name)].find(
         ([service, serviceTasks]) =>
           !services.includes(service) && serviceTasks.every((task) => getDataNodeId(task) === node.id),
       ) ?? [];

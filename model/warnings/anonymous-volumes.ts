@@ -5,7 +5,6 @@
  * caches get no warning.
  */
 import { SwarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
@@ -156,7 +155,7 @@ function listLeftBehindWarnings(
     const node = nodes.get(node_id);
     return node ? getNodeName(node) : node_id;
   };
-  return [...groupBy(written, ({ target }) => normalizeMountTarget(target))].flatMap(([target, volumes]) => {
+  return [...Map.groupBy(written, ({ target }) => normalizeMountTarget(target))].flatMap(([target, volumes]) => {
     const [largest] = volumes.toSorted((a, b) => b.written_bytes - a.written_bytes);
     if (!largest) return [];
     const node = getVolumeNodeName(largest);

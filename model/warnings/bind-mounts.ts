@@ -4,7 +4,6 @@
  * would move. Each node's `host_paths` record which services have written to its folders. Shared folders, where all
  * nodes see the same files as on a network file system, need no warning.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -80,7 +79,7 @@ function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): str
   const { previews, restarted, nodes } = forecast;
   const moved = new Set(previews.find(({ name }) => name === spec.name)?.moved_task_ids);
   const leaving = restarted.filter(({ id }) => moved.has(id));
-  return [...groupBy(leaving, ({ node_id }) => node_id)].flatMap(([nodeId, tasks]) => {
+  return [...Map.groupBy(leaving, ({ node_id }) => node_id)].flatMap(([nodeId, tasks]) => {
     const from = nodes.get(nodeId);
     if (!from) return [];
     const paths = new Set(tasks.flatMap((task) => listPathsLeftBehind(task, { from, spec })));

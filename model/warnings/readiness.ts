@@ -2,7 +2,6 @@
  * Builds the warnings that are printed below a table of tasks, since the table's cells are too small for the reasons.
  * They explain why tasks fail their readiness check, or do not listen yet on the port to which their HTTP routes lead.
  */
-import { groupBy } from '../../lib/group-by.js';
 import type { Task } from '../../proto/types.js';
 import { getTaskReason } from '../reasons.js';
 import { isRunningAndReady } from '../task/readiness.js';
@@ -17,7 +16,7 @@ const hasClosedPort = ({ status }: Task): boolean =>
  */
 export function listReadinessWarnings(tasks: readonly Task[], isComplete: boolean): string[] {
   const desired = tasks.filter(isDesiredToRun).sort((a, b) => a.slot - b.slot);
-  return [...groupBy(desired, (task) => task.service_name)].flatMap(([name, serviceTasks]) => {
+  return [...Map.groupBy(desired, (task) => task.service_name)].flatMap(([name, serviceTasks]) => {
     const [first, ...others] = serviceTasks.filter(
       (task) => hasClosedPort(task) || getTaskReason(task.status) === 'not_ready',
     );

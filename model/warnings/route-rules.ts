@@ -4,7 +4,6 @@
  * some networks (`allow`) or passwords (`users`), and "guarded" if it is private or has a rate limit (`rate`). A
  * route's key is its host and path.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -93,7 +92,7 @@ export function listDroppedRuleWarnings({ services }: ProposedChanges): string[]
     (before?.routes.filter(isGuardedRoute) ?? []).map((route) => ({ name: spec.name, route })),
   );
   if (guarded.length === 0) return [];
-  const byHost = groupBy(
+  const byHost = Map.groupBy(
     services.flatMap(({ spec }) => spec.routes),
     ({ host }) => host,
   );

@@ -6,7 +6,6 @@
  */
 import { SwarmError } from '../../lib/errors.js';
 import { pluralize } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
@@ -99,7 +98,7 @@ export async function listSharedHostWarnings(
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
   const changed = services.flatMap(({ spec, before }) => {
-    const previous = groupBy(before?.routes ?? [], ({ host }) => host);
+    const previous = Map.groupBy(before?.routes ?? [], ({ host }) => host);
     return spec.routes.filter((route) => previous.get(route.host)?.some((old) => !isSameTls(old, route)));
   });
   if (changed.length === 0) return [];
@@ -151,7 +150,7 @@ export async function listReservedRouteWarnings(
     const { name, labels } = change.spec;
     const gained = listGainedRoutes(change);
     const taken = reserved.filter(({ route, stack }) => stack !== labels[STACK_LABEL] && gained.includes(route));
-    return [...groupBy(taken, ({ stack }) => stack)].map(
+    return [...Map.groupBy(taken, ({ stack }) => stack)].map(
       ([stack, routes]) =>
         `${name}: it takes ${formatShortList([...new Set(routes.map(({ route }) => route))])} from the removed stack ${stack}, so "swarm stack rollback ${shellQuote(stack)}" is refused until it gives that up`,
     );

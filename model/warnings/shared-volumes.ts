@@ -6,7 +6,6 @@
  * A service is "bound" to a record if its tasks must run on that record's node. A volume with a driver needs no
  * sharing, since every node may reach its data.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
 import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -65,7 +64,7 @@ async function fetchServicesUsingVolume(
   const isKnown = context.volumes.some((volume) => volume.name === name);
   const filters = { 'desired-state': { values: ['ready', 'running'] } };
   const tasks = isKnown ? await collectItems((await cluster.listTasks({ filters }, call)).tasks) : [];
-  const byService = groupBy(
+  const byService = Map.groupBy(
     tasks.filter((task) => isDesiredToRun(task) && listNodeIndependentVolumeNames(task).includes(name)),
     ({ service_name }) => service_name,
   );

@@ -3,7 +3,6 @@
  * move with it.
  */
 import { SwarmError } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
@@ -29,7 +28,7 @@ export interface PlannedVolumeMove extends Pick<TaskDeparture, 'isDataElsewhere'
 
 export function listMoveWarnings(move: PlannedVolumeMove): string[] {
   const { from, to = 'NODE', tasks, isDataElsewhere } = move;
-  const tasksByService = [...groupBy(tasks, ({ service_name }) => service_name).values()];
+  const tasksByService = [...Map.groupBy(tasks, ({ service_name }) => service_name).values()];
   const node = getNodeName(from);
   return [
     ...tasksByService.flatMap((serviceTasks) =>

@@ -4,7 +4,6 @@
  */
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
-import { groupBy } from '../../lib/group-by.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import type { HostPort } from './address.js';
 
@@ -50,7 +49,7 @@ export function parseRetransmissions(table: string): (connection: ConnectionId) 
     const ports = `${parseInt(local.slice(-4), 16)} ${parseInt(port, 16)}`;
     return { ports, host, count: Math.max(parseInt(retransmits, 16), parseInt(probes, 10)) };
   });
-  const byPorts = groupBy(established, ({ ports }) => ports);
+  const byPorts = Map.groupBy(established, ({ ports }) => ports);
   return ({ localPort, peer }) =>
     byPorts.get(`${localPort} ${peer.port}`)?.find(({ host }) => decodeHexAddress(host) === normalizeHost(peer.host))
       ?.count;

@@ -1,5 +1,4 @@
 import ts from 'typescript';
-import { groupBy } from '../../lib/group-by.js';
 import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated, isTypeScript, getLineNumber, parse } from './project.js';
 
@@ -14,7 +13,7 @@ const COMBINATORS = new Set(['listOf', 'mapOf', 'oneOf']);
 export function checkNames(files: readonly ProjectFile[]): Finding[] {
   const declarations = files.filter(({ path }) => isProductSource(path)).flatMap(listDeclarations);
   const types = declarations.filter(({ kind }) => kind === 'exported type');
-  const duplicates = [...groupBy(types, ({ name }) => name).values()].flatMap(([first, ...others]) =>
+  const duplicates = [...Map.groupBy(types, ({ name }) => name).values()].flatMap(([first, ...others]) =>
     others.map(({ path, line, name }) => ({
       path,
       line,

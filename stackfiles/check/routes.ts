@@ -4,7 +4,6 @@
  * are written under the key `x-route`, or in a service label (`from_label`).
  */
 import { getErrorMessage } from '../../lib/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { validateSitePem, readSitePem } from '../../model/route/certificate-pem.js';
 import { getRouteKey } from '../../model/route/hosts.js';
@@ -72,9 +71,9 @@ export function checkRoutes(project: Project, stack: string, context: RouteCheck
     serviceRoutes.find(({ route }) => route === routesProblem.route)?.refuse('VALUE', routesProblem.reason);
     return [];
   });
-  for (const hostRoutes of groupBy(allRoutes, ({ route }) => route.host).values()) checkHost(hostRoutes);
+  for (const hostRoutes of Map.groupBy(allRoutes, ({ route }) => route.host).values()) checkHost(hostRoutes);
   const uses = allRoutes.flatMap(listSecretUses);
-  for (const [name, usesOfSecret] of groupBy(uses, (use) => use.name)) {
+  for (const [name, usesOfSecret] of Map.groupBy(uses, (use) => use.name)) {
     const key = Object.keys(project.secrets).find(
       (secretKey) => getClusterObjectName(project.secrets[secretKey], secretKey, stack) === name,
     );

@@ -1,6 +1,5 @@
 /** Describes, for the plan of a deploy, which of the stack's data is backed up and which is not. Pure. */
 import { millisToNanos } from '../../lib/clock.js';
-import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { findQuorumGroup } from '../../model/disruption/members.js';
 import { listStackData, describeMissingBackups, type StackDataLocation } from '../../model/stack/backup-coverage.js';
@@ -39,7 +38,7 @@ export function describeBackupCoverage(
   const momentNotes = describeSeparateMoments(data, plannedSpecs);
   if (!policy) return { notes: [...freezeNotes, ...momentNotes, ...missingBackupLines], warnings: refusalWarnings };
   const covered = data.filter((item) => !refusals.some(({ location }) => location === item));
-  const coveredByMethod = [...groupBy(covered, (item) => item.policy?.method)].flatMap(([method, items]) =>
+  const coveredByMethod = [...Map.groupBy(covered, (item) => item.policy?.method)].flatMap(([method, items]) =>
     method === undefined ? [] : `${items.map(({ name }) => name).join(', ')} by the method ${method}`,
   );
   /** "Project files" are the local files that a deploy has uploaded for bind mounts. */

@@ -4,7 +4,6 @@
  * `orphans` are services that still run, but are no longer in the stack files. `setVariables` names the variables that
  * the deploy stores in the cluster.
  */
-import { groupBy } from '../../lib/group-by.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import { formatPlaceholder } from '../../model/variables/placeholders.js';
@@ -88,7 +87,7 @@ export function mergeWarnings(warnings: readonly string[]): string[] {
     const [, service = '', finding = text] = /^([\w.-]+_[\w.-]+)(: .*)$/s.exec(text) ?? [];
     return { service, finding };
   });
-  return [...groupBy(parsed, ({ finding }) => finding)].map(
+  return [...Map.groupBy(parsed, ({ finding }) => finding)].map(
     ([finding, alike]) =>
       `${alike.length > 1 ? 'each of ' : ''}${alike.map(({ service }) => service).join(', ')}${finding}`,
   );

@@ -7,7 +7,6 @@
  * `preview` is the managers' dry run of the change. Pure.
  */
 import { posix } from 'node:path';
-import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isJob } from '../../model/service/mode.js';
@@ -71,7 +70,7 @@ export function listConflictWarnings(
 ): string[] {
   const toLocalPath = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
   const longRunning = specs.filter((spec) => !isJob(spec));
-  const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, group]) => {
+  const warnings = [...Map.groupBy(conflicts, ({ cause }) => cause)].map(([cause, group]) => {
     const example = cause === 'irreversible' ? undefined : group.find(({ path }) => !removed.includes(path));
     const command =
       example &&

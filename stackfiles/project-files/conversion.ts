@@ -11,7 +11,6 @@
 import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
-import { groupBy } from '../../lib/group-by.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
 import { getNodeName } from '../../model/node/name.js';
@@ -98,7 +97,7 @@ export async function planConversion(
   );
   for (const { source, volume } of fullyConverted.roots)
     if (unconverted.has(findTopmost(source))) origins.delete(volume);
-  for (const folders of groupBy(origins.values(), ({ node_id }) => node_id).values()) {
+  for (const folders of Map.groupBy(origins.values(), ({ node_id }) => node_id).values()) {
     const bytes = folders.reduce((sum, item) => sum + item.bytes, 0);
     checkSpaceForCopy(
       folders.map(({ path }) => path),
@@ -236,7 +235,7 @@ export function listConversionWarnings(
     const mount = mounts.get(volume);
     return mount ? { ...origin, ...mount } : [];
   });
-  const warnings = [...groupBy(converted, ({ node_id }) => node_id)].map(([id, folders]) => {
+  const warnings = [...Map.groupBy(converted, ({ node_id }) => node_id)].map(([id, folders]) => {
     const [node = id] = nodes.filter((item) => item.id === id).map(getNodeName);
     const paths = folders.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
     return `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`;

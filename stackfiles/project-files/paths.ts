@@ -3,7 +3,6 @@
  * A "project path" is such a path, relative to the directory of the stack files (`project.source.folder`). Pure.
  */
 import { posix } from 'node:path';
-import { groupBy } from '../../lib/group-by.js';
 import type { Project } from '../project.js';
 import type { MountConfig } from '../schema/mounts.js';
 
@@ -44,7 +43,7 @@ export function listMountedPaths(project: Project): MountedPath[] {
       return source === undefined ? [] : { source, service, target: mount.target ?? '', isWritable: !mount.read_only };
     }),
   );
-  return [...groupBy(uses, ({ source }) => source)]
+  return [...Map.groupBy(uses, ({ source }) => source)]
     .map(([source, pathUses]) => ({ source, uses: pathUses }))
     .sort((a, b) => (a.source < b.source ? -1 : 1));
 }

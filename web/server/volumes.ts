@@ -6,7 +6,6 @@
 import * as v from 'valibot';
 import { formatRfc3339, nanosToMillis } from '../../lib/clock.js';
 import { BACKUP_CAVEATS } from '../../lib/data-at-risk-text.js';
-import { groupBy } from '../../lib/group-by.js';
 import { compareNaturally } from '../../lib/human.js';
 import { getNodeName } from '../../model/node/name.js';
 import { computeNextScheduledTime } from '../../model/service/schedule.js';
@@ -88,12 +87,12 @@ export const volumeHandlers: CallHandlerMap<VolumeCalls> = {
 
 /** Returns functions that summarize volumes. The tasks are indexed once for all volumes. */
 function createSummarizer(allVolumes: readonly Volume[], state: MirrorState) {
-  const volumesByName = groupBy(allVolumes, (volume) => volume.name);
+  const volumesByName = Map.groupBy(allVolumes, (volume) => volume.name);
   const volumes = { byName: (volumeName: string) => volumesByName.get(volumeName) ?? [] };
   const taskVolumePairs = [...state.tasks.values()]
     .filter((task) => isDesiredToRun(task) && !isTerminal(task.status.state))
     .flatMap((task) => listVolumesUsedByTask(task, { volumes }).map(({ id }) => ({ id, task })));
-  const pairsByVolumeId = groupBy(taskVolumePairs, ({ id }) => id);
+  const pairsByVolumeId = Map.groupBy(taskVolumePairs, ({ id }) => id);
   // A volume's record also lists services that were removed, so those are filtered out.
   const existingServices = new Set([...state.services.values()].map(({ spec }) => spec.name));
   const listTasks = ({ id }: Volume): Task[] => (pairsByVolumeId.get(id) ?? []).map(({ task }) => task);

@@ -9,7 +9,6 @@ import { stripPrefixLength, canonicalizeAddress } from '../../../lib/ip.js';
 import { isEncrypted, computeTunnelAddress, usesTunnel, getWireguardPort } from '../../../model/network/encryption.js';
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
 import { IPV6_MIN_MTU } from '../../../host/network/device-lines.js';
 import { getBridgeName, getVxlanName, WIREGUARD_DEVICE } from '../../../host/network/device-names.js';
@@ -64,7 +63,7 @@ export function planPaths(
     );
     const mesh = hasMesh && peer.ingress_address !== '' ? records.mesh : [];
     const hasTunnel = records.getTransport(peer.node_id) === 'tunnel';
-    const networksByIsEncrypted = groupBy(
+    const networksByIsEncrypted = Map.groupBy(
       [...servingNetworks, ...mesh],
       (network) => hasTunnel || isEncrypted(network),
     );

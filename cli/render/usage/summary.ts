@@ -3,7 +3,6 @@
  * series is the history of one node or service, and has one `line` of values for each measure. NaN means that nothing
  * was measured.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import type { UsageSeries } from '../../../model/usage/history.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { escapeToOneLine } from '../escape.js';
@@ -45,7 +44,7 @@ export function renderSummaryTables(allSeries: readonly UsageSeries[], chartWidt
   const headers = SUMMARY_MEASURES.map((measure) =>
     formatCells(MEASURE_STYLES[measure].title.toUpperCase(), 'MEAN', 'PEAK'),
   );
-  return [...groupBy(allSeries, ({ kind }) => kind)].map(([kind, series]) => [
+  return [...Map.groupBy(allSeries, ({ kind }) => kind)].map(([kind, series]) => [
     kind.toUpperCase().padEnd(nameWidth) + headers.join(''),
     ...series.sort((a, b) => compareNaturally(a.name, b.name)).map(renderRow),
   ]);

@@ -1,7 +1,6 @@
 /** Contact sheets: the pictures of one scene and one look, side by side. */
 import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
-import { groupBy } from '../../../lib/group-by.js';
 import type { Look } from '../tab.js';
 import { nameOf, type Picture } from './camera.js';
 
@@ -16,7 +15,7 @@ const CELLS: Record<Look['width'], { columns: number; shape: string }> = {
 export async function writeSheets(browser: Browser, prefix: string, pictures: readonly Picture[]): Promise<string[]> {
   const page = await browser.newPage({ viewport: { width: SHEET_WIDTH, height: 100 } });
   const files: string[] = [];
-  for (const [look, members] of groupBy(pictures, (picture) => picture.look)) {
+  for (const [look, members] of Map.groupBy(pictures, (picture) => picture.look)) {
     const path = `${prefix}-${nameOf(look)}.png`;
     await page.setContent(sheetOf(look, members));
     await page.screenshot({ path, fullPage: true });

@@ -2,7 +2,6 @@
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatMillis } from '../../../lib/units.js';
@@ -145,7 +144,7 @@ export class FreezeRound {
   #freeze(atMoment: MomentAction | undefined): Promise<CopyEntry[][]> {
     const { callNode, clock, signal } = this.#context;
     const moment = clock.now();
-    const volumesByNode = groupBy(this.#volumes, ({ node_id }) => node_id);
+    const volumesByNode = Map.groupBy(this.#volumes, ({ node_id }) => node_id);
     const coordinated = volumesByNode.size > 1 || atMoment !== undefined;
     const calls = [...volumesByNode].map(([nodeId, volumes]) => async (options: NodeCallOptions) => {
       const { copies, pause } = await this.#callWithLimit(nodeId, (maxFreeze) =>

@@ -12,7 +12,6 @@
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -113,7 +112,7 @@ export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
     const answers = new Map<string, VolumeSurveyAnswer>();
     await Promise.all(
-      [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
+      [...Map.groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
         surveyNode(
           nodeId,
           { names: [...new Set(nodeQuestions.flatMap(({ volume }) => listNamesOnNode(volume, nodeId)))] },

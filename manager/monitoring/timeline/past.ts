@@ -6,7 +6,6 @@
  * and the ranges of commits of the cluster store for which it has all entries (`known`). This file merges the two
  * classes, and adds a `gap` entry where entries are missing. It holds only one page of each class in memory at a time.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { BudgetSnapshot } from './archive.js';
 import { makeTimelineEntry } from './entry.js';
@@ -139,7 +138,7 @@ function buildGapEntries(contents: readonly BudgetSnapshot[], through: TimelineP
   };
   // Both budgets miss the same commits, unless one was shrunk to free disk space. The gap then names that budget
   // (`only`).
-  return [...groupBy(missingSpans, ({ span }) => span.after).values()].flatMap(([missing, otherMissing]) => {
+  return [...Map.groupBy(missingSpans, ({ span }) => span.after).values()].flatMap(([missing, otherMissing]) => {
     if (!missing) return [];
     const longer = otherMissing && otherMissing.span.through > missing.span.through ? otherMissing : missing;
     return [buildGap(longer.span, otherMissing ? '' : missing.budget)];

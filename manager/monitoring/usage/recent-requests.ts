@@ -9,7 +9,6 @@
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { parseTime } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { runsProxy } from '../../../model/route/settings.js';
 import { EVALUATION_WINDOW } from '../../../model/service/canary-verdict.js';
@@ -84,7 +83,7 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
     const node = this.#view.nodes.get(nodeId);
     if (!node || !runsProxy(node)) return;
     this.#lastSampleAt.set(nodeId, time.at);
-    for (const [id, serviceSamples] of groupBy(samples, ({ service_id }) => service_id)) {
+    for (const [id, serviceSamples] of Map.groupBy(samples, ({ service_id }) => service_id)) {
       const service = this.#view.services.get(id);
       if (service && getServedRoutes(service).length > 0) this.#add(service, time, serviceSamples);
     }

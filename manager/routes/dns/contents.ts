@@ -2,7 +2,6 @@
  * Groups the records of a DNS zone by DNS name, and splits them into this cluster's records and those of others.
  * Ownership is recorded in a "mark": a TXT record that lists the addresses that one cluster owns at a DNS name. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { isInZone } from '../../../model/dns/names.js';
 import { isAddressRecord } from '../../../model/dns/records.js';
 import { parseMark, type OwnershipMark } from './marks.js';
@@ -33,8 +32,8 @@ export class ZoneContents {
   constructor(zone: string, owner: string, records: readonly DnsRecord[]) {
     this.#zone = zone;
     this.#owner = owner;
-    this.#records = groupBy(records, ({ name }) => name);
-    this.#ownershipMarks = groupBy(
+    this.#records = Map.groupBy(records, ({ name }) => name);
+    this.#ownershipMarks = Map.groupBy(
       records.flatMap((record) => parseMark(record) ?? []),
       ({ name }) => name,
     );

@@ -1,5 +1,4 @@
 /** Collects what the nodes' write records and the tasks say about the directories of a service. Pure. */
-import { groupBy } from '../../../lib/group-by.js';
 import { formatDirectory, isHostFolder, resolveDevice } from '../../../model/directories/directory.js';
 import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
 import {
@@ -51,9 +50,9 @@ function getIndex(node: Node): WriteIndex {
     return { ...record, in_use, last_write, isExpendable, node: getNodeName(node), nodeId: node.id };
   });
   const index = {
-    byDirectory: groupBy(writes, (record) => formatDirectory(resolveDevice(record))),
-    byService: groupBy(writes, ({ service }) => service),
-    byFormerName: groupBy(writes, ({ former_name }) => former_name),
+    byDirectory: Map.groupBy(writes, (record) => formatDirectory(resolveDevice(record))),
+    byService: Map.groupBy(writes, ({ service }) => service),
+    byFormerName: Map.groupBy(writes, ({ former_name }) => former_name),
     epochMax: Math.max(0, ...writes.map(getStartEpoch)),
   };
   indexCache.set(node, index);

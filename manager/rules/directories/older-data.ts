@@ -1,6 +1,5 @@
 /** Decides whether a change of a service, or its next task, may switch to older data, and stores the consent. Pure. */
 import { swarmError } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { hasDefault } from '../../../model/defaults.js';
@@ -313,7 +312,7 @@ export function hasDataToAccept(view: StoreView, stored: Service): boolean {
   const task = buildFirstSlotTask(stored.spec, stored.id);
   // Only the managers know which directories are expendable.
   const records = listOwnWrites(view, stored.spec, '').map((record) => ({ ...record, isExpendable: false }));
-  const byNode = groupBy(records, ({ node }) => node);
+  const byNode = Map.groupBy(records, ({ node }) => node);
   const lastSwitch = { dataEpoch: stored.data_epoch, givenUp: stored.data_switch?.given_up };
   return (
     findUnacceptedData(view, stored).length > 0 ||

@@ -3,7 +3,6 @@
  * on one directory, or a switch to older data. A "workload" describes a service's program and the directories that it
  * mounts. Deploy plans use this to refuse the change early. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { hasDefault } from '../../../model/defaults.js';
@@ -108,7 +107,7 @@ export function* findSharingProblems(
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
       .flatMap((other) => findOverlapsBetween(own, other)),
   );
-  const byDirectory = groupBy(findingsByService.flat(), ({ overlap }) => formatDirectory(overlap.own.named));
+  const byDirectory = Map.groupBy(findingsByService.flat(), ({ overlap }) => formatDirectory(overlap.own.named));
   const doubts: OverlapFinding[][] = [];
   const problems = [...byDirectory].flatMap(([directory, findings]): DataProblem[] => {
     // A new conflict comes first, and the service that owns the directory before one that only waits for it.
@@ -236,7 +235,7 @@ function warnAboutUnknownPrograms(doubts: readonly (readonly OverlapFinding[])[]
     const writers = [...new Set(findings.flatMap(({ own, other }) => [other.spec.name, own.spec.name]))];
     return findings.length > 0 ? { writers, findings } : [];
   });
-  return [...groupBy(directories, ({ writers }) => writers.toSorted().join()).values()].map((group) => {
+  return [...Map.groupBy(directories, ({ writers }) => writers.toSorted().join()).values()].map((group) => {
     const names = group.flatMap(({ findings: [first] }) => (first ? formatDirectory(first.overlap.own.named) : []));
     const sides = group.flatMap(({ findings }) => findings.map(chooseSharingSide));
     const [services, targets] = [new Set(sides.map(({ name }) => name)), new Set(sides.map(({ target }) => target))];

@@ -3,7 +3,6 @@
  * services, so that users can be warned. Gathers the inputs from the store for `forecastDowntime`. An `exclusion` is
  * the reason why the new task cannot run beside the old one. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
 import { findReplicaSetKey } from '../../../model/disruption/members.js';
@@ -133,7 +132,7 @@ export function predictVolumeDowntimes(
       volumes.some(({ id }) => id === used.id),
     );
   const tasks = [...new Set(volumes.flatMap(({ name }) => [...view.tasks.byVolume(name)]))].filter(findVolume);
-  const downtimes = [...groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
+  const downtimes = [...Map.groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
     const service = view.services.get(id);
     const exclusion = { code: reason, subject: (task && findVolume(task)?.name) ?? '' };
     return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];

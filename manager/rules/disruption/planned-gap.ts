@@ -3,7 +3,6 @@
  * group, it is the time without a majority. It is read from the tasks, so it covers every action that stops them, and
  * no crash or lost node. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
@@ -55,7 +54,7 @@ export function findStoppedPredecessor(tasks: readonly Task[], service: Service,
 }
 
 const assessSlots = (service: Service, view: StoreView): SlotState[] =>
-  [...groupBy(view.tasks.byService(service.id), (task) => task.slot || task.node_id).values()].map((tasks) =>
+  [...Map.groupBy(view.tasks.byService(service.id), (task) => task.slot || task.node_id).values()].map((tasks) =>
     assessSlot(tasks, service, view),
   );
 

@@ -5,7 +5,6 @@
  * or rollback. Each deploy is stored as a revision. A "migration" is a service that must complete before others of its
  * stack start. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { findLastAdmittedRevision } from '../../../model/app-upgrade/state.js';
 import { readStackLabel } from '../../../model/labels.js';
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
@@ -146,13 +145,13 @@ export function computeProjectVersions(
   tasks: readonly Task[],
 ): { folders: DesiredFolder[]; copies: ProjectVersions['copies'] } {
   const mounting = tasks.filter(({ spec }) => spec.container_spec.project_mounts.length > 0);
-  const folders = [...groupBy(mounting, ({ service_labels }) => readStackLabel(service_labels))].flatMap(
+  const folders = [...Map.groupBy(mounting, ({ service_labels }) => readStackLabel(service_labels))].flatMap(
     ([stack, groupTasks]) => {
       const volumes = new Set(groupTasks.flatMap(({ spec }) => listFolderMounts(spec).map(({ volume }) => volume)));
       return listDesiredFolders(view, stack).filter(({ version }) => volumes.has(version.volume));
     },
   );
-  const copies = [...groupBy(mounting, ({ service_id }) => service_id)].flatMap(([service_id, groupTasks]) => {
+  const copies = [...Map.groupBy(mounting, ({ service_id }) => service_id)].flatMap(([service_id, groupTasks]) => {
     const mounts = groupTasks
       .flatMap(({ spec }) => spec.container_spec.project_mounts)
       .filter(({ volume }) => volume === '');

@@ -9,7 +9,6 @@
  * with the current time.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { isRateLimited } from '../../../lib/registry-refusal.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isGlobal, isJobService, isInCurrentRun } from '../../../model/service/job-runs.js';
@@ -68,16 +67,16 @@ export function judgeCurrentVersion({ view, now }: StoreMoment, service: Service
 
 /** A job's version is good once one of its runs is complete. A long-running task proves nothing. */
 function judgeJobRuns(job: Service, tasks: readonly Task[]): TrackRecord {
-  const versionTasks = [...groupBy(tasks, (task) => task.spec_version.index).values()]
+  const versionTasks = [...Map.groupBy(tasks, (task) => task.spec_version.index).values()]
     .filter(([first]) => first && isSameTaskTemplate(first.spec, job.spec.task_template))
     .flat();
-  const runs = groupBy(versionTasks, (task) => task.job_iteration?.index);
+  const runs = Map.groupBy(versionTasks, (task) => task.job_iteration?.index);
   if ([...runs.values()].some((run) => isRunComplete(job, run))) return 'well';
   return versionTasks.some(hasFailed) ? 'failed' : 'untried';
 }
 
 function isRunComplete(job: Service, run: readonly Task[]): boolean {
-  const slots = [...groupBy(run, (task) => task.slot || task.node_id).values()];
+  const slots = [...Map.groupBy(run, (task) => task.slot || task.node_id).values()];
   const isPendingOrFailed = (tasks: readonly Task[]): boolean =>
     tasks.some((task) => isDesiredToRun(task) || hasFailed(task));
   const unfinished = slots.filter((tasks) => !tasks.some(isFinished));

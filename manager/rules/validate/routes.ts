@@ -3,7 +3,6 @@
  * claims on hosts, paths and ports are rejected by manager/store/routes.ts.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { PATH_REDIRECTS } from '../../../model/features/table.js';
 import { ensureFeatureLevel } from '../../../model/route/available.js';
@@ -71,7 +70,7 @@ export function checkClusterRoutes(view: StoreView, { specs, removed = [] }: Rou
   const stored = [...view.services.values()].map(({ spec }) => spec);
   const allRoutes = [...stored.filter(({ name }) => !replaced.has(name)), ...specs].flatMap(listOwnedRoutes);
   checkCount('routes', allRoutes, limits.routes_max);
-  const byHost = groupBy(allRoutes, ({ route }) => route.host);
+  const byHost = Map.groupBy(allRoutes, ({ route }) => route.host);
   const listHostRoutes = (host: string): Route[] => byHost.get(host)?.map(({ route }) => route) ?? [];
   for (const spec of changed) {
     for (const route of spec.routes) throwIfProblem(route, findRedirectLoop(route, listHostRoutes));

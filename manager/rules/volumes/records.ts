@@ -5,7 +5,6 @@
  * is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged from the true copy. `survey:
  * 'due'` makes the leader ask the nodes which of them have the volume. Pure.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/levels.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
@@ -308,7 +307,7 @@ class VolumeRecordSet {
 }
 
 function listMountingServices(view: StoreView, name: string, stored: readonly Volume[]): MountingService[] {
-  const tasks = groupBy(view.tasks.byVolume(name), (task) => task.service_id);
+  const tasks = Map.groupBy(view.tasks.byVolume(name), (task) => task.service_id);
   const listed = stored
     .flatMap(({ services, spread_services }) => [...services, ...spread_services])
     .flatMap((each) => view.services.byName(each)?.id ?? []);

@@ -5,7 +5,6 @@
 import { ONE_SHOT_QUERY, computeContainerTotals, type StatsResponse } from '../../../engine/stats.js';
 import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import type { Log } from '../../../lib/log.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
 import { computeUsageRates, type CounterReading } from '../../../model/usage/use.js';
@@ -44,7 +43,7 @@ export class CpuUsageReader {
   async measure(tasks: readonly Task[], signal: AbortSignal): Promise<CpuUsageByTask> {
     const { recent, view } = this.#options;
     const statsByTask = new Map<string, CounterReading>();
-    const legacyNodes = [...groupBy(tasks, ({ node_id }) => node_id)].filter(([nodeId]) => {
+    const legacyNodes = [...Map.groupBy(tasks, ({ node_id }) => node_id)].filter(([nodeId]) => {
       const node = view.nodes.get(nodeId);
       return node && getNodeLevel(node) < SAMPLES_LEVEL;
     });

@@ -6,7 +6,6 @@
  * the uploaded files. The managers learn of a first write with a delay, so a backup or restore first asks the nodes.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatShortList } from '../../../lib/short-list.js';
@@ -83,7 +82,7 @@ export async function recordFirstWrites(operation: StackOperationRun, services: 
     }
     return [];
   };
-  const byNode = [...groupBy(unrecorded, ({ node_id }) => node_id)];
+  const byNode = [...Map.groupBy(unrecorded, ({ node_id }) => node_id)];
   return (
     await mapConcurrently(byNode, limits.backup_lists_max, ([id, nodeFolders]) =>
       checkNode(id, [...new Set(nodeFolders.map(({ name }) => name))]),

@@ -7,7 +7,6 @@
  * reading those samples.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { getSlotKey } from '../../../model/convergence/observed.js';
 import { FAULTS_LEVEL } from '../../../model/features/levels.js';
 import { isServiceStranded } from '../../../model/health/external-cause.js';
@@ -287,7 +286,7 @@ function findLastingCrash(evidence: ReleaseEvidence, revision: StackRevision, se
     (stop) => stop.service.id !== service.id,
   );
   const isOwnFailure = (time: Millis): boolean => time > since && !otherStops.some((stop) => isDuringStop(time, stop));
-  for (const slot of groupBy(tasks, getSlotKey).values()) {
+  for (const slot of Map.groupBy(tasks, getSlotKey).values()) {
     const failed = slot.filter((task) => hasCrashed(task) && isOwnFailure(parseTime(task.updated_at)));
     const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
     if (!last) continue;

@@ -11,7 +11,6 @@
  * `depends_on`.
  */
 import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { formatDuration } from '../../../lib/units.js';
 import { formatPromoteOrAbort } from '../../../model/convergence/canaries.js';
@@ -174,7 +173,7 @@ function selectCanarySlots(
   stable: readonly TaskSlot[],
 ): TaskSlot[] {
   const canaries = [...plan.view.tasks.byService(service.id)].filter((task) => task.canary);
-  const bySlot = groupBy(canaries, (task) => task.slot);
+  const bySlot = Map.groupBy(canaries, (task) => task.slot);
   const slots = stable
     .map(getSlotNumber)
     .map((slot) => ({ place: { slot, canary: true }, tasks: bySlot.get(slot) ?? [] }));

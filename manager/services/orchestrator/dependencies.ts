@@ -9,7 +9,6 @@
  * `findDependencyBlocker`, and a change of any service in `plan.watchedServices` triggers another reconciliation.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { hasAddresses } from '../../../model/network/needs.js';
 import { getTaskReason } from '../../../model/reasons.js';
@@ -258,7 +257,7 @@ function countMeetingCondition(condition: ServiceDependency['condition'], servic
 
 /** Returns how many slots or nodes the restart policy has given up on before their work was done. */
 function countAbandonedSlots({ view, now }: StoreMoment, service: Service): number {
-  const slots = groupBy(view.tasks.byService(service.id), (task) => task.slot || task.node_id);
+  const slots = Map.groupBy(view.tasks.byService(service.id), (task) => task.slot || task.node_id);
   const isGivenUp = (tasks: readonly Task[]): boolean =>
     getSlotState(tasks, service, now) === 'finished' && !tasks.some((task) => hasCompleted(task, service, view));
   return [...slots.values()].filter(isGivenUp).length;

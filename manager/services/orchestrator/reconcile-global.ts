@@ -1,4 +1,3 @@
-import { groupBy } from '../../../lib/group-by.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service } from '../../../proto/types.js';
@@ -16,7 +15,7 @@ export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot
   const { view, now } = plan;
   /** Leaves out the new tasks that a rolling update has prepared in advance, for nodes whose turn has not come yet. */
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.prepared_ahead);
-  const tasksByNode = groupBy(tasks, (task) => task.node_id);
+  const tasksByNode = Map.groupBy(tasks, (task) => task.node_id);
   const updatableSlots: TaskSlot[] = [];
   for (const node of view.nodes.values()) {
     if (plan.isFull) break;

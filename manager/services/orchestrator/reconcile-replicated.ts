@@ -1,4 +1,3 @@
-import { groupBy } from '../../../lib/group-by.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -43,7 +42,7 @@ export interface NumberedSlot extends TaskSlot {
  */
 export function listNumberedSlots({ view }: StoreMoment, service: Service): NumberedSlot[] {
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);
-  const groups = groupBy(tasks, (task) => task.slot);
+  const groups = Map.groupBy(tasks, (task) => task.slot);
   return [...groups].map(([slot, tasks]) => ({ place: { slot }, tasks })).sort((a, b) => a.place.slot - b.place.slot);
 }
 

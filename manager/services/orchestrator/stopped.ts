@@ -4,7 +4,6 @@
  * depend on it are stopping too, its tasks stop after theirs. When the service is started, the usual rules fill the
  * empty slots. Pure: it only adds writes to `plan`, which holds one transaction.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { isJobService } from '../../../model/service/job-runs.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
@@ -30,7 +29,7 @@ export function reconcileStopped(plan: ReconcilePlan, service: Service): void {
  */
 function clearFailedSlots(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const nonCanaryTasks = tasks.filter(({ canary }) => !canary);
-  for (const slot of groupBy(nonCanaryTasks, (task) => task.slot || task.node_id).values()) {
+  for (const slot of Map.groupBy(nonCanaryTasks, (task) => task.slot || task.node_id).values()) {
     const hasFailed = slot.findLast((task) => task.desired_state !== 'remove')?.status.state !== 'complete';
     if (hasFailed && getSlotState(slot, service, plan.now) === 'finished') clearSlot(plan, service, slot);
   }

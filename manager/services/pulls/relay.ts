@@ -6,7 +6,6 @@
  * - Writes: clears `Task.expects_image` if no copy is possible, so that the node rejects the task.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -40,7 +39,7 @@ export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, sources } = this.options;
     const waiting = [...store.view.tasks.byNode(nodeId)].filter(isAwaitingImage);
-    const tasksByServiceAndImage = groupBy(
+    const tasksByServiceAndImage = Map.groupBy(
       waiting,
       ({ service_id, spec }) => `${service_id} ${spec.container_spec.image}`,
     );

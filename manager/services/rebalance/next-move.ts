@@ -2,7 +2,6 @@
  * Finds the next task move that spreads a service's tasks more evenly over the nodes. The nodes form a tree with one
  * level for each spread preference; a branch is the set of nodes that share a label value.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import type { LabelReader } from '../scheduler/spread.js';
 
@@ -64,7 +63,7 @@ function splitIntoBranches(
   labelGetters: readonly LabelReader[],
 ): Branch[] {
   const [getLabel] = labelGetters;
-  const byName = groupBy(nodes, (info) => (getLabel ? getLabel(info.node) : info.id));
+  const byName = Map.groupBy(nodes, (info) => (getLabel ? getLabel(info.node) : info.id));
   return [...byName].map(([name, branchNodes]) => ({
     name,
     nodes: branchNodes,

@@ -1,5 +1,4 @@
 import { must } from '../../../lib/assert.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { isSchedulable } from '../../../model/node/schedulable.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
@@ -54,7 +53,7 @@ export class ProjectedPlacement {
         return false;
       return listLocalVolumes(task.spec).length === 0; // a local volume's data would stay behind
     });
-    const byNode = groupBy(movable, (task) => task.node_id);
+    const byNode = Map.groupBy(movable, (task) => task.node_id);
     // The first slots of a stateful service are often its primaries, so they move last.
     for (const tasks of byNode.values()) tasks.sort((a, b) => a.slot - b.slot);
     return byNode;

@@ -1,6 +1,5 @@
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { runInSlices } from '../../../lib/slices.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -34,7 +33,7 @@ export async function rebalance(options: Options, request: RebalanceRequest): Pr
 
 /** Includes the services that share the network namespace of a moved task (its pod members). */
 function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): ServiceDowntime[] {
-  const downtimes = [...groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, serviceMoves]) => {
+  const downtimes = [...Map.groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, serviceMoves]) => {
     const service = view.services.get(id);
     const tasks = serviceMoves.flatMap(({ task_id }) => view.tasks.get(task_id) ?? []);
     return service ? predictDowntime(view, service, 'move', tasks) : [];

@@ -1,5 +1,4 @@
 /** Warns in a plan if the users of a tmpfs volume cannot run on one node. */
-import { groupBy } from '../../../lib/group-by.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
@@ -31,7 +30,7 @@ export function listTmpfsWarnings(
 
 function describeSeparation({ members }: TmpfsGroup): string {
   const mounts = members.flatMap(({ next }) => [...new Set(listTmpfsVolumes(next))]);
-  const shared = [...groupBy(mounts, (name) => name)].flatMap(([name, users]) => (users.length > 1 ? name : []));
+  const shared = [...Map.groupBy(mounts, (name) => name)].flatMap(([name, users]) => (users.length > 1 ? name : []));
   const services = formatShortList(members.map(({ service }) => service.spec.name));
   return `${services} share the tmpfs volume ${formatShortList(shared)}, but no node suits them all. They run on different nodes, and do not see each other's files. Change their constraints, reservations or host ports, or bring their data together with "swarm volume move"`;
 }

@@ -1,5 +1,4 @@
 /** Collects the secrets, configs and images that retained revisions refer to, so that cleanups can spare them. Pure. */
-import { groupBy } from '../../../lib/group-by.js';
 import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
 import { listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -21,11 +20,11 @@ export function collectRevisionNeeds(view: StoreView): RevisionNeeds {
     return [...new Set(ids)].map((id) => ({ id, ...revision }));
   });
   /** For each secret or config, the revisions that use it. */
-  const payloads = [...groupBy(uses, ({ id }) => id)].map(([id, payloadUses]) => ({
+  const payloads = [...Map.groupBy(uses, ({ id }) => id)].map(([id, payloadUses]) => ({
     id,
     revisions: (['stack', 'service'] as const).flatMap((kind) => {
       const kindUses = payloadUses.filter((use) => use.kind === kind);
-      return [...groupBy(kindUses, ({ name }) => name)].map(([name, nameUses]) => ({
+      return [...Map.groupBy(kindUses, ({ name }) => name)].map(([name, nameUses]) => ({
         kind,
         name,
         numbers: nameUses.map(({ number }) => number),

@@ -4,7 +4,6 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
@@ -228,7 +227,7 @@ export class ClusterState {
     for (const serviceId of new Set(waiting.map(({ task }) => task.service_id))) {
       const placed = [...this.view.tasks.byService(serviceId)].flatMap(({ id }) => this.findPlaced(id) ?? []);
       const wanted = placed.filter(({ task }) => task.slot !== 0 && isDesiredToRun(task));
-      for (const slot of groupBy(wanted, ({ task }) => task.slot).values()) yield* slot.slice(0, -1);
+      for (const slot of Map.groupBy(wanted, ({ task }) => task.slot).values()) yield* slot.slice(0, -1);
     }
   }
   /** Returns the task and its node, if the task occupies resources there. */

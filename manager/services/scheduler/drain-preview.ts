@@ -1,6 +1,5 @@
 /** Predicts where the tasks of a node would go if it were drained, and which services would be unavailable. */
 import type { Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import type { PausableWork } from '../../../lib/slices.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -50,7 +49,7 @@ export function* previewDrain(
    * For each service, which tasks go (`leaving`) and which replace them (`added`). The draft's volume records are
    * computed from this.
    */
-  const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
+  const changes = [...Map.groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
     const service = view.services.get(id);
     if (!service || isGlobal(service)) return [];
     /**
@@ -90,7 +89,7 @@ export function* previewDrain(
     tasks: live
       .filter(({ service_id }) => view.services.get(service_id))
       .map((task) => ({ name: formatTaskName(task), fate: 'moves', to_node: '', reason: '', ...predictFate(task) })),
-    downtimes: predictDrainDowntimes(view, node, timeToDeadline, groupBy(live, classifyTask)),
+    downtimes: predictDrainDowntimes(view, node, timeToDeadline, Map.groupBy(live, classifyTask)),
   };
 }
 

@@ -3,7 +3,6 @@
  * then over the nodes.
  */
 import { must } from '../../../lib/assert.js';
-import { groupBy } from '../../../lib/group-by.js';
 import type { Node, Placement } from '../../../proto/types.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import type { SpreadStats } from '../../rules/placement/task-counter.js';
@@ -37,7 +36,7 @@ export function buildSpreadTree(
   [reader, ...deeperReaders]: readonly LabelReader[],
 ): SpreadTree {
   if (!reader) return { ranked: new NodeRanking(nodes) };
-  const byValue = groupBy(nodes, (info) => reader(info.node));
+  const byValue = Map.groupBy(nodes, (info) => reader(info.node));
   return {
     branches: new Map([...byValue].map(([value, children]) => [value, buildSpreadTree(children, deeperReaders)])),
   };

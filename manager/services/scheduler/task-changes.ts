@@ -4,7 +4,6 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getJobSize, getServiceMode } from '../../../model/service/mode.js';
@@ -68,7 +67,7 @@ function* predictForReplicas(
   newTasksMax: number,
 ): PausableWork<PredictedTaskChanges> {
   const replicas = must(service.spec.mode.replicated, 'the mode').replicas;
-  const slots = [...groupBy(view.tasks.byService(service.id), (task) => task.slot)].map(([slot, tasks]) => ({
+  const slots = [...Map.groupBy(view.tasks.byService(service.id), (task) => task.slot)].map(([slot, tasks]) => ({
     place: { slot },
     tasks,
     live: tasks.filter(isLive),
@@ -113,7 +112,7 @@ function* predictForNodes(
   now: Millis,
   isOld: (task: Task) => boolean,
 ): PausableWork<PredictedTaskChanges> {
-  const byNode = groupBy(view.tasks.byService(service.id), (task) => task.node_id);
+  const byNode = Map.groupBy(view.tasks.byService(service.id), (task) => task.node_id);
   const result: PredictedTaskChanges = { restarted: [], stopped: [], leaving: [], added: [], created: 0 };
   const isJob = getServiceMode(service.spec) === 'global_job';
   for (const node of [...view.nodes.values()]) {

@@ -2,7 +2,6 @@
  * The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert
  * (`waits`). `calm` is how long a problem must be gone before its alert is resolved.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import type { DescribedRule } from '../../../model/health/catalog.js';
 import { useServerCall } from '../link/calls.js';
 import { Card } from '../ui/layout.js';
@@ -24,7 +23,7 @@ export const AlertRulesCard = () => (
     <WithResponse response={useServerCall('alerts.rules', {})} lines={16}>
       {({ rules, calm }) => (
         <>
-          {[...groupBy(rules, ({ group }) => group)].map(([group, groupRules]) => (
+          {[...Map.groupBy(rules, ({ group }) => group)].map(([group, groupRules]) => (
             <table key={group} class="alerts-rules" aria-label={`Rules for ${GROUP_TITLES[group].toLowerCase()}`}>
               <thead>
                 <tr>

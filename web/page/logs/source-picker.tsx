@@ -4,7 +4,6 @@
  */
 import { ScrollText } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { RemovedService } from '../../protocol/logs.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -27,7 +26,7 @@ export function LogSourcePicker() {
     .list()
     .filter(({ name, stack, image }) => matchesFilter(getQueryParam('q'), name, stack, image))
     .sort((a, b) => compareNaturally(a.name, b.name));
-  const stacks = [...groupBy(matching.slice(0, maxShown), ({ stack }) => stack)].sort(
+  const stacks = [...Map.groupBy(matching.slice(0, maxShown), ({ stack }) => stack)].sort(
     ([a], [b]) => Number(!a) - Number(!b),
   );
   const { data: allRemoved = [] } = useServerCall('logRemoved', {});
@@ -96,7 +95,7 @@ const ServiceLogLinks = ({ list }: { list: readonly ServiceSummary[] }) => (
 /** Links to the logs of removed services, and of each stack that has no services left. */
 function RemovedServicesCard({ list }: { list: readonly RemovedService[] }) {
   const existingStacks = new Set(services.list().map(({ stack }) => stack));
-  const stacks = [...groupBy(list, ({ stack }) => stack)].flatMap(([stack, [last]]) =>
+  const stacks = [...Map.groupBy(list, ({ stack }) => stack)].flatMap(([stack, [last]]) =>
     last && stack !== '' && !existingStacks.has(stack)
       ? { text: `Stack ${stack}`, href: urls.logs({ stack }), at: last.at }
       : [],

@@ -2,7 +2,6 @@
  * The layout of the cluster map, which shows each node as a card with its tasks. Decides which nodes and tasks it
  * shows, how they are grouped, and in how much detail.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';
 
@@ -34,7 +33,7 @@ export function arrangeMap(
   tasks: readonly TaskSummary[],
   filter?: MapFilter,
 ): MapLayout {
-  const byNode = groupBy(tasks, ({ nodeId }) => nodeId);
+  const byNode = Map.groupBy(tasks, ({ nodeId }) => nodeId);
   const cards = nodes.toSorted(compareNodesByName).flatMap((node): NodeWithTasks[] => {
     const nodeTasks = byNode.get(node.id) ?? [];
     byNode.delete(node.id);
@@ -68,7 +67,7 @@ export function groupCards(
     if (!grouping.startsWith(BY_LABEL)) return '';
     return Object.hasOwn(labels, key) ? formatLabel(key, labels[key] ?? '') : unlabelledTitle;
   };
-  return [...groupBy(cards, getGroupTitle)].sort(
+  return [...Map.groupBy(cards, getGroupTitle)].sort(
     ([a], [b]) => Number(a === unlabelledTitle) - Number(b === unlabelledTitle) || compareNaturally(a, b),
   );
 }

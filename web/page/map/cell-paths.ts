@@ -3,7 +3,6 @@
  * browser need not restyle 5,000 elements when a service is highlighted. The shapes match ui/cells.css.
  */
 import { must } from '../../../lib/assert.js';
-import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 
 /** The distance from one cell to the next, in SVG units. */
@@ -70,7 +69,7 @@ export function buildCellPaths<Task extends CellAppearance>(
     isDimmed: shouldDim(task),
     start: `M${(i % columns) * CELL_PITCH + margin} ${Math.floor(i / columns) * CELL_PITCH + margin}`,
   }));
-  const byAppearance = groupBy(placed, ({ task, isDimmed }) => `${task.phase} ${task.version} ${isDimmed}`);
+  const byAppearance = Map.groupBy(placed, ({ task, isDimmed }) => `${task.phase} ${task.version} ${isDimmed}`);
   return [...byAppearance].map(([key, cells]) => {
     const { task, isDimmed } = must(cells[0], 'a cell');
     const cellOutline = drawOutline(task);

@@ -2,7 +2,6 @@
  * The controls that select a service or stack to highlight on the cluster map: buttons if there are few services, and
  * otherwise a search field with suggestions.
  */
-import { groupBy } from '../../../lib/group-by.js';
 import { services } from '../link/cluster.js';
 import { getServiceStatus } from '../ui/object-status.js';
 import { ToneIcon } from '../ui/status.js';
@@ -13,7 +12,7 @@ const BUTTONS_MAX = 16;
 
 export const hasHighlightButtons = (): boolean => orderedServices.value.length <= BUTTONS_MAX;
 
-const groupByStack = () => [...groupBy(orderedServices.value, ({ stack }) => stack)];
+const groupByStack = () => [...Map.groupBy(orderedServices.value, ({ stack }) => stack)];
 
 export function HighlightButtons() {
   return (

@@ -1,7 +1,6 @@
 /** The part of the cluster map that lists the tasks without a node, grouped by service. */
 import { ChevronDown, ChevronUp } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
@@ -21,7 +20,7 @@ const CELLS_MAX = 16;
 
 export function UnplacedTasks({ tasks }: { tasks: readonly TaskSummary[] }) {
   const [isExpanded, setExpanded] = useState(false);
-  const byService = [...groupBy(sortTasks(tasks), ({ serviceId }) => serviceId)];
+  const byService = [...Map.groupBy(sortTasks(tasks), ({ serviceId }) => serviceId)];
   const shown = isExpanded ? byService : byService.slice(0, SERVICES_MAX);
   return (
     <div id={UNPLACED_TASKS_ID} class="map-tray" tabIndex={-1}>

@@ -7,7 +7,6 @@
 import './now.css';
 import { Lightbulb, Rocket } from 'lucide-preact';
 import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { capitalize, compareNaturally } from '../../../lib/human.js';
 import type { ClusterSummaryUpdate, ServiceSummary } from '../../protocol/picture.js';
 import { now } from '../link/time.js';
@@ -167,7 +166,7 @@ function ServicesCard() {
         </a>
       }
     >
-      {[...groupBy(shown, ({ service }) => service.stack)].map(([stack, members]) => (
+      {[...Map.groupBy(shown, ({ service }) => service.stack)].map(([stack, members]) => (
         <ul key={stack} class="glance" aria-label={stack ? `Stack ${stack}` : 'Without a stack'}>
           {members.map(({ service, tone, word }) => (
             <ServiceItem key={service.id} service={service} tone={tone} word={word} />

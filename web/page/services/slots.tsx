@@ -6,7 +6,6 @@
 import './slots.css';
 import { ScrollText, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import type { ServiceTaskDetails, TaskNote } from '../../protocol/services.js';
@@ -196,7 +195,7 @@ function PhaseText({ task: { phase }, note }: { task: TaskSummary; note: TaskNot
 function Reasons({ tasks, notes }: { tasks: readonly TaskSummary[]; notes: ServiceTaskDetails['present'] }) {
   const getReason = (task: TaskSummary): string =>
     task.why.replace(/^task: /, '') || (notes[task.id]?.failure?.error ?? '');
-  const reasons = [...groupBy(tasks.filter(getReason).sort(compareBySlot), getReason)];
+  const reasons = [...Map.groupBy(tasks.filter(getReason).sort(compareBySlot), getReason)];
   if (reasons.length === 0) return null;
   return (
     <dl class="slots-reasons small">

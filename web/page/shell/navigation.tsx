@@ -4,7 +4,6 @@
  */
 import { LogOut, Menu, Moon, Search, Sun } from 'lucide-preact';
 import { useRef, useState } from 'preact/hooks';
-import { groupBy } from '../../../lib/group-by.js';
 import { currentPath } from '../router.js';
 import { health } from '../link/cluster.js';
 import { signOutAndReconnect, hasRole, session } from '../link/connection.js';
@@ -42,7 +41,7 @@ export function Navigation() {
             {/Mac/.test(navigator.userAgent) ? '⌘ K' : 'Ctrl K'}
           </kbd>
         </button>
-        {[...groupBy(routes, ({ group }) => group)].map(([group, members]) => (
+        {[...Map.groupBy(routes, ({ group }) => group)].map(([group, members]) => (
           <ul key={group}>
             {members.map((route) => (
               <li key={route.path}>

@@ -4,7 +4,6 @@
  */
 import './stacks.css';
 import { GitBranch, Layers, Upload } from 'lucide-preact';
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { StackFollowSummary } from '../../protocol/follows.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -64,7 +63,7 @@ const BRANCH_COLUMN: DataTableColumn<StackRow> = {
 export function StacksView() {
   const lastRevisions = new Map(useServerCall('stacks.last', {}).data?.map((last) => [last.stack, last]));
   const follows = new Map(useServerCall('follows', { stack: '' }).data?.map((follow) => [follow.stack, follow]));
-  const membersByStack = groupBy(services.list(), ({ stack }) => stack);
+  const membersByStack = Map.groupBy(services.list(), ({ stack }) => stack);
   // A followed stack has no services until its first commit is deployed.
   const stacks = [...new Set([...membersByStack.keys(), ...follows.keys()])]
     .filter((name) => name !== '')

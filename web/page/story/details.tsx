@@ -5,7 +5,6 @@
 import { Boxes, HardDrive, Layers, ScrollText, SearchCode, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEvent } from '../../protocol/timeline.js';
 import type { FailureRelation } from '../../../model/timeline/preceding-changes.js';
 import { urls } from '../router.js';
@@ -119,7 +118,7 @@ function EarlierChanges({ failure: { id, time, service, stack, node } }: { failu
           precedingChanges.length === 0 ? (
             <p class="soft">Nothing was changed in the 6 hours before.</p>
           ) : (
-            [...groupBy(precedingChanges, ({ relation }) => relation)].map(([relation, changes]) => (
+            [...Map.groupBy(precedingChanges, ({ relation }) => relation)].map(([relation, changes]) => (
               <div key={relation}>
                 <strong class="story-relation">{HEADINGS_BY_RELATION[relation]}</strong>
                 <ul class="story-parts">

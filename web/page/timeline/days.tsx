@@ -7,7 +7,6 @@ import { useComputed } from '@preact/signals';
 import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { DAY } from '../../../lib/clock.js';
-import { groupBy } from '../../../lib/group-by.js';
 import type { TimelineEvent } from '../../protocol/timeline.js';
 import type { TimelineEntryKind } from '../../../model/timeline/kinds.js';
 import { buildUrlWithParams } from '../router.js';
@@ -53,7 +52,7 @@ export function EventsByDay({ timeline: { events, cutAt }, axis, subject, kind, 
   const hiddenCount = inRange.length - shown.length;
   return (
     <div ref={element}>
-      {[...groupBy(shown, ({ time }) => new Date(time).setHours(0, 0, 0, 0))].map(([day, dayEvents]) => (
+      {[...Map.groupBy(shown, ({ time }) => new Date(time).setHours(0, 0, 0, 0))].map(([day, dayEvents]) => (
         <section key={day} class="timeline-day">
           <h2>{formatDayHeading(day)}</h2>
           <ul class="story">

@@ -3,7 +3,6 @@
  * its own shape as well as a colour. `version` says which version of its service the task runs.
  */
 import './cells.css';
-import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { compareByUrgency, TASK_PHASE_STATUSES } from './object-status.js';
 
@@ -13,7 +12,7 @@ export const TaskCell = ({ phase, version = 'current' }: Pick<TaskSummary, 'phas
 
 /** Returns "3 running, 1 failed". */
 export function formatPhaseCounts(tasks: readonly TaskSummary[]): string {
-  const counts = [...groupBy(tasks, ({ phase }) => phase)];
+  const counts = [...Map.groupBy(tasks, ({ phase }) => phase)];
   return (
     counts.map(([phase, { length }]) => `${length} ${TASK_PHASE_STATUSES[phase].word.toLowerCase()}`).join(', ') ||
     'no tasks'

@@ -4,7 +4,6 @@
  * from every node, so no node is shown for it.
  */
 import { HardDrive } from 'lucide-preact';
-import { groupBy } from '../../../lib/group-by.js';
 import type { VolumeSummary } from '../../protocol/volumes.js';
 import { getQueryParam, urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
@@ -42,7 +41,7 @@ const COLUMNS: DataTableColumn<VolumeSummary>[] = [
     header: 'Other copies',
     class: 'soft wide-only',
     cell: ({ copies }) =>
-      [...groupBy(copies, ({ status }) => status)].map(([status, { length }]) => `${status}: ${length}`).join(', '),
+      [...Map.groupBy(copies, ({ status }) => status)].map(([status, { length }]) => `${status}: ${length}`).join(', '),
   },
   { header: 'Services', class: 'wide-only', cell: ({ services }) => <ServiceLinks services={services} /> },
   {

@@ -3,7 +3,6 @@
  * forecast.
  */
 import { hasCode } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -48,7 +47,7 @@ export async function listDrainEffects(
       tasksWithMovedVolumes.has(task.name) ? { ...task, fate: 'follows_volume', reason: '' } : task,
     )
     .sort((a, b) => FATE_ORDER.indexOf(a.fate) - FATE_ORDER.indexOf(b.fate) || compareNaturally(a.name, b.name));
-  const groups = groupBy(tasks, ({ fate, reason }) => (fate === 'no_place' ? reason : fate));
+  const groups = Map.groupBy(tasks, ({ fate, reason }) => (fate === 'no_place' ? reason : fate));
   const effects = [...groups.values()].flatMap((group) => (group[0] ? [describeTaskGroup(group[0], group, node)] : []));
   const volumeEffects = moves.map(({ volumes }): PlannedTaskEffect => ({
     kind: 'move',

@@ -7,7 +7,6 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { formatCount, pluralize } from '../../../lib/format.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { evaluateConvergence, listSlotErrors } from '../../../model/convergence/converge.js';
 import { createObservedState, type ConvergenceVerdict } from '../../../model/convergence/observed.js';
 import { hasFailed } from '../../../model/health/slots.js';
@@ -127,7 +126,7 @@ function buildWaterfall(tasks: readonly Task[], state: MirrorState, until: Milli
     until,
     bars: allBars.filter((bar) => shownBars.has(bar)),
     moreBars: allBars.length - shownBars.size,
-    means: [...groupBy(finishedSpans, ({ stage }) => stage)].map(([stage, spans]) => ({
+    means: [...Map.groupBy(finishedSpans, ({ stage }) => stage)].map(([stage, spans]) => ({
       stage,
       span: Math.round(spans.reduce((sum, { from, to }) => sum + (to ?? from) - from, 0) / spans.length),
     })),

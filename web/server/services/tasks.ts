@@ -5,7 +5,6 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { formatFamiliarImage } from '../../../lib/human.js';
 import { hasCurrentContainerSpec } from '../../../model/task/up-to-date.js';
 import { hasRun, getSlotKey } from '../../../model/convergence/observed.js';
@@ -35,7 +34,7 @@ export function buildServiceTaskDetails(
 ): Omit<ServiceTaskDetails, 'progress'> {
   const tasks = listTasksByAge(service, state);
   const current = tasks.filter((task) => isInSummary(task, state));
-  const slots = groupBy(tasks, getHistoryKey);
+  const slots = Map.groupBy(tasks, getHistoryKey);
   const ended = tasks.filter((task) => isTerminal(task.status.state) || !isInSummary(task, state));
   return {
     present: Object.fromEntries(

@@ -5,7 +5,6 @@
  */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { compareNaturally, formatFamiliarImage } from '../../../lib/human.js';
 import { describeDependencyWait, getSlotKey, hasRun } from '../../../model/convergence/observed.js';
 import { formatTaskName } from '../../../model/task/name.js';
@@ -45,7 +44,7 @@ async function explainPlacement(id: string, { cluster, call }: WebUiCallContext)
       says: describeNodeVerdict(node, placement),
       fits: node.refusals.length === 0,
     }));
-  const verdicts = [...groupBy(sorted, ({ says }) => JSON.stringify(says)).values()].flatMap((group) =>
+  const verdicts = [...Map.groupBy(sorted, ({ says }) => JSON.stringify(says)).values()].flatMap((group) =>
     group.slice(0, 1).map(({ says, fits }) => ({ nodeIds: group.map((node) => node.id), says, fits })),
   );
   return { summary, verdicts };

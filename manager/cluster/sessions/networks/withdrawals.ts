@@ -12,7 +12,6 @@
  * task's or a node's.
  */
 import type { Cancel, Clock, Millis, Nanos } from '../../../../lib/clock.js';
-import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
 import { decodeDrainTimeout } from '../../../../model/route/drain.js';
@@ -83,7 +82,7 @@ export class WithdrawalTracker {
 
   /** Starts to wait until all nodes have applied the changes up to store index `index`, or until the timeout. */
   begin(withdrawals: readonly EndpointWithdrawal[], index: number): void {
-    for (const sameQuestion of groupBy(withdrawals, (withdrawal) =>
+    for (const sameQuestion of Map.groupBy(withdrawals, (withdrawal) =>
       [...withdrawal.networkIds, ...withdrawal.routedIds].join(),
     ).values()) {
       const { networkIds = [], routedIds = [], drain = 0 } = sameQuestion[0] ?? {};

@@ -5,7 +5,6 @@
  * Pure.
  */
 import { parseTime } from '../../../../lib/clock.js';
-import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import { truncateToBytes } from '../../../../lib/truncate.js';
 import { listPartsSinceBase } from '../../../../model/volume/archive.js';
@@ -146,7 +145,7 @@ export function listObsoleteParts(
   chain: string,
 ): ArchivePart[] {
   /** For each chain, the first WAL segment that is still needed. "" keeps the whole chain. */
-  const chainStarts = [...groupBy(baseBackups, (base) => base.chain)].map(([chain, chainBases]) => ({
+  const chainStarts = [...Map.groupBy(baseBackups, (base) => base.chain)].map(([chain, chainBases]) => ({
     chain,
     first: chainBases.map(({ first }) => first).sort()[0] ?? '',
   }));

@@ -9,7 +9,6 @@
 import { setMaxListeners } from 'node:events';
 import { MINUTE } from '../../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../../lib/errors.js';
-import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import { parseLogStamp, type LogStamp } from '../../../../lib/log-stamp.js';
 import { formatShortList } from '../../../../lib/short-list.js';
@@ -108,7 +107,9 @@ export class LogSearchRun {
       (parseLogStamp(node.status.down_since) ?? search.filter.since) < search.filter.since &&
       listMatchingTasks(node).length === 0;
     const nodes = [...view.nodes.values()].filter((node) => node.description && !wasDownThroughout(node));
-    const nodesByCapability = groupBy(nodes, (node) => (getNodeLevel(node) >= KEPT_LOGS_LEVEL ? 'keeping' : 'older'));
+    const nodesByCapability = Map.groupBy(nodes, (node) =>
+      getNodeLevel(node) >= KEPT_LOGS_LEVEL ? 'keeping' : 'older',
+    );
     const olderNodes = nodesByCapability.get('older') ?? [];
     const nodeTargets = (nodesByCapability.get('keeping') ?? []).map((node): SearchTarget => ({
       node,

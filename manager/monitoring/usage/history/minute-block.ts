@@ -5,7 +5,6 @@
  * this block has a single step. Pure.
  */
 import { MINUTE } from '../../../../lib/clock.js';
-import { groupBy } from '../../../../lib/group-by.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getNodeName } from '../../../../model/node/name.js';
 import type { Service } from '../../../../proto/types.js';
@@ -21,7 +20,7 @@ export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage,
     const node = view.nodes.get(id);
     return node ? [{ node, ...minute }] : [];
   });
-  for (const [name, sameNameNodes] of groupBy(measuredNodes, ({ node }) => getNodeName(node))) {
+  for (const [name, sameNameNodes] of Map.groupBy(measuredNodes, ({ node }) => getNodeName(node))) {
     for (const { node, mean, peak, last } of sameNameNodes) {
       /** The disks of the engine and of swarmd's state. The fuller one is recorded. */
       const disks = [last.engine_disk, last.state_disk].flatMap((disk) => (disk?.total ? [disk] : []));

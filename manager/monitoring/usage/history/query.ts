@@ -5,7 +5,6 @@
  */
 import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
-import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import { suggestName } from '../../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
@@ -126,7 +125,7 @@ export function selectSeries(
     stack,
     keys: [key],
   }));
-  const servicesByStack = groupBy(singleSeries, ({ stack }) => stack);
+  const servicesByStack = Map.groupBy(singleSeries, ({ stack }) => stack);
   servicesByStack.delete('');
   const stacks = [...servicesByStack].map(([name, services]): SelectedSeries => ({
     kind: 'stack',
