@@ -8,7 +8,7 @@ import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { StackFileError } from '../stackfiles/problems.js';
 import { App, type Io } from './app.js';
 import { DEFAULT_HOST } from './connect.js';
-import { addBooleanAliases, withBooleanValueError } from './flags/define.js';
+import { addBooleanAliases, setNegatedDefaults, withBooleanValueError } from './flags/define.js';
 import { createYesOption } from './flags/scripting.js';
 import { getErrorExitCode, exitCodes, type ExitCode } from './exit-codes.js';
 import { nouns, swarmVerbs } from './registry.js';
@@ -139,6 +139,7 @@ async function loadCommand(
   if (!entry?.load) return;
   (await entry.load())(command, app);
   if (!command.options.some(({ long }) => long === '--yes')) command.addOption(createYesOption().hideHelp());
+  setNegatedDefaults(command);
   addBooleanAliases(command);
 }
 

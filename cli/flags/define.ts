@@ -59,6 +59,18 @@ export function addFlags<Target>(command: Command, flags: readonly FlagDefinitio
   return command;
 }
 
+/**
+ * Makes `x` true unless `--no-x` is given. Commander does so only for the flags that a command has before its parse
+ * begins, and ours are loaded after that.
+ */
+export function setNegatedDefaults(command: Command): void {
+  for (const option of command.options.filter(({ negate }) => negate)) {
+    const name = option.attributeName();
+    const isAlone = !command.options.some((other) => !other.negate && other.attributeName() === name);
+    if (isAlone && command.getOptionValue(name) === undefined) command.setOptionValueWithSource(name, true, 'default');
+  }
+}
+
 /** The booleans that Go accepts (strconv.ParseBool). */
 const BOOLEAN_WORDS: readonly [word: string, value: boolean][] = [
   ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((word): [string, boolean] => [word, true]),
