@@ -55,8 +55,10 @@ function toTestReport({ type, data }: TestEvent): TestReport | undefined {
     }
     case 'test:diagnostic':
       if (/^(Warning|Error)/.test(data.message)) return { type: 'warned', message: data.message };
-      // Node.js reports its own totals as diagnostics without a place in the source.
-      return data.line === undefined ? undefined : { type: 'diagnostic', message: data.message };
+      // Node.js reports its own totals as diagnostics at the start of the file.
+      return data.line === undefined || (data.line === 1 && data.column === 1)
+        ? undefined
+        : { type: 'diagnostic', message: data.message };
     default:
       return undefined;
   }
