@@ -52,7 +52,7 @@ test('installation: on a real kernel, under systemd, a site runs within its limi
     const installed = parseFacts(await machine.run(PRINT_FACTS));
     assert.deepEqual(
       ['Node.js', 'OOM score', 'mount flags of /run', 'cgroup file system'].map((name) => installed.get(name)),
-      ['v24', '-500', 'nosuid,nodev,noexec', 'cgroup2fs'],
+      ['v26', '-500', 'nosuid,nodev,noexec', 'cgroup2fs'],
     );
     const { lab } = await Cluster.up(inner, 1);
     const simulated = parseFacts(await lab.must('h1', ['bash', '-ec', PRINT_FACTS]));
