@@ -74,7 +74,7 @@ test('read-only socket: pipelined requests are answered in turn, and too many en
     await once(greedy, 'data');
     const closed = new Promise((resolve) => greedy.resume().on('close', resolve));
     greedy.write(request.repeat(100));
-    // Node.js 24 drops the rest of a packet after an offer, so these count only one by one.
+    // Node.js drops the rest of a packet after an offer, so these count only one by one.
     for (let sent = 0; request.includes('Upgrade') && sent < 100; sent++) {
       await nextTurn();
       greedy.write(request);

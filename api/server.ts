@@ -29,7 +29,6 @@ import { createDirectConnector, EngineProxy } from '../engine/proxy/proxy.js';
 import { EventFeed } from './events.js';
 import type { ApiBackend } from './exchange.js';
 import { toErrorResponse, createResponseOnStream, sendResponse } from '../engine/http/response.js';
-import { requestsUpgrade } from '../engine/http/headers.js';
 import type { HostApi } from './host.js';
 import { SocketRemounter, mountOver } from './mounted-sockets.js';
 import { TlsListener } from './tls-listener.js';
@@ -223,19 +222,7 @@ export class DockerApi {
       'request',
       serializeRequests((request, response) => void handle(request, response)),
     );
-    // The read-only socket accepts an upgrade request only to reject it.
-    if (policy.readOnly)
-      onUpgrade(
-        server,
-        requestsUpgrade,
-        (request, socket) => void handle(request, createResponseOnStream(socket, request)),
-      );
-    else
-      onUpgrade(
-        server,
-        isProtocolSwitch,
-        (request, socket, head) => void this.#handleUpgrade(request, socket, head, policy),
-      );
+    onUpgrade(server, (request, socket, head) => void this.#handleUpgrade(request, socket, head, policy));
   }
 
   /**
@@ -286,7 +273,7 @@ export class DockerApi {
 
   async #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, policy: ListenerPolicy): Promise<void> {
     try {
-      const caller = await policy.identifyCaller(socket);
+      const caller = await policy.identifyCaller(request.socket);
       rejectCrossSiteRequest(request);
       const target = parseRequestTarget(request.url ?? '/');
       if (caller.kind !== 'user' || request.method !== 'POST' || target.path !== CONTROL_PATH)
@@ -322,13 +309,7 @@ export class DockerApi {
   }
 }
 
-/**
- * Returns the options of a listener's HTTP server. The return type is explicit, since we compile against the types of
- * the oldest supported Node.js, which lack `shouldUpgradeCallback`.
- */
-const buildServerOptions = (
-  policy: ListenerPolicy,
-): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
+const buildServerOptions = (policy: ListenerPolicy): ServerOptions => ({
   // 0 disables these timeouts, because streams may be idle for days.
   requestTimeout: 0,
   keepAliveTimeout: 0,

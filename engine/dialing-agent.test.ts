@@ -34,7 +34,7 @@ test('an idle tunnel that the node has ended gets no request', async (t) => {
   const { client, server, tunnels } = await tunnelled(t);
   await client.get('/_ping');
   server.closeAllConnections();
-  await Promise.race(['end', 'close'].map((event) => once(tunnels[0]!, event))); // Node.js 24 closes it by itself
+  await Promise.race(['end', 'close'].map((event) => once(tunnels[0]!, event))); // Node.js may close it by itself
   assert.equal(await client.get('/_ping'), 'OK');
   assert.equal(tunnels.length, 2);
 });

@@ -126,3 +126,12 @@ test('access: a certificate ends when it is revoked or expires, and so do its co
   await cut;
   assert.deepEqual((await unary(control, 'ListGrants', { with_certificates: true })).grants, []);
 });
+
+test('access: the caller of an upgrade is known before the body of its request has arrived', async (t) => {
+  const { grant, send } = await managerForHolders(t);
+  const call = send(await grant('vera', 'view'), 'POST /exec/x/start', { ...UPGRADE, 'Content-Length': 2 });
+  t.after(() => call.destroy());
+  call.on('error', () => undefined).flushHeaders();
+  const [{ statusCode }] = (await once(call, 'response')) as [{ statusCode: number }];
+  assert.equal(statusCode, 403);
+});

@@ -113,12 +113,13 @@ export class NodeServer {
     this.#options = options;
     this.#overlays = new OverlayTranslator(options.engine.client);
     this.#imageDigests = new ImageDigestCache(options.engine.client, options.log);
-    this.#server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }); // streams may be silent for days
+    // Streams may be silent for days.
+    this.#server = createServer({ requestTimeout: 0, keepAliveTimeout: 0, shouldUpgradeCallback: isUpgradable });
     this.#server.on('request', (request, response) => {
       response.on('error', () => undefined); // the client has disconnected
       this.#handleRequest(request, response).catch((error: unknown) => this.#sendError(response, error));
     });
-    onUpgrade(this.#server, isUpgradable, (request, stream, head) => {
+    onUpgrade(this.#server, (request, stream, head) => {
       this.#upgrade(request, stream, head).catch((error: unknown) =>
         this.#sendError(createResponseOnStream(stream, request), error),
       );

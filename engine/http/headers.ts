@@ -80,9 +80,3 @@ export function formatHttpHead(
 ): string {
   return [startLine, ...headers.map(([name, value]) => `${name}: ${value}`), '', ''].join('\r\n');
 }
-
-/** Formats the request line and headers, without the headers that request an upgrade. */
-export function formatHeadWithoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage): string {
-  const headers = toHeaderPairs(rawHeaders).filter(([name]) => !/^(connection|upgrade|http2-settings)$/i.test(name));
-  return formatHttpHead(`${method} ${url} HTTP/${httpVersion}`, headers);
-}

@@ -67,5 +67,5 @@ export async function managerForHolders(t: TestContext, prepare?: (host: Host) =
       ),
     );
   await served();
-  return { host, control, admin, certified, grant, ask, switched, relay, served };
+  return { host, control, admin, certified, grant, send, ask, switched, relay, served };
 }
