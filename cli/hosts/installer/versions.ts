@@ -8,6 +8,7 @@
  *
  * The last two are laid out as npm does it, so `npm install -g` can replace them at any time.
  */
+import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
@@ -30,7 +31,7 @@ import { trySystemCall } from '../../../lib/system-errors.js';
 import type { DaemonIo } from '../../system-service.js';
 import { getFileMode, type PackageFiles } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
-import { LAUNCHERS } from '../runtime/layout.js';
+import { LAUNCHERS, UPLOAD_PATH } from '../runtime/layout.js';
 
 /**
  * The timeout for the test start of a package. It is long, since a small, busy host is slow even if the package is
@@ -57,7 +58,17 @@ export function findUnpackedFolder(program: string): string | undefined {
 export const findBundledNodejs = (folder: string): string | undefined => [join(folder, RUNTIME_FILE)].find(existsSync);
 
 /** Returns the Node.js that runs a version. */
-export const resolveNodejs = (folder: string): string => findBundledNodejs(folder) ?? process.execPath;
+export const resolveNodejs = (folder: string): string => findBundledNodejs(folder) ?? findHostNodejs();
+
+/** If the host's own Node.js is too old for the installer, an earlier version must still go back to it. */
+function findHostNodejs(): string {
+  if (process.execPath !== UPLOAD_PATH) return process.execPath;
+  const { status, stdout } = spawnSync('node', ['-p', 'process.execPath'], {
+    encoding: 'utf8',
+    timeout: START_TIMEOUT,
+  });
+  return status === 0 ? stdout.trim() : process.execPath;
+}
 
 export class InstalledVersions {
   readonly bin: string;

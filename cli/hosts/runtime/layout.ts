@@ -26,3 +26,9 @@ export const LAUNCHERS: Readonly<Record<string, string>> = {
  */
 export const FIND_RUNTIME_SCRIPT = `ours=$(readlink -f "$(command -v swarm || echo /usr/local/bin/swarm)" 2>/dev/null)
 ours=\${ours%/bin/swarm}/${RUNTIME_FILE}`;
+
+/**
+ * Where an uploaded Node.js is stored. Not in /run or /var, which hosts may mount with noexec. The folder of each
+ * version of swarm-ts that bundles this Node.js gets a hard link to the file.
+ */
+export const UPLOAD_PATH = '/usr/local/lib/swarm-ts/.sent/bin/node';

@@ -11,13 +11,8 @@ import {
   type RuntimeFacts,
   type NodejsInstallation,
 } from './choice.js';
+import { UPLOAD_PATH } from './layout.js';
 import type { NodejsBinary, NodejsProvider } from './supply.js';
-
-/**
- * Where an uploaded Node.js is stored. Not in /run or /var, which hosts may mount with noexec. The folder of each
- * version of swarm-ts that bundles this Node.js gets a hard link to the file.
- */
-const UPLOAD_PATH = '/usr/local/lib/swarm-ts/.sent/bin/node';
 
 /**
  * Stores a Node.js from stdin. `$1` is the path, `$2` the checksum, `$3` the version. A broken connection looks like
