@@ -35,7 +35,7 @@ export async function armFiles(): Promise<ArmFiles> {
     throw new SoftwareUnavailable(`an emulated host needs an x64 machine with Linux ${OLDEST_KERNEL} or later`);
   return {
     qemu: await rootOf('qemu-user-static', 'bookworm'),
-    system: await foreignRootOf(['coreutils', 'libstdc++6'], 'bookworm', 'arm64'),
+    system: await foreignRootOf(['coreutils', 'libstdc++6', 'libatomic1'], 'bookworm', 'arm64'),
   };
 }
 

@@ -73,8 +73,8 @@ export async function programOf(name: string, release: string): Promise<string> 
 }
 
 /** Returns a folder with a package and all that it needs, including the C library. Throws SoftwareUnavailable. */
-export async function rootOf(name: string, release: string, { withData = false } = {}): Promise<string> {
-  const packages = { names: [name], more: [], withLibraries: true, withData };
+export async function rootOf(name: string, release: string): Promise<string> {
+  const packages = { names: [name], more: [], withLibraries: true };
   return join(await cached(`${name}-${release}-root`, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 

@@ -11,7 +11,7 @@ import { hostDir } from '../../lab/state.js';
 import { available } from '../available.js';
 
 const LAPTOP = 'h2';
-const NODE = '24.1.0';
+const NODE = '26.15.1';
 
 test('arm host: an x64 laptop makes it a manager, with the Node.js for its processor', async (t) => {
   const files = await available(t, armFiles());

@@ -50,7 +50,7 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
   await Promise.all([
     user.type('npm install -g ./swarm-ts.tgz'),
     on(h2, `${APT} firewalld netbase; systemctl start firewalld; firewall-cmd --state`),
-    on(h3, `mkdir /etc/docker; echo '{"labels": ["own=yes"]}' >/etc/docker/daemon.json; ${APT} docker.io`),
+    on(h3, `mkdir /etc/docker; echo '{"labels": ["own=yes"]}' >/etc/docker/daemon.json; ${APT} docker.io libatomic1`),
     on(h3, 'cat >/usr/local/bin/node; chmod 755 /usr/local/bin/node', readFileSync(process.execPath)),
   ]);
 

@@ -1,18 +1,16 @@
 // Tier: rest
 /**
  * Runs the first block of the README at a terminal, with servers of Debian 13 that have only sshd. Then comes their first
- * month. The laptop has Debian's Node.js, which it cannot lend to them, like a Mac.
+ * month. The laptop cannot lend its Node.js to them, like a Mac.
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Customer } from '../../lab/customer.js';
-import { loaderOf, rootOf } from '../../lab/debian.js';
 import { Lab } from '../../lab/lab.js';
 import { minimalDebian } from '../../lab/minimal-debian.js';
 import { serveNode } from '../../lab/node-mirror.js';
 import { nodeOf } from '../../lab/node-release.js';
 import { nextPackage, packageWith } from '../../lab/packages.js';
-import { shellWord } from '../../lab/run.js';
 import { Load, PATIENT } from '../../load/load.js';
 import { describe } from '../../load/report.js';
 import { available } from '../available.js';
@@ -20,6 +18,9 @@ import { chapters } from '../chapters.js';
 import { printedIn } from '../printed.js';
 
 const SERVERS = ['h1', 'h2', 'h3'];
+/** Debian has no Node.js that is new enough, so this reports shared libraries as its builds do. */
+const AS_DISTRIBUTION_BUILD = `Object.defineProperty(process, 'config', {
+  value: { ...process.config, variables: { ...process.config.variables, node_shared_openssl: true } } })`;
 
 const DOCKERFILE = `FROM busybox
 COPY index.html /www/
@@ -34,17 +35,13 @@ const COMPOSE = `services:
     deploy: {replicas: 2}`;
 
 test('rented: the README leads from bare servers to a site, which outlasts an upgrade and reboots', async (t) => {
-  const software = await available(
-    t,
-    Promise.all([minimalDebian('trixie'), rootOf('nodejs', 'sid', { withData: true }), nodeOf('26')]),
-  );
+  const software = await available(t, Promise.all([minimalDebian('trixie'), nodeOf('26')]));
   if (!software) return;
-  const [debian, debianNode, node26] = software;
+  const [debian, node26] = software;
   const lab = await Lab.up({ name: `rented-${process.pid}`, hosts: 4, owned: true });
   t.after(() => lab.down());
   const user = await Customer.of(lab, debian, await packageWith());
-  await user.type(`cp -a ${shellWord(debianNode)}/usr/share/nodejs /usr/share/`);
-  await user.useNode([...loaderOf(debianNode), `${debianNode}/usr/bin/node`]);
+  await user.useNode([`${node26}/node`, `--import=data:text/javascript,${AS_DISTRIBUTION_BUILD}`]);
   const online = await serveNode(lab, user.laptop, `${node26}/node`);
   const chapter = chapters(t);
   const swarm = (words: string): Promise<string> => user.type(`swarm -H ssh://root@h1 ${words}`);
