@@ -163,6 +163,18 @@ test('a request for an upgrade may have a chunked body, such as dockerode’s se
   assert.equal(await said('2\r\n{"', '\r\n0005;x=y\r\na":1}\r', '\n0\r\nA: b\r\n', '\r\n'), '7 {"a":1}\nPRI *');
 });
 
+test('input that arrives together with the request for an upgrade and the end of its half is not lost', async (t) => {
+  const { socket } = await stage(t, {
+    upgrade: (_, engine) => {
+      engine.write(CONSENT);
+      engine.on('data', (bytes: Buffer) => engine.write(bytes)).on('end', () => engine.end());
+    },
+  });
+  const head = 'POST /exec/abc/start HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 2';
+  const client = connect(socket).end(`${head}\r\n\r\n{}typed`);
+  assert.match((await buffer(client)).toString(), /\r\n\r\ntyped$/);
+});
+
 test('a daemon stops without waiting for open sessions', async (t) => {
   const { socket, close } = await stage(t, { upgrade: (_, engine) => engine.write(CONSENT) });
   const client = await hijacked(socket, '/exec/abc/start');

@@ -33,6 +33,8 @@ export async function hijack(
   { connectOptions, path, clock }: HijackTarget,
 ): Promise<void> {
   parseFraming(request); // rejects an unsupported transfer coding
+  // Node.js does not abort an upgrade request whose client disconnects.
+  client.on('close', () => request.complete || request.destroy(new Error('the client has gone')));
   const body = await readRequestBody(request);
   const headers = buildForwardedHeaders(request, body.length, ['connection', 'upgrade', 'http2-settings']);
   let call: ClientRequest | undefined;
@@ -46,7 +48,7 @@ export async function hijack(
   const statusLine = `HTTP/1.1 ${statusCode} ${statusMessage}`;
   if (stream) {
     client.write(formatHttpHead(statusLine, toHeaderPairs(rawHeaders)));
-    client.unshift(head);
+    stream.write(head); // not back into `client`, which may have ended
     return splice(client, stream, clock);
   }
   // The engine declined the upgrade, and sent an ordinary response. The connection must close after it, since no HTTP
