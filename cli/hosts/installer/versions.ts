@@ -60,10 +60,13 @@ export const findBundledNodejs = (folder: string): string | undefined => [join(f
 /** Returns the Node.js that runs a version. */
 export const resolveNodejs = (folder: string): string => findBundledNodejs(folder) ?? findHostNodejs();
 
+/** No earlier version runs on a Node.js before 20. */
+const PRINT_USABLE_NODEJS = 'parseInt(process.versions.node) >= 20 ? process.execPath : process.exit(1)';
+
 /** If the host's own Node.js is too old for the installer, an earlier version must still go back to it. */
 function findHostNodejs(): string {
   if (process.execPath !== UPLOAD_PATH) return process.execPath;
-  const { status, stdout } = spawnSync('node', ['-p', 'process.execPath'], {
+  const { status, stdout } = spawnSync('node', ['-p', PRINT_USABLE_NODEJS], {
     encoding: 'utf8',
     timeout: START_TIMEOUT,
   });
