@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns host
       # The engines' overlay file systems cannot be on that of the container.
       volumes: ['/var/lib/swarm-lab', '/lib/modules:/lib/modules:ro']

@@ -64,7 +64,8 @@
   found=$(sha256 <"$draft/archive")
   [ "$found" = "$expected" ] || fail "the download has the SHA-256 $found, not $expected. Nothing was installed"
   tar -xzf - -C "$draft" <"$draft/archive"
-  "$draft/$top/bin/swarm" --version </dev/null >/dev/null || fail "its Node.js does not run on this system. $with_npm"
+  "$draft/$top/bin/swarm" --version </dev/null >/dev/null ||
+    fail "its Node.js does not run on this system. If it lacks libatomic.so.1, install the package libatomic1 or libatomic, and try again. $with_npm"
 
   [ ! -e "$home/$top" ] || mv "$home/$top" "$draft/replaced"
   mv "$draft/$top" "$home/$top"
