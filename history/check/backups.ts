@@ -52,14 +52,17 @@ export const hasGivenUpData = (commands: readonly CommandRecord[]): boolean =>
 
 export const isReportedSuspect = (command: CommandRecord): boolean => /, but it is suspect/.test(getOutput(command));
 
-/** Whether the backup is rightly empty: its program saves only at its stop, and has never stopped in order. */
+/**
+ * Whether the backup is rightly empty: its program keeps all its data in a database server, or it saves only at its
+ * stop, and has never stopped in order.
+ */
 function isNeverSaved({ runs }: History, command: CommandRecord): boolean {
-  const [, volume] = /(\S+): stored the backup .*, but it is suspect: it has only 0B$/m.exec(getOutput(command)) ?? [];
+  const [, volume] = /(\S+): stored the backup .*, but it is suspect: it has only 0B\b/.exec(getOutput(command)) ?? [];
   const writers = runs.filter(({ mounts }) =>
     mounts.some(({ source, isReadOnly }) => source === volume && !isReadOnly),
   );
   const mayHaveSaved = ({ env, exitCode, end = Infinity }: ContainerRun): boolean =>
-    !env['SAVES_AT_STOP'] || (exitCode === 0 && end <= command.end);
+    env['SAVES_AT_STOP'] ? exitCode === 0 && end <= command.end : !env['DATABASE_HOST'];
   return writers.length > 0 && !writers.some(mayHaveSaved);
 }
 
