@@ -229,6 +229,8 @@ test('history checker: an empty backup is rightly suspect only if its program ha
   assert.equal(isFalse({ SAVES_AT_STOP: '1' }, 0), true);
   assert.equal(isFalse({ SAVES_AT_STOP: '1' }, 255, '2kB'), true);
   assert.equal(isFalse({}, 255), true);
+  assert.equal(isFalse({ DATABASE_HOST: 'db' }, 0, '0B. Its tasks were stopped for 1.4 s'), false);
+  assert.equal(isFalse({ DATABASE_HOST: 'db' }, 0, '2kB'), true);
 });
 
 test('history checker: a site fails over within a minute, if status has called its data safe', () => {
