@@ -66,7 +66,7 @@ test('read-only socket: pipelined requests are answered in turn, and too many en
   modest.write(`${`${LIST}\r\n`.repeat(limits.pipelined_requests_max)}${LIST}Connection: close\r\n\r\n`);
   assert.equal((await text(modest)).match(/HTTP\/1\.1 200/g)?.length, limits.pipelined_requests_max + 1);
 
-  // Node.js refuses the second kind by itself, and the third makes it parse the connection again.
+  // Node.js refuses the second kind by itself, and the third offers an upgrade that is declined.
   const kinds = [STREAM, `${LIST}Expect: much\r\n\r\n`, `${LIST}Connection: Upgrade\r\nUpgrade: h2c\r\n\r\n`];
   for (const request of kinds) {
     const greedy = await open();

@@ -4,8 +4,8 @@ import type { Server as TlsServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 
 /**
- * Passes the requests that the server's `shouldUpgradeCallback` selects to `handle`. `client` is only a wrapper of
- * `request.socket` if the request's body has not arrived with its headers.
+ * Passes the requests that the server's `shouldUpgradeCallback` selects to `handle`. `client` is `request.socket`, or a
+ * wrapper of it if the request's body has not arrived with its headers.
  */
 export function onUpgrade(
   server: Server | TlsServer,
