@@ -1,5 +1,5 @@
 // Tier: rest
-/** The previous release runs on h1 with the host's own Node.js 20, and on h2 with the Node.js 24 that it has installed. */
+/** 0.23.0 runs on h1 with the host's own Node.js 20, and on h2 with the Node.js 24 that it has installed. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -7,7 +7,7 @@ import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { nodeArchiveOf, nodeOf } from '../../lab/node-release.js';
 import { ownBuild, packageThat } from '../../lab/packages.js';
-import { PREVIOUS_RELEASE, releaseOf } from '../../lab/release.js';
+import { releaseOf } from '../../lab/release.js';
 import { must } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { hostDir } from '../../lab/state.js';
@@ -15,6 +15,8 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
+/** 0.23.0, the last release that runs on older versions of Node.js. */
+const BEFORE_NODEJS_26 = '292fddee8';
 const NODES = ['h1', 'h2'];
 const LAPTOP = 'h3';
 /** Enough for a busy machine. */
@@ -30,7 +32,7 @@ async function writeArchive(lab: Lab, folder: string): Promise<string> {
 test('older Node.js: an upgrade brings a supported one to each host, whose containers run on', async (t) => {
   const software = await available(
     t,
-    Promise.all([releaseOf(PREVIOUS_RELEASE.commit), nodeOf('20'), nodeOf('24'), nodeOf('26')]),
+    Promise.all([releaseOf(BEFORE_NODEJS_26), nodeOf('20'), nodeOf('24'), nodeOf('26')]),
   );
   if (!software) return;
   const [previous, node20, node24, node26] = software;
