@@ -85,7 +85,7 @@ const describeLinks = (realPaths: ReadonlyMap<string, string>): Node =>
   makeNode({ host_paths: [...realPaths].map(([path, real_path]) => ({ path, real_path })) });
 
 const findConflict = (own: Workload, other: Workload, node?: Node): MountOverlap | undefined =>
-  findMountOverlaps(own, other, node).find((overlap) => isConflict(overlap));
+  findMountOverlaps(own, other, node).find(isConflict);
 
 function checkContainer(own: Workload, container: Workload, node: Node): void {
   const conflict = findConflict(own, container, node);

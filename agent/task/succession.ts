@@ -25,8 +25,7 @@ export function mustAwaitTask(
 ): boolean {
   if (task.id === previous.id) return false;
   const node = makeNode({ description: { write_records: [...records] } });
-  if (findMountOverlaps(toWorkload(task), toWorkload(previous), node).some((overlap) => isConflict(overlap)))
-    return true;
+  if (findMountOverlaps(toWorkload(task), toWorkload(previous), node).some(isConflict)) return true;
   if (task.service_name !== previous.service_name) return false;
   if (task.service_id === previous.service_id) return task.slot === previous.slot && isTerminal(previousState);
   const used = new Set(listWritableSources(previous));

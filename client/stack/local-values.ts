@@ -7,11 +7,9 @@
  * `origin` is `file`, `shell`, `login` (a shell variable that every login sets) or `derived` (an imported file computes
  * it from the shell).
  */
-import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
-import { hasDefault } from '../../model/defaults.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { mayBeImportedValue } from '../../model/variables/imported.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
@@ -23,9 +21,8 @@ import { previewVariableChanges, fetchStoredVariables } from './variables.js';
 type StoredByName = ReadonlyMap<string, StoredVariable>;
 
 /**
- * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value, unless the cluster still has the
- * defaults of an older swarmd, under which that is only a warning. `setEnvVariables`: the variables that this deploy
- * sets with `--set-env`.
+ * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value. `setEnvVariables`: the
+ * variables that this deploy sets with `--set-env`.
  */
 export async function checkLocalValues(
   context: DeployContext,
@@ -65,9 +62,7 @@ export async function checkLocalValues(
   const specs = (await collectItems(services))
     .map(({ service }) => service.spec)
     .filter(({ labels }) => labels[STACK_LABEL] === stack);
-  const conflict = createConflictError({ stack, conflicts, stored, setNames, specs });
-  if (hasDefault(await context.cluster.getCluster({}, context.call), 'shell_conflicts_refused')) throw conflict;
-  return [`this deploy ignores the shell: ${getErrorMessage(conflict)}`, ...warnings];
+  throw createConflictError({ stack, conflicts, stored, setNames, specs });
 }
 
 const describeOrigin = (local: LocalValue): string => (local.origin === 'file' ? local.file : 'the shell');

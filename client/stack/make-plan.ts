@@ -140,7 +140,7 @@ export async function planDeploy(
   };
   const { converted = [] } = request.files ?? {};
   const basePlan = computePlan(input);
-  const lostValueWarnings = await checkNoValuesLost(context, basePlan, wanted, history);
+  const lostValueWarnings = checkNoValuesLost(basePlan, wanted, history);
   // A deploy that changes nothing stores no sources, so it would get their warning again each time.
   const newSources = hasChanges(basePlan) || settings.length > 0 ? request.sources : undefined;
   const plannedFiles = { plan: basePlan, stackFiles: request.stackFiles, filesets: request.files?.filesets };

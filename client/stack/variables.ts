@@ -3,7 +3,6 @@
  * its stack files refer to as `${NAME}`. `wanted` are the specifications that the stack files describe.
  */
 import { hasCode, swarmError } from '../../lib/errors.js';
-import { hasDefault } from '../../model/defaults.js';
 import { findDeploySources } from '../../model/revision/sources.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
@@ -67,21 +66,12 @@ export async function withLatestVariables(
 
 /**
  * Checks whether the deploy would drop a value that running services have, because a variable or an env file is
- * missing. Throws VARIABLE_UNSET if so. It only returns warnings if no loss is certain (all are `isDoubtful`), or if
- * the cluster keeps the behaviour of an older swarmd, which did not refuse such deploys (`hasDefault` is false).
+ * missing. Throws VARIABLE_UNSET if so. It only returns warnings if no loss is certain (all are `isDoubtful`).
  * `absent` lists the variables and files that were already missing at the last deploy.
  */
-export async function checkNoValuesLost(
-  { cluster, call }: DeployContext,
-  plan: DeployPlan,
-  wanted: StackSpecs,
-  { revisions }: StackHistory,
-): Promise<string[]> {
+export function checkNoValuesLost(plan: DeployPlan, wanted: StackSpecs, { revisions }: StackHistory): string[] {
   const losses = findLostValues(plan, wanted, findDeploySources(revisions)?.absent ?? []);
-  if (
-    losses.some(({ isDoubtful }) => !isDoubtful) &&
-    hasDefault(await cluster.getCluster({}, call), 'unset_variables_refused')
-  )
+  if (losses.some(({ isDoubtful }) => !isDoubtful))
     throw swarmError('VARIABLE_UNSET', { stack: plan.stack, losses: losses.map(({ text }) => `\n  ${text}`).join('') });
   return losses.map(({ text }) => `this deploy loses the running value of ${text}`);
 }

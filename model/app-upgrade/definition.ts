@@ -1,6 +1,5 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
 import { isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
@@ -13,9 +12,9 @@ import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '
 import { isReproducibleVolume } from '../project/mounts.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 
-/** Whether the swarm backs up before app upgrades, and keeps older images off their data. Otherwise plans only warn. */
-export const guardsAppUpgrades = (cluster: Pick<Cluster, 'spec' | 'feature_level'> | undefined): boolean =>
-  cluster !== undefined && cluster.feature_level >= APP_UPGRADES_LEVEL && hasDefault(cluster, 'app_upgrades_guarded');
+/** Whether all managers can back up before app upgrades, and keep older images off their data. */
+export const guardsAppUpgrades = (cluster: Pick<Cluster, 'feature_level'> | undefined): boolean =>
+  cluster !== undefined && cluster.feature_level >= APP_UPGRADES_LEVEL;
 
 /** `neighbors` are the services that `after` may use as its database. Others among them do no harm. */
 export const isAppUpgrade = (before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean =>

@@ -15,9 +15,9 @@ export const awaitsRehearsal = ({ rehearses, rehearsal_result }: AppUpgradeGate)
   rehearses && rehearsal_result === '';
 
 /** Throws REHEARSAL_IMPOSSIBLE. An older manager would ignore the request, and upgrade at once. */
-export function ensureRehearsalsAvailable(cluster: Pick<Cluster, 'spec' | 'feature_level'> | undefined): void {
+export function ensureRehearsalsAvailable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
   if (guardsAppUpgrades(cluster)) return;
-  const why = 'the swarm needs the defaults of 0.24. Upgrade its managers, and use "swarm update --defaults latest"';
+  const why = 'a manager is too old. Use "swarm upgrade"';
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }
 

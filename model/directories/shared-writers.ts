@@ -3,9 +3,7 @@
  * nodes reach the same files, so nothing else keeps a second writer away.
  */
 import type { Cluster, Node, OnLoss, Service, ServiceSpec, Task } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
 import { ON_LOSS_LABEL } from '../labels.js';
-import { formatSetting } from '../service/label-settings.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import type { TaskError } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
@@ -32,7 +30,7 @@ export interface SharedWriterView {
 }
 
 /** A mount on shared storage that tolerates only one writer. */
-export interface ExclusiveMount {
+interface ExclusiveMount {
   mount: WorkloadMount;
   isDatabase: boolean;
   /** It has the data of an unknown program, which may keep a database of its own there. */
@@ -54,7 +52,6 @@ export function listExclusiveMounts(
   task: MountingTask,
   service: WorkloadService | undefined,
   nodes: readonly Node[],
-  cluster: Pick<Cluster, 'spec'> | undefined,
 ): ExclusiveMount[] {
   const workload = toWorkload(task, service);
   const spec = service?.spec;
@@ -67,9 +64,7 @@ export function listExclusiveMounts(
     const isSoleWriter = mount.mayConflict && mount.isSoleTask && !spec?.mode.global;
     const hasData = isSoleWriter && mayHaveExclusiveData(task, mount.expanded);
     const isExclusive =
-      isDatabase ||
-      (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded))) ||
-      (hasData && cluster !== undefined && hasDefault(cluster, 'shared_writers_wait'));
+      isDatabase || hasData || (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded)));
     return isExclusive ? { mount, isDatabase, hasData, onLoss } : [];
   });
 }
@@ -94,15 +89,12 @@ function readOnLoss(
 }
 
 /** Whether the mount's task stays the only writer while its host does not answer. */
-export function waitsForLostHost(
+function waitsForLostHost(
   { isDatabase, hasData, onLoss }: ExclusiveMount,
   cluster: Pick<Cluster, 'spec'> | undefined,
 ): boolean {
   if (onLoss !== 'inherit') return onLoss !== 'empty';
-  if (cluster?.spec.on_loss !== 'wait') return false;
-  return isDatabase
-    ? hasDefault(cluster, 'shared_databases_wait')
-    : hasData && hasDefault(cluster, 'shared_writers_wait');
+  return (isDatabase || hasData) && cluster?.spec.on_loss !== 'empty';
 }
 
 /** Returns one entry for each directory that the task keeps. */
@@ -110,7 +102,7 @@ export function listKeptDirectories(task: Task, view: SharedWriterView): SharedW
   const node = view.nodes.get(task.node_id);
   if (!node || task.spec.container_spec.mounts.length === 0 || !hasUnconfirmedEnd(task)) return [];
   const service = view.services.byName(task.service_name);
-  const kept = listExclusiveMounts(task, service, [...view.nodes.values()], view.cluster()).filter(
+  const kept = listExclusiveMounts(task, service, [...view.nodes.values()]).filter(
     (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
   );
   return kept
@@ -166,9 +158,3 @@ export function createSharedWriterError(writer: SharedWriter, view: SharedWriter
     reason_code: 'awaits_volume',
   };
 }
-
-/** Returns the setting with which a user chooses what happens to the mount's task when its host does not answer. */
-export const formatOnLossSetting = ({ expanded }: WorkloadMount, choice: 'wait' | 'empty'): string =>
-  expanded.type === 'volume'
-    ? `give the volume "x-on-loss: ${choice}"`
-    : `give the service ${formatSetting('x-folders-on-loss', choice)}`;

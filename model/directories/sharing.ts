@@ -4,8 +4,7 @@
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Cluster, ContainerSpec, Node, Service, Task } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
+import type { ContainerSpec, Node, Service, Task } from '../../proto/types.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
@@ -82,8 +81,6 @@ export interface MountOverlap {
   verdict: 'server' | 'copy' | 'unknown' | 'shared';
   /** The name of the server, with the verdict `server`. */
   database?: string;
-  /** That server often runs without persistence. */
-  mayBeCache?: boolean;
   own: WorkloadMount;
   other: WorkloadMount;
 }
@@ -178,7 +175,7 @@ function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other
   if (!x || !y || !areOverlapping(x, y)) return { verdict: 'shared' };
   // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
   if (isDeclaredShared) return { verdict: kind?.mayBeCache ? 'shared' : 'unknown' };
-  return { verdict: 'server', database, mayBeCache: kind?.mayBeCache ?? false };
+  return { verdict: 'server', database };
 }
 
 /** Returns the database if both workloads run its server from an image of any name. */
@@ -260,12 +257,8 @@ export const hasServerData = ({ mounts }: Workload, nodes: readonly Node[] = [])
     (mount) => mount.mayConflict && (mount.dataPath !== undefined || findDatabase(mount, nodes) !== undefined),
   );
 
-/**
- * Whether the overlap holds a task, which only a fact does. Several servers that are mere caches may have worked on one
- * directory, so they count only under the cluster's defaults.
- */
-export const isConflict = ({ verdict, mayBeCache }: MountOverlap, cluster?: Cluster): boolean =>
-  verdict === 'server' && (!mayBeCache || (cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers')));
+/** Whether the overlap holds a task, which only a fact does. */
+export const isConflict = ({ verdict }: MountOverlap): boolean => verdict === 'server';
 
 /** Whether both mounts lead to the same files, although their tasks are on different nodes. */
 export const isSharedStorage = (

@@ -71,8 +71,7 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
         if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
         const earlierWorkload = toTaskWorkload(earlier);
         const overlap = findMountOverlaps(own, earlierWorkload, otherNode).find(
-          (each) =>
-            isConflict(each, view.cluster()) && (otherNode === node || isSharedStorage(each, [node], [otherNode])),
+          (each) => isConflict(each) && (otherNode === node || isSharedStorage(each, [node], [otherNode])),
         );
         if (!overlap) continue;
         const directory = formatDirectory(overlap.own.named);

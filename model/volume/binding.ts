@@ -125,9 +125,9 @@ export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volu
 
 /**
  * Returns the effective policy for a task that cannot run on the node with its volume: `wait` for that node, `restore`
- * a backup on another node, or start there with an `empty` volume. `inherit` means that the volume sets no policy. A
- * volume with backups then defaults to `wait`, since its data evidently matters. A shared volume never gets `empty`: a
- * task that left it would no longer see what the other tasks write. Neither does a volume with a PostgreSQL `standby`
+ * a backup on another node, or start there with an `empty` volume. `inherit` means that the volume sets no policy.
+ * It then waits, unless the swarm has chosen `empty` and the volume has no backups. A shared volume never gets `empty`:
+ * a task that left it would no longer see what the other tasks write. Neither does a volume with a PostgreSQL `standby`
  * server.
  */
 export function resolveOnLossPolicy(
@@ -136,5 +136,5 @@ export function resolveOnLossPolicy(
 ): Exclude<OnLoss, 'inherit'> {
   if ((policy.shared_by_tasks || policy.standby) && policy.on_loss !== 'restore') return 'wait';
   if (policy.on_loss !== 'inherit') return policy.on_loss;
-  return policy.backup || cluster?.spec.on_loss === 'wait' ? 'wait' : 'empty';
+  return policy.backup || cluster?.spec.on_loss !== 'empty' ? 'wait' : 'empty';
 }

@@ -1,7 +1,6 @@
 /** Warns about programs that keep their data under their host name, if that name can change. */
 import { collectItems } from '../../lib/listing.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
 import { withoutDigest } from '../image/reference.js';
 import { listSlotHostnames, getsDefaultHostname, hasOwnHostname, outlastsTask } from '../task/hostname.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
@@ -35,7 +34,6 @@ export async function listHostnameWarnings(
       keepsDataUnderHostname(spec) && (getHostname(spec) === '' || getHostname(spec) !== getHostname(before ?? spec)),
   );
   if (affected.length === 0) return [];
-  const isStable = hasDefault(await api.getCluster({}, call), 'stable_hostnames');
   const tasks = await collectItems((await api.listTasks({ filters: {} }, call)).tasks);
   return affected.flatMap(({ spec, before }) => {
     const isPredecessor = (task: Task): boolean =>
@@ -49,14 +47,10 @@ export async function listHostnameWarnings(
       const advice = getHostname(before) ? adviseKeeping(present) : remedy;
       return describeRisk(spec, 'with this update', advice ?? 'Leave the hostname unset to keep its present data');
     }
-    const isKept = isStable && getsDefaultHostname(spec);
+    const isKept = getsDefaultHostname(spec);
     if (isKept && (before ? !hasInheritedHostname(predecessors) : names.length === 0)) return [];
     const lossOfName = before ? 'if the service is removed' : "with the service's name";
-    return describeRisk(
-      spec,
-      isKept ? lossOfName : 'with each new task',
-      remedy ?? `Set a hostname${isStable ? '' : ', or use "swarm update --defaults latest"'}`,
-    );
+    return describeRisk(spec, isKept ? lossOfName : 'with each new task', remedy ?? 'Set a hostname');
   });
 }
 

@@ -39,7 +39,7 @@ import {
   listReservedRouteWarnings,
 } from './routes.js';
 import { listSealedVariableWarnings } from './sealed-variables.js';
-import { listOnLossLabelWarnings, listSharedFailoverWarnings } from './shared-storage.js';
+import { listOnLossLabelWarnings } from './shared-storage.js';
 import { listSharedVolumeWarnings } from './shared-volumes.js';
 import { listUnsharedVolumeWarnings } from './unshared-volumes.js';
 import { listDroppedOptionWarnings, listVolumePolicyWarnings } from './volume-settings.js';
@@ -92,7 +92,6 @@ const RULES = {
   shared: listSharedVolumeWarnings,
   directories: listDataDirectoryWarnings,
   upgrades: listAppUpgradeWarnings,
-  failover: listSharedFailoverWarnings,
   drivers: applyToEachUpdate(listDroppedOptionWarnings),
   volumes: listVolumeWarnings,
   anonymous: listAnonymousVolumeWarnings,

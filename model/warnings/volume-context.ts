@@ -14,7 +14,7 @@ import { getEffectiveVolumePolicy } from '../stack/backup.js';
 import { isBoundToVolume, resolveOnLossPolicy, tracksVolumes } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
 import { resolveNodeIndependentVolumeName } from '../volume/names.js';
-import { buildFirstSlotTask, hasExplicitPolicy } from '../volume/policy.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
 
 export interface VolumeWarningContext {
   cluster: Cluster;
@@ -77,8 +77,6 @@ export interface RequiredVolume {
   record: Volume | undefined;
   /** What the task does if it cannot run on the volume's node: `wait`, `restore` a backup, or start `empty`. */
   onLoss: Exclude<OnLoss, 'inherit'>;
-  /** Whether the volume has a policy. Otherwise the cluster's setting applies. */
-  hasPolicy: boolean;
 }
 
 /** Returns one entry for each mount source, or for each replica if the volume's name contains the slot. */
@@ -98,15 +96,7 @@ export function listRequiredVolumes(spec: ServiceSpec, { cluster, volumes }: Vol
       // about to replace that policy.
       const sharedPolicy = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = getEffectiveVolumePolicy(spec, source) ?? sharedPolicy ?? makeVolumePolicy({});
-      return [
-        {
-          source,
-          name,
-          record,
-          onLoss: resolveOnLossPolicy({ policy }, cluster),
-          hasPolicy: hasExplicitPolicy(policy),
-        },
-      ];
+      return [{ source, name, record, onLoss: resolveOnLossPolicy({ policy }, cluster) }];
     });
   });
 }

@@ -41,12 +41,7 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
     ...listExecOffWarnings(spec, context),
   ]);
   const renames = services.flatMap(({ spec, before }) => (before ? [] : listRenamedStackWarnings(spec, context)));
-  return [
-    ...movedWarnings,
-    ...(await dropWarningsForExistingVolumes(renames, access)),
-    ...new Set(perService),
-    ...listDefaultOnLossWarnings(specs, context),
-  ];
+  return [...movedWarnings, ...(await dropWarningsForExistingVolumes(renames, access)), ...new Set(perService)];
 }
 
 /**
@@ -64,26 +59,6 @@ async function dropWarningsForExistingVolumes(
   });
   return renames.filter(({ source }) => !response?.existing_volumes.includes(source)).map(({ text }) => text);
 }
-
-/**
- * Warns if nobody has chosen what happens when a volume's node is lost (the cluster's setting is still `inherit`).
- * Until somebody chooses, an upgraded cluster keeps its old behaviour: tasks start on another node with empty volumes.
- * A service that fits only one node is not at risk.
- */
-export function listDefaultOnLossWarnings(specs: readonly ServiceSpec[], context: VolumeWarningContext): string[] {
-  if (context.cluster.spec.on_loss !== 'inherit') return [];
-  const atRisk = specs.filter(
-    (spec) =>
-      listRequiredVolumes(spec, context).some(({ hasPolicy }) => !hasPolicy) &&
-      listAllowedNodes(spec, context).length > 1,
-  );
-  if (atRisk.length === 0) return [];
-  const names = formatShortList(atRisk.map(({ name }) => name).sort(), MAX_NAMES_SHOWN);
-  return [
-    `if a node is lost, these services start on another one with empty volumes: ${names}. To let them wait for their data, run "swarm update --on-loss wait"`,
-  ];
-}
-const MAX_NAMES_SHOWN = 20;
 
 /**
  * Warns once if a stack's volume has the same name in the engine as another stack's, as with "shop" + "db_data" and

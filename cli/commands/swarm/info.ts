@@ -16,7 +16,6 @@ import { KEPT_LOGS_LEVEL } from '../../../model/features/levels.js';
 import { resolveLogRetention } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
-import { warnAboutUnsetOnLoss } from '../volume/notes.js';
 import { toEncryptionMode, type EncryptionMode } from '../../../model/network/encryption.js';
 
 /** Default of a cluster that stores no value (proto/cluster.proto). */
@@ -28,7 +27,6 @@ export const addCommand: AddCommand = (command, app) => {
       const status = await callUnary(app.local, 'GetStatus', {});
       const settings = await fetchClusterSettings(app, status);
       app.io.out(toFormatOutput(renderStatus(status, settings, format ?? ''), format));
-      if (format === undefined && settings?.on_loss === 'inherit') await warnAboutUnsetOnLoss(app);
     }),
   );
 };

@@ -1,7 +1,6 @@
 /**
- * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. Three
- * kinds of warnings follow the table: a volume may not have the right data (a "doubt"), its backups have problems, or
- * nobody has chosen what happens when its node is lost (--on-loss).
+ * `swarm volume ls`: combines the managers' records of volumes with the volumes that each node's engine reports. Two
+ * kinds of warnings follow the table: a volume may not have the right data (a "doubt"), or its backups have problems.
  */
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
@@ -20,7 +19,6 @@ import { formatDoubt } from '../../../model/volume/doubts.js';
 import { listBackupProblemLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
 import { listTasks, type AddCommand } from '../shared.js';
-import { warnAboutUnsetOnLoss } from './notes.js';
 import { fetchVolumeDoubts, listVolumes } from './records.js';
 
 interface Options {
@@ -73,7 +71,6 @@ async function printVolumes(app: App, { node: refs = [], all, format = '' }: Opt
     await fetchVolumeDoubts(app, selectedNodeIds.size > 0 ? shownVolumes : clusterState.records, clusterState.records)
   ).map(formatDoubt);
   app.io.err(joinLines([...dataWarnings, ...listBackupProblemLines(shownVolumes, app.io.clock.now())]));
-  await warnAboutUnsetOnLoss(app);
   return code;
 }
 

@@ -3,10 +3,7 @@ import { getTaskReason } from '../../../model/reasons.js';
 import { isJob } from '../../../model/service/mode.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { formatDoubt } from '../../../model/volume/doubts.js';
-import { fetchVolumeContext } from '../../../model/warnings/volume-context.js';
-import { listDefaultOnLossWarnings } from '../../../model/warnings/volumes.js';
 import type { App } from '../../app.js';
-import { createClusterContext } from '../../cluster-client.js';
 import { compareNaturally } from '../../../lib/human.js';
 import type { ServiceRow } from '../../render/service.js';
 import { joinLines } from '../../render/escape.js';
@@ -55,16 +52,4 @@ async function describeTasksAwaitingData(app: App, rows: readonly ServiceRow[]):
     .filter(({ status }) => getTaskReason(status) === 'awaits_volume' || getTaskReason(status) === 'volume_held')
     .map((task) => `${formatTaskName(task)}: ${task.status.err}`)
     .sort(compareNaturally);
-}
-
-/**
- * The swarm's --on-loss policy says what a task does when the node with its volume is lost. If nobody has set it (the
- * value 'inherit'), warns about the services that would then start without their data.
- */
-export async function warnAboutUnsetOnLoss(app: App): Promise<void> {
-  const volumeContext = await fetchVolumeContext(createClusterContext(app));
-  if (volumeContext?.cluster.spec.on_loss !== 'inherit' || volumeContext.volumes.length === 0) return;
-  const { services } = await app.cluster.listServices({});
-  const specs = services.map(({ service }) => service.spec);
-  app.io.err(joinLines(listDefaultOnLossWarnings(specs, volumeContext).map((text) => `Warning: ${text}`)));
 }

@@ -5,7 +5,6 @@
  */
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { hasDefault } from '../../../model/defaults.js';
 import {
   areOverlapping,
   formatDirectory,
@@ -27,14 +26,13 @@ import {
   type Workload,
 } from '../../../model/directories/sharing.js';
 import { hasDefaultCommand } from '../../../model/directories/programs.js';
-import { classifyStorage } from '../../../model/directories/storage.js';
 import { hasSameDirectories } from '../../../model/directories/write-records.js';
 import { assumeSharedPaths } from '../../../model/host-paths/entries.js';
 import { occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
-import type { Cluster, Node, ServiceSpec } from '../../../proto/types.js';
+import type { Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
 import { findSwitchProblems } from './switch-problems.js';
@@ -112,7 +110,7 @@ export function* findSharingProblems(
   const problems = [...byDirectory].flatMap(([directory, findings]): DataProblem[] => {
     // A new conflict comes first, and the service that owns the directory before one that only waits for it.
     const [conflict] = findings
-      .filter((finding) => isRefused(finding, view.cluster()))
+      .filter(isRefused)
       .sort(
         (a, b) =>
           Number(a.existsAlready) - Number(b.existsAlready) || Number(b.other.isPlaced) - Number(a.other.isPlaced),
@@ -178,13 +176,8 @@ const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
  * A plan refuses what would hold a task, and also one guess, which a label overrides: the copy of another stack's
  * service. Within a stack, the file has put both services there on purpose.
  */
-function isRefused({ own, other, overlap }: OverlapFinding, cluster: Cluster | undefined): boolean {
-  if (isConflict(overlap, cluster)) return true;
-  const isCopy = overlap.verdict === 'copy' || overlap.verdict === 'server';
-  if (!isCopy || !cluster || own.workload.stack === other.workload.stack) return false;
-  const isLocalVolume = classifyStorage(overlap.own.expanded).kind === 'volume';
-  return hasDefault(cluster, isLocalVolume ? 'one_server_per_volume' : 'copies_count_as_servers');
-}
+const isRefused = ({ own, other, overlap }: OverlapFinding): boolean =>
+  isConflict(overlap) || (overlap.verdict === 'copy' && own.workload.stack !== other.workload.stack);
 
 function describeSecondServer({ own, other, overlap, existsAlready }: OverlapFinding): DataProblem {
   const sides =

@@ -146,7 +146,7 @@ export class DirectoryRequirement implements PlacementRequirement {
     for (const own of unresolved) {
       const wouldConflict = (other: Workload, { directory, expanded }: WorkloadMount): boolean => {
         const linked = { ...this.#workload, mounts: [{ ...own, directory, expanded }] };
-        return findMountOverlaps(linked, other, info.node).some((overlap) => isConflict(overlap, this.#view.cluster()));
+        return findMountOverlaps(linked, other, info.node).some(isConflict);
       };
       const other = [...info.listTasksWithMounts()]
         .map((task) => getWorkload(task, this.#view))
@@ -199,7 +199,7 @@ export class DirectoryRequirement implements PlacementRequirement {
     const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
       own.mayConflict && own.isSoleTask && other.mayConflict && classifyStorage(own.expanded).kind !== 'memory';
     return findMountOverlaps(this.#workload, workload, node && this.#withSharedPaths(node))
-      .filter((overlap) => isConflict(overlap, this.#view.cluster()) || (mayBeFormer && areSoleWriters(overlap)))
+      .filter((overlap) => isConflict(overlap) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));
   }
 

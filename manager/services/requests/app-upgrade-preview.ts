@@ -5,7 +5,6 @@ import { guardsAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
 import { findCurrentAppUpgrade, hasExplicitRollback, hasRunWellSince } from '../../../model/app-upgrade/state.js';
 import { describeUpgrades, EXEMPTION_ADVICE, formatUpgradeRestore } from '../../../model/app-upgrade/text.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { formatDirectory } from '../../../model/directories/directory.js';
 import { APP_UPGRADES_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -65,12 +64,8 @@ function previewPrecautions(view: StoreView, request: ValidatedRequest): AppUpgr
 
 function explainMissingBackup(view: StoreView, { skip_backup }: ValidatedRequest, spec: ServiceSpec): string {
   const stack = spec.labels[STACK_LABEL];
-  const cluster = view.cluster();
-  if (!guardsAppUpgrades(cluster)) {
-    const awaitsManagers = cluster && hasDefault(cluster, 'app_upgrades_guarded');
-    const remedy = awaitsManagers ? 'An upgrade of all managers' : '"swarm update --defaults latest"';
-    return `No backup comes first, and the old image may start again after a failure. ${remedy} changes both`;
-  }
+  if (!guardsAppUpgrades(view.cluster()))
+    return 'No backup comes first, and the old image may start again after a failure. An upgrade of all managers changes both';
   if (skip_backup) return 'No backup comes first, because of --no-backup';
   if (stack === undefined) return 'No backup comes first, since it belongs to no stack';
   if ([...view.services.byStack(stack)].length === 0)
