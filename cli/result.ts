@@ -2,6 +2,7 @@
  * The result that a mutating command prints with `--format json`: exactly one JSON object, however the command ends.
  */
 import { getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
+import { listAskedQuestions } from '../model/questions/question.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
 
 /** 'awaits_promotion': canaries run, and the update waits until a user promotes them. */
@@ -38,7 +39,9 @@ export class CommandResult {
     const cause = this.#error;
     const { code, message, retryable } =
       cause instanceof SwarmError ? cause : swarmError('INTERNAL', { detail: getErrorMessage(cause) });
-    return `${JSON.stringify({ status, ...fields, warnings, ...(status === 'failed' && { error: { code, message, retryable } }) })}\n`;
+    const questions = listAskedQuestions(cause);
+    const failure = { error: { code, message, retryable }, ...(questions.length > 0 && { questions }) };
+    return `${JSON.stringify({ status, ...fields, warnings, ...(status === 'failed' && failure) })}\n`;
   }
 
   #getStatus(exitCode: ExitCode): ResultStatus {

@@ -2,7 +2,7 @@ import { hasCode } from '../lib/errors.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import { isSameMessage } from '../proto/objects.js';
 import type { Service, ServiceSpec } from '../proto/types.js';
-import { encodeDataConsent, type DataConsent } from './consent.js';
+import { encodeConsent, type ConsentOptions } from '../model/questions/consent.js';
 import { encodeSkipBackup, type SkipBackupOption } from './skip-backup.js';
 
 /**
@@ -20,7 +20,7 @@ export async function updateServiceWithRetry(
   { cluster, call }: ClusterAccess<'getService' | 'updateService'>,
   original: Service,
   spec: ServiceSpec,
-  consent: DataConsent & SkipBackupOption = {},
+  consent: ConsentOptions & SkipBackupOption = {},
 ): Promise<Service> {
   let current = original;
   for (let attempt = 1; ; attempt++) {
@@ -33,7 +33,7 @@ export async function updateServiceWithRetry(
       return await cluster.updateService(
         {
           ...change,
-          ...encodeDataConsent(consent),
+          ...encodeConsent(consent),
           ...encodeSkipBackup(consent),
           rollback: false,
           registry_auth_from: 'spec',

@@ -8,7 +8,7 @@ import { listKeptPolicyWarnings } from '../model/revision/kept-policies.js';
 import { isSameVersion, buildRollbackSpec } from '../model/revision/version.js';
 import { differsOnlyInPolicies } from '../model/volume/policy.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../proto/types.js';
-import { encodeDataConsent, type DataConsent } from './consent.js';
+import { encodeConsent, type ConsentOptions } from '../model/questions/consent.js';
 import { encodeSkipBackup, type SkipBackupOption } from './skip-backup.js';
 
 export interface ServiceRollback {
@@ -71,7 +71,7 @@ export function planServiceRollback(
 export function rollBackService(
   { cluster, call }: ClusterAccess<'updateService'>,
   { service, number, target }: ServiceRollback,
-  consent: DataConsent & SkipBackupOption = {},
+  consent: ConsentOptions & SkipBackupOption = {},
 ): Promise<Service> {
   // The managers ignore `spec` in a rollback. It is only set so that the client knows which result to look for if the
   // response is lost. `note_reapplied` would record an update that changes nothing, which only Docker API clients need.
@@ -80,7 +80,7 @@ export function rollBackService(
     version: service.version.index,
     spec: target,
     rollback: true,
-    ...encodeDataConsent(consent),
+    ...encodeConsent(consent),
     ...encodeSkipBackup(consent),
   };
   return cluster.updateService(

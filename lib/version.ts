@@ -17,4 +17,4 @@ export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : ''
  * Nodes and clients report their level, so that a cluster uses an option only when it is understood. Versions that
  * report none have level 0.
  */
-export const FEATURE_LEVEL = 23;
+export const FEATURE_LEVEL = 24;

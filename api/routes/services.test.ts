@@ -71,6 +71,7 @@ test('update service: the warnings are those of the swarm command, by the tasks 
         services: moves,
         ingress_addresses_missing: 0,
         data_problems: [],
+        questions: [],
         app_upgrade: null,
         downtimes: [],
       }),

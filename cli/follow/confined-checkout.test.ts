@@ -64,7 +64,7 @@ async function createCheckout(t: TestContext) {
     const { spec } = makeStackFollow({ spec: { url: 'git@example.com:shop.git', ...settings } });
     if (compose !== undefined) writeFileSync(join(root, 'checkout', spec.folder, 'compose.yaml'), compose);
     const job: CommitDeployJob = {
-      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), unfetchedPaths: ['site/theme'], approvedCodes: [] },
+      ...{ stack: 'shop', spec, checkout: join(root, 'checkout'), unfetchedPaths: ['site/theme'], consents: [] },
       commit: { id: 'a'.repeat(40), author: 'Bo', subject: 'A change', is_modified: false },
       buildLimits: { memoryBytes: 1 },
     };

@@ -16,7 +16,7 @@ import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.j
 import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { hasChanges, toPlanStep, type ServiceOperation } from '../../stackfiles/plan/operations.js';
-import { checkLossesAccepted } from '../consent.js';
+import { checkAnswered } from '../../model/questions/consent.js';
 import type { DeployContext, DeployReporter } from '../context.js';
 import { reportRehearsal } from './rehearsal.js';
 import { sendFilesets } from './filesets.js';
@@ -77,7 +77,7 @@ export async function deploy(
 
 /**
  * Validates the plan without changing anything. Throws the error with which a deploy would be refused, such as
- * OLDER_DATA or EMPTY_DATA for a loss of data that `options` do not accept.
+ * that of a question which `options` do not answer.
  */
 export async function checkPlan(
   context: DeployContext,
@@ -91,10 +91,10 @@ export async function checkPlan(
   const {
     warnings,
     downtimes = [],
-    losses,
+    questions,
     appUpgrade = null,
   } = await predictPlanImpact(context, planned, { ...options, withNotes: false });
-  checkLossesAccepted(losses, options);
+  checkAnswered(questions, options);
   return {
     warnings: [...warnings, ...listRollbackTargetWarnings(planned, options)],
     downtimes,

@@ -4,6 +4,8 @@ import { checkRenamesPruned } from '../../model/directories/renames.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getPublishedPorts } from '../../model/network/needs.js';
 import { getNodeName } from '../../model/node/name.js';
+import { formatConsentFlag, isAnswered } from '../../model/questions/consent.js';
+import { mergeQuestions, type Question } from '../../model/questions/question.js';
 import { ensureRoutesSupported } from '../../model/route/available.js';
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
@@ -19,7 +21,6 @@ import type { ServiceImpact } from '../../stackfiles/plan/effects.js';
 import type { PlanImpact } from '../../stackfiles/plan/format.js';
 import type { DeployPlan } from '../../stackfiles/plan/operations.js';
 import { listPlanWarnings } from '../../stackfiles/plan/warnings.js';
-import { listDataLosses, type DataLoss } from '../consent.js';
 import { encodeSkipBackup } from '../skip-backup.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { describeSlowChecks } from './slow-checks.js';
@@ -27,7 +28,7 @@ import type { DeployOptions } from './submit-revision.js';
 
 export interface DeployImpact extends PlanImpact {
   /** What the user must accept. `warnings` begins with one for each. */
-  losses: readonly DataLoss[];
+  questions: readonly Question[];
 }
 
 /**
@@ -59,6 +60,9 @@ export async function predictPlanImpact(
     networks,
     skips_jobs: is_rollback,
     is_rollback,
+    stack: plan.stack,
+    ...(sources && { sources }),
+    ...(plan.inactive && { inactive_services: { values: plan.inactive } }),
     ...encodeSkipBackup(options),
     ...(options.rehearse && { rehearse: true }),
     ...((options.rollbackOnFailure || options.rollbackWithin) && { rollback_on_failure: true }),
@@ -81,7 +85,7 @@ export async function predictPlanImpact(
   /** Refuse a plan that would run a second database server on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
-  const losses = listDataLosses(forecast.dataProblems);
+  const questions = mergeQuestions(forecast.questions);
   const { appUpgrade = null } = forecast;
   /** The volumes into which this deploy copies host folders (`--convert-folders`). */
   const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
@@ -100,14 +104,18 @@ export async function predictPlanImpact(
   return {
     services: computeServiceImpacts(forecast),
     warnings: [
-      ...losses.map(({ text, consent }) => (options[consent.option] ? text : `${text}. That takes ${consent.flag}`)),
+      ...questions.map((question) =>
+        isAnswered(question, options)
+          ? question.text
+          : `${question.text}. That takes ${formatConsentFlag(question.code)}`,
+      ),
       ...listPlanWarnings(plan, existing),
       ...warnAboutSeparatedVolumes(kept, deployed),
       ...warnings.map(({ text }) => text),
       ...backups.warnings,
     ],
     downtimes: forecast.downtimes,
-    losses,
+    questions,
     appUpgrade,
     notes: [...describeUpgradeBackup(appUpgrade), ...backups.notes, ...slowChecks],
   };

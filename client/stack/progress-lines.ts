@@ -3,10 +3,11 @@
  * with which the managers finish the deploy even if the CLI exits. Orphans are services that the stack file no longer
  * has. `converting` means that bind-mounted folders are being copied into volumes.
  */
+import { mergeSentences } from '../../lib/merge-sentences.js';
 import { awaitsRehearsal } from '../../model/app-upgrade/rehearsal.js';
 import { describeDowntimes } from '../../model/disruption/format.js';
 import type { AppUpgradeGate } from '../../proto/types.js';
-import { describeOrphans, formatStepProgress, mergeWarnings } from '../../stackfiles/plan/format.js';
+import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
 import type { DeployProgress } from '../context.js';
 import { listImageWarnings } from '../image-warnings.js';
 
@@ -32,7 +33,7 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
       return [
         ...(progress.notes ?? []).flatMap((note) => toNote(`Note: ${note}`)),
         ...describeDowntimes(progress.downtimes).flatMap(toNote),
-        ...mergeWarnings(progress.warnings).map(toWarning),
+        ...mergeSentences(progress.warnings).map(toWarning),
       ];
     case 'orphans':
       return describeOrphans(progress.services, progress.inactive).flatMap((note) => toNote(`Note: ${note}`));

@@ -9,7 +9,7 @@ import { computePortWaits } from '../../model/stack/port-order.js';
 import type { Service } from '../../proto/types.js';
 import { toPlanStep, type ServiceOperation } from '../../stackfiles/plan/operations.js';
 import { updateServiceWithRetry } from '../change-service.js';
-import { encodeDataConsent, type DataConsent } from '../consent.js';
+import { encodeConsent, type ConsentOptions } from '../../model/questions/consent.js';
 import type { DeployContext, DeployReporter } from '../context.js';
 import { waitForDependents } from '../dependents.js';
 import type { SkipBackupOption } from '../skip-backup.js';
@@ -23,7 +23,7 @@ export async function applyStepByStep(
   context: DeployContext,
   operations: readonly ServiceOperation[],
   report: DeployReporter,
-  consent: DataConsent & SkipBackupOption = {},
+  consent: ConsentOptions & SkipBackupOption = {},
 ): Promise<{ id: string; name: string }[] | undefined> {
   /** By service name: the services that must release a port before this service can take it. */
   const portHolders = computePortWaits(operations.filter((operation) => operation.action !== 'remove'));
@@ -59,11 +59,11 @@ async function waitForPorts(
 async function applyServiceOperation(
   context: DeployContext,
   operation: ServiceOperation,
-  consent: DataConsent & SkipBackupOption,
+  consent: ConsentOptions & SkipBackupOption,
 ): Promise<string> {
   const { cluster, call } = context;
   if (operation.action === 'create')
-    return (await cluster.createService({ spec: operation.spec, ...encodeDataConsent(consent) }, call)).id;
+    return (await cluster.createService({ spec: operation.spec, ...encodeConsent(consent) }, call)).id;
   const { id } = operation.current;
   if (operation.action === 'remove') {
     await cluster.removeService({ ref: id }, call).catch(ignoreNotFound);

@@ -12,13 +12,13 @@ import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackReq
 import { isSameMessage } from '../../proto/objects.js';
 import type { GitCommit, StackRevision } from '../../proto/types.js';
 import type { ServiceOperation } from '../../stackfiles/plan/operations.js';
-import { encodeDataConsent, type DataConsent } from '../consent.js';
+import { encodeConsent, type ConsentOptions } from '../../model/questions/consent.js';
 import type { DeployContext } from '../context.js';
 import { encodeSkipBackup, type SkipBackupOption } from '../skip-backup.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { classifyTransientError } from '../transient-errors.js';
 
-export interface DeployOptions extends DataConsent, SkipBackupOption {
+export interface DeployOptions extends ConsentOptions, SkipBackupOption {
   /** A copy of the stack gets the change first. */
   rehearse?: boolean | undefined;
   rollbackOnFailure?: boolean;
@@ -97,7 +97,7 @@ export async function submitRevision(
     commit,
     timeout,
     ...(plan.inactive && { inactive_services: { values: plan.inactive } }),
-    ...encodeDataConsent(consent),
+    ...encodeConsent(consent),
     ...encodeSkipBackup(consent),
     ...(consent.rehearse && { rehearse: true }),
   };

@@ -29,14 +29,6 @@ export const releaseErrors = {
     'UNAVAILABLE',
     { retryable: true },
   ),
-  OLDER_DATA: defineError(
-    '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
-    'FAILED_PRECONDITION',
-  ),
-  EMPTY_DATA: defineError(
-    '{changes}. To continue without that data, run swarm with --accept-empty-data',
-    'FAILED_PRECONDITION',
-  ),
   ROLLBACK_NEEDS_CONSENT: defineError(
     '{changes}. To go back without the later writes, use "swarm stack rollback {flags} {stack} {revision}"',
     'FAILED_PRECONDITION',

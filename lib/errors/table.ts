@@ -20,6 +20,7 @@ import { networkErrors } from './network.js';
 import { nodeErrors } from './node.js';
 import { webUiErrors } from './web-ui.js';
 import { projectFileErrors } from './project-files.js';
+import { questionErrors } from './questions.js';
 import { raftErrors } from './raft.js';
 import { releaseErrors } from './releases.js';
 import { remoteErrors } from './remote.js';
@@ -42,6 +43,7 @@ export const errorTable = mergeTables(
   raftErrors,
   controlErrors,
   releaseErrors,
+  questionErrors,
   followErrors,
   routeErrors,
   dnsErrors,

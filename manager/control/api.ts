@@ -16,6 +16,7 @@ import {
   type TaskContainerAccess,
 } from '../../model/cluster-api.js';
 import { knownFeatures, type FeatureDetector } from '../../model/features/features.js';
+import type { QuestionFinder } from '../../model/questions/proposal.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ControlCallInfo } from '../../proto/rpc/calls.js';
@@ -66,6 +67,8 @@ import { FollowApi, type FollowApiOptions } from '../services/follows/requests.j
 import { resolveImage, type ImageRegistry } from '../services/images/digests.js';
 import { ImageInspector } from '../services/images/inspector.js';
 import { requestRenewals } from '../services/pulls/system-image-writes.js';
+import { toDeployProposal, toPreviewProposal } from '../services/questions/proposals.js';
+import { collectQuestions } from '../services/questions/rules.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
 import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { createConfigApi, createSecretApi } from '../services/requests/payload-api.js';
@@ -172,6 +175,22 @@ async function syncAndAuthorize(
   if (refusal) throw refusal;
 }
 
+/** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
+const createQuestionFinder =
+  (options: ClusterApiOptions, { signal }: ClusterCall): QuestionFinder =>
+  (proposal) =>
+    collectQuestions(proposal, {
+      view: options.store.view,
+      now: options.clock.now(),
+      cluster: buildClusterMethods(
+        (callInfo) =>
+          (...args) =>
+            createMethod(options, callInfo)(...args),
+      ),
+      call: { caller: { kind: 'local' }, signal },
+      callNode: options.callNode,
+    });
+
 /** A handler may be synchronous. It returns nothing if its response has no fields. */
 type Handlers = {
   [Method in Exclude<ClusterMethod, keyof SelfAuthorizingMethods>]: (
@@ -227,15 +246,21 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     removeNode: (request) => nodes.remove(request),
     planReboot: (request, call) => planReboot(request, options, call),
 
-    createService: (request, { author, signal, caller }) =>
-      writeWithFreshHostPaths(options, findRestrictedHolder(caller) ? [] : [request.spec], signal, (refresh) =>
-        services.create(request, author, refresh),
+    createService: (request, call) =>
+      writeWithFreshHostPaths(
+        options,
+        findRestrictedHolder(call.caller) ? [] : [request.spec],
+        call.signal,
+        (refresh) => services.create(request, call.author, refresh, createQuestionFinder(options, call)),
       ),
     listServices: (request) => ({ services: services.list(request) }),
     getService: ({ ref }) => services.get(ref),
-    updateService: (request, { author, signal, caller }) =>
-      writeWithFreshHostPaths(options, findRestrictedHolder(caller) ? [] : [request.spec], signal, (refresh) =>
-        services.update(request, author, refresh),
+    updateService: (request, call) =>
+      writeWithFreshHostPaths(
+        options,
+        findRestrictedHolder(call.caller) ? [] : [request.spec],
+        call.signal,
+        (refresh) => services.update(request, call.author, refresh, createQuestionFinder(options, call)),
       ),
     removeService: (request, { author }) => services.remove(request, author),
     promote: (request) => services.promote(request),
@@ -269,10 +294,12 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       await purgeStack(options, request);
       return { held_volumes: listHeldVolumes(store.view, request.stack) };
     },
-    deployStack: async (request, { author, signal, caller }) => {
+    deployStack: async (request, call) => {
+      const { author, signal, caller } = call;
       const holder = findRestrictedHolder(caller);
       const specs = holder ? [] : request.services.map(({ spec }) => spec);
-      const deploy = (refresh: HostPathRefresher) => stacks.deploy(request, author, holder, refresh);
+      const questions = await createQuestionFinder(options, call)(toDeployProposal(store.view, request));
+      const deploy = (refresh: HostPathRefresher) => stacks.deploy(request, author, holder, refresh, questions);
       return { revision: await writeWithFreshHostPaths(options, specs, signal, deploy) };
     },
     commitFilesets: async (request) => ({ missing: await filesets.commit(request) }),
@@ -301,7 +328,8 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       const filled = await fetchFilledVolumes(options, store.view, specs, signal);
       const view = withFilledVolumes(await withFreshHostPaths(options, store.view, specs, signal), filled);
       const preview = await runInSlices(previewServiceChanges(view, request, clock.now()), clock, signal);
-      return { ...preview, ...warnAboutPause(store.view, call, request) };
+      const asked = await createQuestionFinder(options, call)(toPreviewProposal(store.view, request));
+      return { ...preview, questions: [...preview.questions, ...asked], ...warnAboutPause(store.view, call, request) };
     },
     previewDrain: async ({ ref, drain_time }, { signal }) => {
       const tasks = [...store.view.tasks.byNode(resolveNode(store.view, ref).id)];

@@ -136,13 +136,17 @@ export class FollowWorld implements FollowRunner {
     const { head: tag, world } = this;
     if (tag === 'huge-repository') return Promise.reject(swarmError('GIT_COMMIT_REFUSED', { why: 'it is too large' }));
     const commit = toCommit(tag);
-    const deploy: CommitCheckout['deploy'] = async ({ holder, approvedCodes, onBuild }, signal) => {
+    const deploy: CommitCheckout['deploy'] = async ({ holder, consents, onBuild }, signal) => {
       onBuild();
       await this.#build(`${stack} ${tag}`, signal);
       if (tag === 'unbuildable' || this.lostNodes.includes(this.buildNodes.at(-1) ?? ''))
         return { error: swarmError('BUILD_FAILED', { service: 'web', platform: 'linux' }), log: FAILED_BUILD_LOG };
-      if (tag.startsWith('loses-data') && !approvedCodes.includes('EMPTY_DATA'))
-        return { error: swarmError('EMPTY_DATA', { changes: 'web starts empty' }), needs_consent: true, log: '' };
+      if (tag.startsWith('loses-data') && !consents.includes('EMPTY_DATA=shop_web'))
+        return {
+          error: swarmError('EMPTY_DATA', { changes: 'web starts empty' }),
+          missing_consents: ['EMPTY_DATA=shop_web'],
+          log: '',
+        };
       const spec = createWebSpec(tag, stack);
       const follows = findLastRequestedRevision(world.store.view.stackRevisions.byStack(stack))?.request_id ?? '';
       const request = world.request([spec], { stack, follows, commit, rollback_on_failure: true });

@@ -10,7 +10,7 @@ import { makeNode, makeStackRevision } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { FormerName } from '../rules/directories/former-name.js';
 import { explainRefusals } from '../rules/directories/older-data.js';
-import { findSwitchProblems } from '../rules/directories/switch-problems.js';
+import { findSwitchRisks } from '../rules/directories/switch-problems.js';
 import { buildServiceCreation, buildServiceUpdate } from '../rules/specs/service-writes.js';
 import { Hosts } from './host-path-cluster.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from './volume-cluster.js';
@@ -94,8 +94,9 @@ export class Shop {
     );
   }
   plan(spec: ServiceSpec): string {
-    return runToCompletion(findSwitchProblems(this.moment, { specs: [spec], remove_services: [] }))
-      .map(({ text }) => text)
-      .join('\n');
+    const { questions, warnings } = runToCompletion(
+      findSwitchRisks(this.moment, { specs: [spec], remove_services: [] }),
+    );
+    return [...questions, ...warnings].map(({ text }) => text).join('\n');
   }
 }

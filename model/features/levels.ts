@@ -188,3 +188,5 @@ export const JOINT_BACKUPS_LEVEL = 23;
 export const LOG_SIZES_LEVEL = 23;
 /** From this level on, a service records which of its mounts have a database's files. */
 export const DATABASE_MOUNTS_LEVEL = 23;
+/** From this level on, all managers ask questions, and a commit's attempt records the consents that it lacks. */
+export const QUESTIONS_LEVEL = 24;

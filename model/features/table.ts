@@ -298,6 +298,7 @@ export const FEATURES: readonly Feature[] = [
     level: 23,
     indicators: ['DeployStackRequest.rehearse', 'StackOperation.rehearsal'],
   },
+  { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
 ];
 
 /**

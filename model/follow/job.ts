@@ -13,14 +13,14 @@ export interface CommitDeployJob {
   checkout: string;
   /** The paths in the checkout that lack their content: submodules, and files in Git LFS. */
   unfetchedPaths: string[];
-  /** The codes of the errors that a user has answered with consent. */
-  approvedCodes: string[];
+  /** What a user has approved for this commit. */
+  consents: string[];
   buildLimits: BuildLimits;
 }
 
 /** The part of the command's JSON result that the daemon reads. */
 export interface CommitDeployResult {
   error?: { code: string; message: string; retryable: boolean };
-  /** The error is a question, which a user can answer with consent. */
-  needs_consent?: boolean;
+  /** Set if the error asks questions: the consents that answer them. */
+  missing_consents?: string[];
 }

@@ -8,6 +8,7 @@ import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js'
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Node, ServiceSpec, Task } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import type { Question } from '../questions/question.js';
 
 export interface ChangeForecast {
   previews: readonly ServicePreview[];
@@ -19,6 +20,8 @@ export interface ChangeForecast {
   ingressShortage: number;
   /** Problems that the changes would cause for the data in volumes or host folders. */
   dataProblems: readonly DataProblem[];
+  /** What the user must accept. */
+  questions: readonly Question[];
   downtimes: readonly ServiceDowntime[];
   appUpgrade?: AppUpgradePreview | null;
   /** Set if the changes would pause the following of a git branch. */
@@ -32,6 +35,7 @@ export const EMPTY_FORECAST: ChangeForecast = {
   nodes: new Map(),
   ingressShortage: 0,
   dataProblems: [],
+  questions: [],
   downtimes: [],
 };
 
@@ -49,27 +53,23 @@ export async function fetchForecast(
     services: previews,
     ingress_addresses_missing: ingressShortage,
     data_problems: dataProblems,
+    questions,
     downtimes,
     follow_warning: followWarning,
     app_upgrade: appUpgrade,
   } = response;
   const ids = new Set(previews.flatMap(({ restarted_task_ids }) => restarted_task_ids));
-  if (ids.size === 0)
-    return { ...EMPTY_FORECAST, previews, ingressShortage, dataProblems, downtimes, followWarning, appUpgrade };
+  const findings = { previews, ingressShortage, dataProblems, questions, downtimes, followWarning, appUpgrade };
+  if (ids.size === 0) return { ...EMPTY_FORECAST, ...findings };
   const names = previews.filter(({ restarted_task_ids }) => restarted_task_ids.length > 0).map(({ name }) => name);
   const [tasks, nodes] = await Promise.all([
     cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collectItems(tasks)),
     cluster.listNodes({ filters: {} }, call).then(({ nodes }) => collectItems(nodes)),
   ]);
   return {
-    previews,
+    ...findings,
     restarted: tasks.filter(({ id }) => ids.has(id)),
     nodes: new Map(nodes.map((node) => [node.id, node])),
-    ingressShortage,
-    dataProblems,
-    downtimes,
-    followWarning,
-    appUpgrade,
   };
 }
 

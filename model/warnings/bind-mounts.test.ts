@@ -70,6 +70,7 @@ test('a change that really moves the task names the node and the folder', async 
     ...{
       ingressShortage: 0,
       dataProblems: [],
+      questions: [],
       downtimes: [],
       restarted: [taskOf(before)],
       nodes: new Map([['h1', h1]]),

@@ -12,10 +12,6 @@ import { buildFirstSlotTask } from '../volume/policy.js';
 import { listTmpfsVolumes } from '../volume/tmpfs.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
-/**
- * Leaves out the problems for which the managers refuse the change unless the user accepts them. The caller handles
- * those: it asks the user first, or gets the managers' refusal.
- */
 export async function listDataDirectoryWarnings(
   { services, forecast }: ProposedChanges,
   access: WarningRuleAccess,
@@ -33,7 +29,7 @@ export async function listDataDirectoryWarnings(
       changed.map(({ spec }) => spec),
       access,
     ));
-  return dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' || kind === 'empty_data' ? [] : text));
+  return dataProblems.map(({ text }) => text);
 }
 
 const listMounts = ({ task_template }: ServiceSpec): object => task_template.container_spec.mounts;

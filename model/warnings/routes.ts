@@ -21,7 +21,7 @@ import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
 import { isSameTls, formatTlsOption } from '../route/service-routes.js';
 import { PROXY_LABEL, runsProxy } from '../route/settings.js';
 import { fetchForecastOrEmpty, type ForecastAccess } from '../service/forecast.js';
-import { groupListenerHosts } from './port-listeners.js';
+import { groupListenerHosts } from '../network/listeners.js';
 import type { ProposedChanges } from './proposal.js';
 
 type ProposedChange = ProposedChanges['services'][number];

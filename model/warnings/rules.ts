@@ -24,7 +24,6 @@ import { listInheritedMaintenanceWarnings } from './maintenance.js';
 import { listMonitorWarnings } from './monitor.js';
 import { listOverlayWarnings } from './overlay.js';
 import { listPlacementWarnings, listRebalanceHints } from './placement.js';
-import { listPortTakeoverWarnings } from './port-listeners.js';
 import { listPostgresWarnings } from './postgres.js';
 import type { InspectedChanges, ProposedChanges, WarningRuleAccess } from './proposal.js';
 import { listRuleBypassWarnings, listDroppedRuleWarnings, listOldProxyWarnings } from './route-rules.js';
@@ -75,7 +74,6 @@ const RULES = {
   encryption: listEncryptionWarnings,
   names: listAmbiguousNameWarnings,
   overlay: listOverlayWarnings,
-  ports: listPortTakeoverWarnings,
   proxies: listProxyPortWarnings,
   routes: listRoutedNetworkWarnings,
   bypasses: applyToEachService([listRuleBypassWarnings]),

@@ -111,7 +111,15 @@ test('new constraints move a task away from its data only under "empty". Otherwi
   const setting = {
     before,
     record: {},
-    forecast: { previews, ingressShortage: 0, dataProblems: [], downtimes: [], restarted: [task], nodes: new Map() },
+    forecast: {
+      previews,
+      ingressShortage: 0,
+      dataProblems: [],
+      questions: [],
+      downtimes: [],
+      restarted: [task],
+      nodes: new Map(),
+    },
   };
   assert.match(
     await warnings(db({ on: 'h2' }), setting),

@@ -348,6 +348,7 @@ import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLog
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from './swarm/v1/PurgeLogsResponse.js';
 import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from './swarm/v1/PurgeStackRequest.js';
 import type { PurgeStackResponseInput as _swarm_v1_PurgeStackResponseInput, PurgeStackResponse as _swarm_v1_PurgeStackResponse } from './swarm/v1/PurgeStackResponse.js';
+import type { QuestionInput as _swarm_v1_QuestionInput, Question as _swarm_v1_Question } from './swarm/v1/Question.js';
 import type { QuorumInput as _swarm_v1_QuorumInput, Quorum as _swarm_v1_Quorum } from './swarm/v1/Quorum.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
@@ -895,6 +896,7 @@ export interface ProtoGrpcType {
       PurgeLogsResponse: MessageTypeDefinition<_swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsResponse>
       PurgeStackRequest: MessageTypeDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackRequest>
       PurgeStackResponse: MessageTypeDefinition<_swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackResponse>
+      Question: MessageTypeDefinition<_swarm_v1_QuestionInput, _swarm_v1_Question>
       Quorum: MessageTypeDefinition<_swarm_v1_QuorumInput, _swarm_v1_Quorum>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>

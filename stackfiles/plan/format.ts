@@ -4,6 +4,7 @@
  * `orphans` are services that still run, but are no longer in the stack files. `setVariables` names the variables that
  * the deploy stores in the cluster.
  */
+import { mergeSentences } from '../../lib/merge-sentences.js';
 import { maskDifferences } from '../../model/access/passwords.js';
 import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import { formatPlaceholder } from '../../model/variables/placeholders.js';
@@ -61,7 +62,7 @@ export function renderPlan(plan: DeployPlan, impact: PlanImpact, options: PlanRe
     ...(setVariables ? [`Note: the deploy stores ${setVariables.join(', ')}`] : []),
     ...notes.map((note) => `Note: ${note}`),
     ...describeDowntimes(downtimes),
-    ...mergeWarnings(warnings).map((warning) => `Warning: ${warning}`),
+    ...mergeSentences(warnings).map((warning) => `Warning: ${warning}`),
   ]);
 }
 
@@ -79,18 +80,6 @@ export function describeOrphans(
   };
   const removed = orphans.filter((name) => !inactive.includes(name));
   return [...describe(removed, 'not in the file'), ...describe(inactive, 'in no active profile')];
-}
-
-/** Gives one line to the warnings that differ only in the service with which they begin. */
-export function mergeWarnings(warnings: readonly string[]): string[] {
-  const parsed = [...new Set(warnings)].map((text) => {
-    const [, service = '', finding = text] = /^([\w.-]+_[\w.-]+)(: .*)$/s.exec(text) ?? [];
-    return { service, finding };
-  });
-  return [...Map.groupBy(parsed, ({ finding }) => finding)].map(
-    ([finding, alike]) =>
-      `${alike.length > 1 ? 'each of ' : ''}${alike.map(({ service }) => service).join(', ')}${finding}`,
-  );
 }
 
 /** Escapes line breaks, since the key of a label could otherwise pose as a further operation. */

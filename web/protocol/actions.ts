@@ -2,7 +2,7 @@
  * The changes that the web UI can make to the cluster. An action takes two calls: the server first returns a plan for
  * the user to review, and runs the action only on the second call.
  */
-import type { DataConsent } from '../../client/consent.js';
+import type { ConsentOptions } from '../../model/questions/consent.js';
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { PlannedTaskEffect } from '../../stackfiles/plan/effects.js';
 import type { AlertReceiverKind } from './alerts.js';
@@ -95,7 +95,7 @@ export interface ActionPlan {
   /** Set if the action replaces or deletes data: the name that the user must type. */
   nameToConfirm?: string;
   /** What a user accepts by confirming this plan. Its `losses` say what that costs. */
-  consent?: DataConsent;
+  consent?: ConsentOptions;
   /** Set if the deploy is an app upgrade that can be tried on a copy first, and is not anyway. */
   canRehearse?: true;
   changes: PlannedChange[];

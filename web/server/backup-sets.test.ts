@@ -68,8 +68,10 @@ async function withSet(
       ],
       downtimes: [],
       warnings: ['the volume cache is not in the set', ...older_data, ...empty_data],
-      older_data,
-      empty_data,
+      questions: [
+        ...older_data.map((text) => ({ code: 'OLDER_DATA', objects: ['shop_db'], text })),
+        ...empty_data.map((text) => ({ code: 'EMPTY_DATA', objects: ['shop_db'], text })),
+      ],
       replaces: replaces(request),
       operation_id: begins ? 'op' : '',
     });
@@ -200,7 +202,7 @@ test('backup sets: a restore onto older data outside the set begins with that lo
   const loss = 'shop_db would get older data from the folder /srv/db';
   const { tab, begun } = await withSet(t, () => true, [loss]);
   const { losses, warnings, command } = await act(tab, RESTORE);
-  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accept_older_data], [loss, false, true]);
+  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accepted?.values], [loss, false, true]);
   assert.match(command, / --accept-older-data$/);
 });
 
@@ -208,6 +210,6 @@ test('backup sets: a restore that leaves data behind begins with that loss, and 
   const loss = 'shop_db: it would run without its data at /data/uploads';
   const { tab, begun } = await withSet(t, () => true, [], SET, [loss]);
   const { losses, warnings, command } = await act(tab, RESTORE);
-  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accept_empty_data], [loss, false, true]);
+  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accepted?.values], [loss, false, true]);
   assert.match(command, / --accept-empty-data$/);
 });

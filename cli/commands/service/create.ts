@@ -9,7 +9,7 @@ import { makeServiceSpec } from '../../../proto/objects.js';
 import { createWithDefaultName, pickDefaultName } from '../../../model/service/default-name.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { encodeDataConsent, type DataConsent } from '../../../client/consent.js';
+import { encodeConsent, type ConsentOptions } from '../../../model/questions/consent.js';
 import type { Io } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { applyAutoUpdateFailureAction } from '../../flags/auto-update.js';
@@ -24,13 +24,13 @@ import { readEnvFile } from '../../flags/pairs.js';
 import { createListFlags } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
-import { addDataConsentOptions } from '../data-consent.js';
+import { addConsentOptions } from '../consent.js';
 import type { AddCommand } from '../shared.js';
 import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submitService } from './submit.js';
 
-interface Options extends WaitFlags, ModeFlags, ImageFlags, DataConsent {
+interface Options extends WaitFlags, ModeFlags, ImageFlags, ConsentOptions {
   name?: string;
   envFile?: string[];
 }
@@ -48,7 +48,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--replicas <uint>', 'Number of tasks')
     .option('--max-concurrent <uint>', 'Number of job tasks to run concurrently (default equal to --replicas)')
     .option('--env-file <list>', 'Read in a file of environment variables', collectValues);
-  addDataConsentOptions(command);
+  addConsentOptions(command);
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, createFlags))));
   addUnsupportedFlags(command, ['credential-spec', 'isolation']);
   command.addHelpText(
@@ -82,11 +82,11 @@ Examples:
       const context = createClusterContext(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists
-      /** Creates the service. `submitService` calls it, with the user's decision about --accept-older-data. */
-      const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
+      /** Creates the service. `submitService` calls it, with the user's consents. */
+      const send = (_: ServiceSpec, consent: ConsentOptions): Promise<Service> =>
         isNamed
-          ? app.cluster.createService({ spec, ...encodeDataConsent(consent) })
-          : createWithDefaultName(context, spec, encodeDataConsent(consent));
+          ? app.cluster.createService({ spec, ...encodeConsent(consent) })
+          : createWithDefaultName(context, spec, encodeConsent(consent));
       return submitService(app, { draft, send }, options);
     }),
   );

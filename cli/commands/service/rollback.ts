@@ -13,7 +13,7 @@ import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { listAppUpgradeWarnings } from '../../../model/warnings/app-upgrades.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import { listDroppedRuleWarnings } from '../../../model/warnings/route-rules.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { ConsentOptions } from '../../../model/questions/consent.js';
 import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -23,11 +23,11 @@ import { joinLines } from '../../render/escape.js';
 import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import { runAndReportDisruptions } from '../disruptions.js';
 import { announceDowntimes } from '../downtime.js';
-import { addDataConsentOptions, runWithConsentPrompts } from '../data-consent.js';
+import { addConsentOptions, runWithConsentPrompts } from '../consent.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 import { createSkipBackupOption } from '../skip-backup.js';
 
-interface Options extends WaitFlags, DataConsent, SkipBackupOption {
+interface Options extends WaitFlags, ConsentOptions, SkipBackupOption {
   to?: string;
 }
 
@@ -35,7 +35,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<service>', 'name, id or the beginning of an id')
     .option('--to <revision>', 'Return to this revision of "swarm service history", with the present replicas');
-  addDataConsentOptions(command).addOption(createSkipBackupOption());
+  addConsentOptions(command).addOption(createSkipBackupOption());
   command.addHelpText(
     'after',
     `

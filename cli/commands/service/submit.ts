@@ -9,14 +9,14 @@ import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { ConsentOptions } from '../../../model/questions/consent.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { ServiceDraft } from '../../flags/draft.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
 import { announceDowntimes } from '../downtime.js';
-import { runWithConsentPrompts } from '../data-consent.js';
+import { runWithConsentPrompts } from '../consent.js';
 import { printRouteStatus } from '../route/print-status.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
@@ -25,8 +25,8 @@ interface Submission {
   draft: ServiceDraft;
   /** The service to update. Undefined if the command creates a service. */
   current?: Service;
-  /** Sends the specification with the losses of data that the user accepts, and returns the stored service. */
-  send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
+  /** Sends the specification with the user's consents, and returns the stored service. */
+  send: (spec: ServiceSpec, consent: ConsentOptions) => Promise<Service>;
   /** The name to print instead of the service's id. */
   ref?: string;
 }
@@ -38,7 +38,7 @@ interface Submission {
 export async function submitService(
   app: App,
   { draft, current, send, ref }: Submission,
-  flags: WaitFlags & ImageFlags & DataConsent & SkipBackupOption,
+  flags: WaitFlags & ImageFlags & ConsentOptions & SkipBackupOption,
 ): Promise<ExitCode> {
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
@@ -51,12 +51,9 @@ export async function submitService(
   const change = { spec, before: current?.spec ?? null };
   const warnings = await collectWarnings({ services: [change], skipsBackup: flags.skipBackup }, context);
   announceDowntimes(app, await forecastServiceChange(context, { ...change, skipsBackup: flags.skipBackup }));
-  // Port warnings are printed only after the service is stored, since they say that it takes a port from another
-  // program, which a rejected service does not.
-  const portWarnings = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
-  warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
+  warn(warnings.map(({ text }) => text));
   const stored = await runWithConsentPrompts(app, flags, (consent) => send(spec, consent));
-  warn([...portWarnings, ...draft.warnings, ...imageWarnings]);
+  warn([...draft.warnings, ...imageWarnings]);
   const [id, name] = [stored.id, stored.spec.name];
   app.io.out(`${ref ?? id}\n`);
   const code = await waitForConvergence(app, { services: [{ id, name }], hint: `swarm service ps ${name}` }, flags);

@@ -11,7 +11,7 @@ import { isRollingBack } from '../../../model/service/update-state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { updateServiceWithRetry } from '../../../client/change-service.js';
-import type { DataConsent } from '../../../client/consent.js';
+import type { ConsentOptions } from '../../../model/questions/consent.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
@@ -36,7 +36,7 @@ import { updateListFlags } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { parseShellWords } from '../../flags/words.js';
 import { runAndReportDisruptions } from '../disruptions.js';
-import { addDataConsentOptions } from '../data-consent.js';
+import { addConsentOptions } from '../consent.js';
 import { createSkipBackupOption } from '../skip-backup.js';
 import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
@@ -71,7 +71,7 @@ const updateFlags: readonly FlagDefinition<ServiceDraft>[] = [
   ...commonFlags,
 ];
 
-interface Options extends DataConsent, SkipBackupOption, WaitFlags, ImageFlags {
+interface Options extends ConsentOptions, SkipBackupOption, WaitFlags, ImageFlags {
   rollback?: boolean;
   ignoreQuorum?: boolean;
 }
@@ -81,7 +81,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<service>', 'name, id or the beginning of an id')
     .option('--rollback', 'Roll back to the previous specification')
     .option('--ignore-quorum', 'Let the update in progress stop members of a clustered store while others are down');
-  addDataConsentOptions(command);
+  addConsentOptions(command);
   command.addOption(createSkipBackupOption());
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, updateFlags))));
   addUnsupportedFlags(command, ['credential-spec', 'isolation']);
@@ -132,7 +132,7 @@ async function updateService(app: App, command: Command, ref: string, options: O
   pruneVolumePolicies(draft.spec);
   applyAutoUpdateFailureAction(draft, command, service.spec);
   await applyDefaultOrder(app, draft, command, service.spec);
-  const send = (spec: ServiceSpec, consent: DataConsent): Promise<Service> =>
+  const send = (spec: ServiceSpec, consent: ConsentOptions): Promise<Service> =>
     updateServiceWithRetry(createClusterContext(app), service, spec, { ...consent, skipBackup: options.skipBackup });
   const resolveImage = options.resolveImage && isFlagGiven(command, imageFlag);
   return runAndReportDisruptions(app, { updated: [service] }, options, () =>
@@ -154,7 +154,7 @@ async function continueIgnoringQuorum(app: App, ref: string, options: Options): 
 }
 
 function hasOtherFlags(command: Command, flagName: string): boolean {
-  const allowed = new Set([flagName, 'detach', 'quiet', 'acceptOlderData', 'acceptEmptyData']);
+  const allowed = new Set([flagName, 'detach', 'quiet', 'accept', 'acceptOlderData', 'acceptEmptyData']);
   return command.options.some((option) => {
     const name = option.attributeName();
     return !option.hidden && !allowed.has(name) && command.getOptionValueSource(name) === 'cli';

@@ -1,11 +1,11 @@
 /** `swarm stack deploy-commit`: the client that the leader starts for each commit of a followed branch. */
-import { DATA_CONSENTS } from '../../../client/consent.js';
-import { predictPlanImpact } from '../../../client/stack/impact.js';
 import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { listAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
+import { listConsents } from '../../../model/questions/consent.js';
+import { listAskedQuestions } from '../../../model/questions/question.js';
 import { formatCommit, formatReleaseName } from '../../../model/revision/commit.js';
 import { normalizeRemote } from '../../../model/revision/repository.js';
 import { describeRepositoryChange } from '../../../model/revision/sources.js';
@@ -23,8 +23,6 @@ import type { AddCommand } from '../shared.js';
 import { executePlan } from './execute-plan.js';
 import { buildDeployRequest } from './request.js';
 
-/** The errors that are questions for a user. */
-const CONSENT_CODES: readonly string[] = [...DATA_CONSENTS.map(({ code }) => code), 'FOLLOW_OTHER_REPOSITORY'];
 /** The job lists each file in Git LFS. */
 const JOB_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -40,8 +38,10 @@ export const addCommand: AddCommand = (command, app) => {
         if (!input.startsWith('{'))
           throw swarmError('USAGE', { why: 'only the leader runs this command. Use "swarm stack follow STACK --now"' });
         return deployCommit(app, JSON.parse(input) as CommitDeployJob).catch((error: unknown) => {
-          if (error instanceof SwarmError && CONSENT_CODES.includes(error.code))
-            app.result.add({ needs_consent: true });
+          const consents = hasCode(error, 'FOLLOW_OTHER_REPOSITORY')
+            ? ['FOLLOW_OTHER_REPOSITORY']
+            : listConsents(listAskedQuestions(error));
+          if (consents.length > 0) app.result.add({ missing_consents: consents });
           throw toLoggedError(error);
         });
       }),
@@ -51,13 +51,17 @@ export const addCommand: AddCommand = (command, app) => {
 function toLoggedError(error: unknown): unknown {
   // It would print the lines of the file, which may have passwords, and every role reads the log.
   if (error instanceof StackFileError) return new SwarmError(error.code, error.message, { cause: error });
+  const questions = listAskedQuestions(error).map(({ text }) => text);
+  // Users answer with `--approve`, so the flags of `stack deploy` are left out.
+  if (error instanceof SwarmError && questions.length > 0)
+    return new SwarmError(error.code, questions.join('. '), { cause: error });
   if (!hasCode(error, 'UNCONFINED')) return error;
   const advice = 'A commit gets more rights by --share or --role of "swarm stack follow"';
   return new SwarmError('UNCONFINED', `${getErrorMessage(error)}. ${advice}`, { cause: error });
 }
 
 async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
-  const { stack, spec, commit, approvedCodes } = job;
+  const { stack, spec, commit, consents } = job;
   app.io.err(`Commit ${formatCommit(commit)}\n`);
   const flags = {
     ...(spec.compose_files.length > 0 && { composeFile: spec.compose_files }),
@@ -79,17 +83,14 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
   );
   const specs = planned.plan.operations.flatMap((operation) => (operation.kind === 'service' && operation.spec) || []);
   checkCheckoutUnmounted(specs, job.checkout);
-  if (!approvedCodes.includes('FOLLOW_OTHER_REPOSITORY')) checkSameRepository(planned);
-  const consents = DATA_CONSENTS.map(({ option, code }) => [option, approvedCodes.includes(code)] as const);
+  if (!consents.includes('FOLLOW_OTHER_REPOSITORY')) checkSameRepository(planned);
   const options: DeployOptions = {
-    ...Object.fromEntries(consents),
+    accept: consents,
     commit,
     message: formatReleaseName(commit),
     rollbackOnFailure: isSafeToRollBack(planned, specs),
   };
-  return executePlan(app, planned, options).catch(async (error: unknown) => {
-    throw await toQuestion(app, planned, error);
-  });
+  return executePlan(app, planned, options);
 }
 
 /**
@@ -101,15 +102,6 @@ function isSafeToRollBack({ services, history }: PlannedDeploy, specs: readonly 
   return [services.map(({ spec }) => spec), lastGood?.services ?? []].every(
     (earlier) => listAppUpgrades(earlier, specs).length === 0,
   );
-}
-
-/** Leaves the flag of `stack deploy` out of an error that asks for consent, since users answer with `--approve`. */
-async function toQuestion(app: App, planned: PlannedDeploy, error: unknown): Promise<unknown> {
-  const asked = DATA_CONSENTS.find(({ code }) => hasCode(error, code));
-  if (!asked) return error;
-  const { losses = [] } = await predictPlanImpact(createClusterContext(app), planned, { withNotes: false });
-  const texts = losses.flatMap(({ consent, text }) => (consent === asked ? text : []));
-  return texts.length > 0 ? new SwarmError(asked.code, texts.join('. '), { cause: error }) : error;
 }
 
 /** With the role admin, `${PWD}` could get there, such as in the options of a volume's driver. */

@@ -16,7 +16,7 @@ import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
-import { addDataConsentOptions } from '../data-consent.js';
+import { addConsentOptions } from '../consent.js';
 import { printRouteStatus } from '../route/print-status.js';
 import { confirm, isInteractive } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
@@ -37,7 +37,7 @@ export const addCommand: AddCommand = (command, app) => {
   });
   addResultFormat(addDetailOptions(command), app);
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
-  addDataConsentOptions(addDeployOptions(command));
+  addConsentOptions(addDeployOptions(command));
   command.addOption(createSkipBackupOption());
   command.addOption(
     new Option('--rehearse', 'First try the deploy on an isolated copy of the stack and its data').conflicts('backup'),

@@ -17,7 +17,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import { runAndReportDisruptions } from '../disruptions.js';
-import { runWithConsentPrompts } from '../data-consent.js';
+import { runWithConsentPrompts } from '../consent.js';
 import { waitForRevision, warnAboutFault } from './await-revision.js';
 import { printFailedTaskLogs, printServingVersion } from './explain-failure.js';
 

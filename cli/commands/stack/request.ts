@@ -1,4 +1,5 @@
 import type { BuildLimits } from '../../../model/follow/build-calls.js';
+import { QUESTION_CODES } from '../../../model/questions/question.js';
 import { withBuiltImages, type NamedBuild, type ServiceBuild } from '../../../stackfiles/builds.js';
 import { checkPlan } from '../../../client/stack/deploy.js';
 import { fetchEnvFileDialect } from '../../../client/stack/env-file-dialect.js';
@@ -108,15 +109,14 @@ export async function buildDeployRequest(
   if (builds.length === 0) return createRequest([]);
   const { buildStack, listCurrentImages } = await import('../../build/build-stack.js');
   // A build may take minutes, so fail early: the managers first validate a plan with the images that are known without
-  // building. The user is asked about losses of data later, for the real plan.
+  // building. The user gets the questions later, for the real plan.
   const requestBeforeBuild = {
     ...createRequest(await listCurrentImages(app, stack, builds)),
     resolveImage: 'never',
   } as const;
   await checkPlan(context, await planDeploy(context, requestBeforeBuild, () => undefined), {
     ...options,
-    acceptOlderData: true,
-    acceptEmptyData: true,
+    accept: QUESTION_CODES,
   });
   return createRequest(await buildStack(app, stack, builds, { ...options, limits: checkout?.buildLimits }));
 }

@@ -2,7 +2,7 @@
  * `swarm stack restore`: restores a stack from a backup set. The set is read from a backup target, by default the one
  * that the key `x-backup` of the stack file names, or else any with a recovery key. The managers refuse a restore after
  * which services would run on older data, or without a part of their data. `runWithConsentPrompts` then asks the user
- * to allow that (`DataConsent`), and repeats the request.
+ * to allow that (`ConsentOptions`), and repeats the request.
  */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
@@ -10,7 +10,7 @@ import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
-import { encodeDataConsent, type DataConsent } from '../../../client/consent.js';
+import { encodeConsent, type ConsentOptions } from '../../../model/questions/consent.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseTimeFlag, TIMES_HELP } from '../../flags/period.js';
@@ -18,13 +18,13 @@ import { createYesOption } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
-import { addDataConsentOptions, runWithConsentPrompts } from '../data-consent.js';
+import { addConsentOptions, runWithConsentPrompts } from '../consent.js';
 import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followStackOperation } from './follow-operation.js';
 
-interface Options extends FollowFlags, DataConsent {
+interface Options extends FollowFlags, ConsentOptions {
   set?: string;
   at?: string;
   cluster?: string;
@@ -51,7 +51,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
     .addOption(createYesOption('Do not ask before replacing services and data').implies({ replace: true }))
     .option('--replace', 'An earlier name of --yes');
-  addDataConsentOptions(command)
+  addConsentOptions(command)
     .addHelpText(
       'after',
       `
@@ -70,7 +70,7 @@ Examples:
       app.action<Options>(([stack = ''], options) => {
         const request = buildRestoreRequest(app, stack, options);
         return runWithConsentPrompts(app, options, (consent) =>
-          restore(app, { ...request, ...encodeDataConsent(consent) }, options),
+          restore(app, { ...request, ...encodeConsent(consent) }, options),
         );
       }),
     );

@@ -12,7 +12,7 @@ import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
-import { addDataConsentOptions } from '../data-consent.js';
+import { addConsentOptions } from '../consent.js';
 import { confirm, isInteractive } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { createSkipBackupOption } from '../skip-backup.js';
@@ -32,7 +32,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
     .addOption(createYesOption('Do not ask before returning to a release that was rolled back'));
-  addDataConsentOptions(command).addOption(
+  addConsentOptions(command).addOption(
     new Option('--with-registry-auth', 'Send registry authentication details to the nodes'),
   );
   addResultFormat(addDetailOptions(command), app);

@@ -4,10 +4,11 @@
  * levels.ts. `Control` is the gRPC service by which clients manage the cluster.
  */
 import { must } from '../../../lib/assert.js';
-import { getErrorMessage, hasCode, SwarmError } from '../../../lib/errors.js';
+import { SwarmError } from '../../../lib/errors.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { FeatureDetector } from '../../../model/features/features.js';
-import { EMPTY_DATA_LEVEL } from '../../../model/features/levels.js';
+import { EMPTY_DATA_LEVEL, QUESTIONS_LEVEL } from '../../../model/features/levels.js';
+import { isQuestionCode, type QuestionCode } from '../../../model/questions/question.js';
 import { getServiceMethods } from '../../../proto/messages.js';
 import {
   checkFeaturesAvailable,
@@ -107,9 +108,12 @@ export function createRequestCheck(
   };
 }
 
+const FLAG_LEVELS: Partial<Record<QuestionCode, number>> = { OLDER_DATA: 0, EMPTY_DATA: EMPTY_DATA_LEVEL };
+
 /** An older client takes an error code that it does not know for a broken connection, and lacks the advised flag. */
-export function adaptErrorToCaller(error: unknown, { featureLevel = EMPTY_DATA_LEVEL }: ClusterCall): unknown {
-  if (featureLevel >= EMPTY_DATA_LEVEL || !hasCode(error, 'EMPTY_DATA')) return error;
-  const message = `${getErrorMessage(error)}. This command is too old for that flag. Upgrade swarm-ts where it runs`;
+export function adaptErrorToCaller(error: unknown, { featureLevel = QUESTIONS_LEVEL }: ClusterCall): unknown {
+  if (!(error instanceof SwarmError) || !isQuestionCode(error.code)) return error;
+  if (featureLevel >= (FLAG_LEVELS[error.code] ?? QUESTIONS_LEVEL)) return error;
+  const message = `${error.message}. This command is too old for that flag. Upgrade swarm-ts where it runs`;
   return new SwarmError('CALLER_TOO_OLD', message, { cause: error });
 }

@@ -51,6 +51,7 @@ function accessTo({ view, clock }: VolumeCluster): WarningRuleAccess {
           ...runToCompletion(simulateChanges(view, input, clock.now())),
           ingress_addresses_missing: 0,
           data_problems: [],
+          questions: [],
           app_upgrade: null,
         });
       },

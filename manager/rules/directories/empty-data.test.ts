@@ -15,7 +15,7 @@ import { specOf } from '../../testing/volume-cluster.js';
 import { findLeftData } from './empty-data.js';
 import type { ProposedServices } from './former-name.js';
 import { checkStackRollback, mayRollBackTo } from './rollbacks.js';
-import { findSwitchProblems } from './switch-problems.js';
+import { findSwitchRisks } from './switch-problems.js';
 
 /** A mount is "SOURCE:TARGET", or "VOLUME/SUBPATH:TARGET", perhaps with ":ro". */
 function service(name: string, lines: string[], container: ContainerSpecInput = {}): ServiceSpec {
@@ -37,10 +37,15 @@ async function startShop(...specs: ServiceSpec[]): Promise<Shop> {
   return shop;
 }
 
-const listProblems = (shop: Shop, specs: ServiceSpec[], more: Partial<ProposedServices> = {}): string =>
-  runToCompletion(findSwitchProblems(shop.moment, { specs, remove_services: [], ...more }))
-    .map(({ kind, text }) => `${kind} ${text}`)
-    .join('\n');
+function listProblems(shop: Shop, specs: ServiceSpec[], more: Partial<ProposedServices> = {}): string {
+  const { questions, warnings } = runToCompletion(
+    findSwitchRisks(shop.moment, { specs, remove_services: [], ...more }),
+  );
+  return [
+    ...questions.map(({ code, text }) => `${code.toLowerCase()} ${text}`),
+    ...warnings.map(({ kind, text }) => `${kind} ${text}`),
+  ].join('\n');
+}
 
 test('empty data: a renamed volume needs consent, and earlier defaults only warn', async () => {
   for (const [defaults, kind] of [

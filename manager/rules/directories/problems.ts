@@ -33,9 +33,8 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Node, ServiceSpec } from '../../../proto/types.js';
-import type { StoreMoment, StoreView } from '../../store/types.js';
+import type { StoreView } from '../../store/types.js';
 import type { ProposedServices } from './former-name.js';
-import { findSwitchProblems } from './switch-problems.js';
 
 /** A service as it would be after the change. */
 interface ServiceAfterChange {
@@ -55,15 +54,6 @@ interface OverlapFinding {
   overlap: MountOverlap;
   /** Whether the two services had this overlap before the change. */
   existsAlready: boolean;
-}
-
-/**
- * Returns all problems of the change. It is a generator so that the caller can pause the long computation between
- * steps.
- */
-export function* findDataProblems(moment: StoreMoment, change: ProposedServices): PausableWork<DataProblem[]> {
-  const sharingProblems = yield* findSharingProblems(moment.view, change);
-  return [...sharingProblems, ...(yield* findSwitchProblems(moment, change))];
 }
 
 /**

@@ -9,7 +9,7 @@ import { makeNode, makeTask } from '../../../proto/objects.js';
 import { applyCopyChoice } from '../../data/volumes/choice.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
-import { findDataProblems, findSharingProblems } from '../directories/problems.js';
+import { findSharingProblems } from '../directories/problems.js';
 import { buildServiceUpdate } from '../specs/service-writes.js';
 import { buildVolumeUpdate } from '../volumes/operation.js';
 
@@ -46,10 +46,7 @@ function setDefaults(c: VolumeCluster, defaults: string): Promise<void> {
   return c.change({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
 }
 function plan(c: VolumeCluster, name: string, spec: SpecOverrides, remove_services: string[] = []): string {
-  const problems = findDataProblems(
-    { view: c.view, now: c.clock.now() },
-    { specs: [specOf(name, spec)], remove_services },
-  );
+  const problems = findSharingProblems(c.view, { specs: [specOf(name, spec)], remove_services });
   return runToCompletion(problems)
     .map(({ kind, text }) => `${kind}: ${text}`)
     .join('\n');

@@ -1,7 +1,7 @@
 /**
  * Checks the plan for restoring a stack from a backup set, before any service stops. Three rules protect volumes and
  * host folders: no second database server may start on a directory, and without the user's consent no service may
- * switch to a directory with older data (`accept_older_data`), or go on with a part of its data (`accept_empty_data`).
+ * switch to a directory with older data, or go on with a part of its data.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { runInSlices } from '../../../lib/slices.js';
@@ -9,6 +9,8 @@ import { describeLeftData, isDoubt, type LeftData } from '../../../model/directo
 import { describeOlderData } from '../../../model/directories/older-data-text.js';
 import { listWritableMounts, type TrackedMount } from '../../../model/directories/write-records.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
+import { checkAnswered, decodeConsent } from '../../../model/questions/consent.js';
+import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -24,16 +26,14 @@ import type { Store, StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import type { StackRestorePlan } from './restore-plan.js';
 
-/**
- * `olderData` and `emptyData` are the warnings that need consent. Throws VOLUME_HAS_SERVER, and unless it is a dry run,
- * OLDER_DATA and EMPTY_DATA.
- */
+/** The texts of the questions are among the warnings. Throws VOLUME_HAS_SERVER, and open questions unless it is a dry run. */
 export async function checkRestoreDirectories(
   options: HostPathQueryOptions & { store: Pick<Store, 'view'> },
-  { dry_run, test, copy_name, accept_older_data, accept_empty_data }: RestoreStackRequest,
+  request: RestoreStackRequest,
   { stack, services, volumes }: Pick<StackRestorePlan, 'services' | 'volumes'> & { stack: string },
   signal: AbortSignal,
-): Promise<{ warnings: string[]; olderData: string[]; emptyData: string[] }> {
+): Promise<{ warnings: string[]; questions: Question[] }> {
+  const { dry_run, test, copy_name } = request;
   const specs = services.map(({ spec }) => spec);
   /** A view of the cluster store, with what the nodes report now about the host paths of these services. */
   const view = await withFreshHostPaths(options, options.store.view, specs, signal);
@@ -51,26 +51,26 @@ export async function checkRestoreDirectories(
   const proposed = { specs, remove_services: removed };
   const restored = new Set(volumes.map(({ record }) => record.name));
   const after = resolveChanges(view, proposed);
-  const switchesToOlderData = after.changes.flatMap((change) => findSwitchToOlderData(after.view, change));
-  // A user who restores a backup set accepts the older data in it. Older data in a directory that the backup set does
-  // not contain needs a separate confirmation (consent).
-  const needingConfirmation = switchesToOlderData.filter(
-    (dataSwitch) => needsConsent(view, dataSwitch) && !restored.has(dataSwitch.mount.volume),
+  const switches = after.changes.flatMap((change) =>
+    findSwitchToOlderData(after.view, change).map((olderData) => ({ service: change.spec.name, olderData })),
   );
-  const olderData = needingConfirmation.map((dataSwitch) => describeOlderData(dataSwitch, now));
-  if (olderData.length > 0 && !dry_run && !accept_older_data)
-    throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
-
   const leftData = test || copy_name ? [] : findSeparatedData(view, proposed, restored);
-  const emptyData = leftData.filter((finding) => needsEmptyDataConsent(view, finding)).map(describeLeftData);
-  if (emptyData.length > 0 && !dry_run && !accept_empty_data)
-    throw swarmError('EMPTY_DATA', { changes: emptyData.join('. ') });
+  // A user who restores a backup set accepts the older data in it, but not that in other directories.
+  const questions = [
+    ...switches
+      .filter(({ olderData }) => needsConsent(view, olderData) && !restored.has(olderData.mount.volume))
+      .map(({ service, olderData }) => createQuestion('OLDER_DATA', [service], describeOlderData(olderData, now))),
+    ...leftData
+      .filter((finding) => needsEmptyDataConsent(view, finding))
+      .map((finding) => createQuestion('EMPTY_DATA', [finding.spec.name], describeLeftData(finding))),
+  ];
+  if (!dry_run) checkAnswered(questions, decodeConsent(request));
   const warnings = [
     ...sharingProblems.map(({ text }) => text),
-    ...switchesToOlderData.map((dataSwitch) => describeOlderData(dataSwitch, now)),
+    ...switches.map(({ olderData }) => describeOlderData(olderData, now)),
     ...leftData.map(describeLeftData),
   ];
-  return { warnings, olderData, emptyData };
+  return { warnings, questions };
 }
 
 /**

@@ -183,8 +183,7 @@ export class BackupSetApi {
       steps,
       replaces: replaces || writerWarnings.length > 0,
       warnings: [...warnings, ...writerWarnings, ...plan.warnings, ...directories.warnings, ...walWarnings],
-      older_data: directories.olderData,
-      empty_data: directories.emptyData,
+      questions: directories.questions,
       downtimes: predictRestoreDowntimes(view, listStackServices(view, stack)),
       operation_id: '',
     };

@@ -2,17 +2,19 @@
  * Turns a deploy request into a revision of the stack, the stored record that the leader then carries out. In the
  * request, `restores` is the number of the revision to which a rollback returns, or 0. `follows` is the id of the last
  * request that the client's plan has seen. `rollback_within` is how long after a successful deploy a failure still
- * causes a rollback. With `accept_older_data`, the user accepts that a service gets older data than it has last
- * written. Pure.
+ * causes a rollback. Pure.
  */
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import { guardsAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import { checkRenamesPruned } from '../../../model/directories/renames.js';
 import { FAULTS_LEVEL, FOLLOW_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { checkAnswered, decodeConsent, isAnyAccepted } from '../../../model/questions/consent.js';
+import type { Question } from '../../../model/questions/question.js';
 import { sanitizeCommit } from '../../../model/revision/commit.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
@@ -28,8 +30,7 @@ import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStack
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import { createConfinement } from '../../access/roles/confinement.js';
-import { checkNoDataLeft } from '../../rules/directories/empty-data.js';
-import { checkNoRefusals, explainRefusals } from '../../rules/directories/older-data.js';
+import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { isRollForward, planUpgradeGate } from '../../rules/specs/app-upgrades.js';
@@ -70,17 +71,19 @@ interface Requester {
   author: string;
   /** The requesting user's name and role. Undefined for an administrator without a named certificate or sign-in. */
   holder?: GrantHolder | undefined;
+  /** What the user must have accepted if the request changes anything, besides the questions about directories. */
+  questions?: readonly Question[];
 }
 
 /**
  * Returns the writes that store the deploy. `initialSnapshot` is a view of the cluster store with the current time.
  * `variableUpdate` has the changes to the stack's stored variables that come with the deploy. Throws DEPLOY_OVERTAKEN,
- * OLDER_DATA, EMPTY_DATA, VOLUME_HAS_SERVER, STACK_TOO_LARGE, OUT_OF_DATE, and the errors of invalid specifications.
+ * open questions, VOLUME_HAS_SERVER, STACK_TOO_LARGE, OUT_OF_DATE, and the errors of invalid specifications.
  */
 export function acceptDeploy(
   initialSnapshot: StoreMoment,
   request: DeployStackRequest,
-  { author, holder }: Requester,
+  { author, holder, questions = [] }: Requester,
   variableUpdate?: VariableUpdate,
 ): AcceptedDeploy {
   const variableChanges = variableUpdate?.changes ?? [];
@@ -153,7 +156,7 @@ export function acceptDeploy(
       ? findRestoredValues(history, rollbackTarget)
       : recordDeployedValues(view, request, content.services, variableUpdate),
     request_id: id,
-    accept_older_data: request.accept_older_data ?? false,
+    accept_older_data: isAnyAccepted(decodeConsent(request), 'OLDER_DATA'),
     upgrade_gate: gate && { ...gate, replaced_variables: listReplacedVariables(view, stack, variableUpdate) },
     skips_backup: request.skip_backup === true && guardsAppUpgrades(view.cluster()),
     restores,
@@ -179,7 +182,7 @@ export function acceptDeploy(
   checkObjectsExist(snapshot, baseRevision);
   checkConversion(view, baseRevision);
   checkRehearsal(request, baseRevision);
-  checkDataConsent(snapshot, request, work, liveServices);
+  checkAnswered([...listDataQuestions(snapshot, request, work, liveServices), ...questions], decodeConsent(request));
   const automaticRollbackTarget = mayEndInRollback(baseRevision)
     ? findRollbackTarget([...history, ...untrackedRevisions, baseRevision])
     : undefined;
@@ -207,17 +210,16 @@ export function acceptDeploy(
   return { changes: withDefinition(changes, sourcesToStore.newDefinition), isStored: true, requested };
 }
 
-function checkDataConsent(
+function listDataQuestions(
   snapshot: StoreMoment,
-  { remove_services, inactive_services, accept_older_data, accept_empty_data }: DeployStackRequest,
+  { remove_services, inactive_services }: DeployStackRequest,
   work: DeployWork,
   liveServices: readonly Service[],
-): void {
+): Question[] {
   const specs = work.changed.map(({ spec }) => spec);
   const named = new Set([...specs.map(({ name }) => name), ...remove_services, ...(inactive_services?.values ?? [])]);
   const orphans = liveServices.map(({ spec }) => spec.name).filter((name) => !named.has(name));
-  if (!accept_older_data) checkNoRefusals(explainRefusals(snapshot, { specs, remove_services }, 'user'));
-  if (!accept_empty_data) checkNoDataLeft(snapshot.view, { specs, remove_services, orphans });
+  return runToCompletion(findSwitchRisks(snapshot, { specs, remove_services, orphans })).questions;
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {

@@ -2,6 +2,7 @@ import type { Clock } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
+import type { Question } from '../../../model/questions/question.js';
 import { isRevisionInProgress, listUndoableRemovals } from '../../../model/revision/stack-history.js';
 import { ensureStackAllows } from '../../../model/volume/arbiter.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -57,6 +58,7 @@ export class StackApi {
     author = '',
     user?: GrantHolder,
     refresh = keepStoredPaths,
+    questions: readonly Question[] = [],
   ): Promise<StackRevision | null> {
     const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
     const findOwnRevision = (): StackRevision | undefined =>
@@ -69,7 +71,7 @@ export class StackApi {
       const { changes, isStored, requested } = acceptDeploy(
         { view: refresh(view), now: this.#clock.now() },
         request,
-        { author, holder: user },
+        { author, holder: user, questions },
         variableUpdate,
       );
       unstoredRevision = isStored ? undefined : requested;

@@ -3,6 +3,7 @@ import { formatRfc3339, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { keepLastBytes, truncateToBytes } from '../../../lib/truncate.js';
+import { QUESTIONS_LEVEL } from '../../../model/features/levels.js';
 import { isCheckRequested } from '../../../model/follow/state.js';
 import { findLastRequestedRevision, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isAwaitingPromotion } from '../../../model/service/canary.js';
@@ -117,6 +118,10 @@ export function withAttempt(follow: StackFollow, id: string, commit: GitCommit, 
 /** Errors that say nothing about the commit: a variable has changed while it was planned. */
 const CONFLICT_CODES = ['DEPLOY_OVERTAKEN', 'OUT_OF_DATE'];
 
+/** While a manager cannot store the missing consents, an approval answers the question that the error's code names. */
+export const toStorableOutcome = (outcome: CommitDeployOutcome, level: number): CommitDeployOutcome =>
+  outcome.missing_consents && level < QUESTIONS_LEVEL ? { ...outcome, missing_consents: [] } : outcome;
+
 /** A consent is used up by the attempt that has stored a revision with it, or has failed with it. */
 export function withOutcome(follow: StackFollow, id: string, outcome: CommitDeployOutcome, now: Millis): StackFollow {
   if (follow.attempt?.id !== id) return follow;
@@ -130,7 +135,8 @@ export function withOutcome(follow: StackFollow, id: string, outcome: CommitDepl
     error_code: error?.code ?? '',
     message: toMessage(error?.message ?? ''),
   });
-  if (outcome.needs_consent) return { ...follow, attempt: end('awaits_consent') };
+  const { missing_consents } = outcome;
+  if (missing_consents) return { ...follow, attempt: { ...end('awaits_consent'), missing_consents } };
   const isInterruption = error !== undefined && (error.retryable || CONFLICT_CODES.includes(error.code));
   if (isInterruption && attempt.interruptions + 1 < limits.follow_interruptions_max)
     return { ...follow, tried_commit: '', attempt: end('cancelled') };

@@ -189,6 +189,7 @@ function withApproval(follow: StackFollow, commit: string): StackFollow {
   if (attempt?.state !== 'awaits_consent' || commit.length < 7 || !attempt.commit.id.startsWith(commit))
     throw swarmError('FOLLOW_NO_QUESTION', { stack: follow.id, commit: commit.slice(0, 64) });
   const earlier = approval?.commit === attempt.commit.id ? approval.error_codes : [];
-  const error_codes = [...new Set([...earlier, attempt.error_code])];
+  const answers = attempt.missing_consents.length > 0 ? attempt.missing_consents : [attempt.error_code];
+  const error_codes = [...new Set([...earlier, ...answers])];
   return withRetry({ ...follow, approval: { commit: attempt.commit.id, error_codes } });
 }

@@ -13,8 +13,16 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { BackgroundJobs } from '../../loops/background-jobs.js';
 import { waitForStore } from '../../loops/wait-for-store.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
-import { isRunObsolete, withAttempt, withFetchFailure, withOutcome, withPollDone } from './decide.js';
+import {
+  isRunObsolete,
+  toStorableOutcome,
+  withAttempt,
+  withFetchFailure,
+  withOutcome,
+  withPollDone,
+} from './decide.js';
 import { updateFollow } from './record.js';
 import type { CommitCheckout, CommitDeployOutcome, FollowRunner } from './runner.js';
 
@@ -79,7 +87,10 @@ export class FollowRun {
         signal.throwIfAborted();
         return { error: toSwarmError(error), log: '' };
       });
-      await this.#write((follow) => withOutcome(follow, this.#attemptId, outcome, clock.now()));
+      const level = getClusterLevel(this.#options.store.view);
+      await this.#write((follow) =>
+        withOutcome(follow, this.#attemptId, toStorableOutcome(outcome, level), clock.now()),
+      );
     } finally {
       await checkout?.remove();
       release();
@@ -129,7 +140,7 @@ export class FollowRun {
         ...{ id: '', name: CLIENT_NAME, role: spec.role, stacks: [stack], shared: spec.shared },
         followAttempt: { stack, attemptId: this.#attemptId },
       },
-      approvedCodes: this.#stored?.approval?.error_codes ?? [],
+      consents: this.#stored?.approval?.error_codes ?? [],
       buildLimits: node.limits,
       dialBuilder: node.id === nodeId ? undefined : () => dial(node.id, signal),
       onBuild: () => void (hasBuilt = true),

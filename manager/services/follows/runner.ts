@@ -37,7 +37,7 @@ export interface CommitCheckout {
   remove(): Promise<void>;
 }
 
-export interface CommitDeployRequest extends Pick<CommitDeployJob, 'approvedCodes' | 'buildLimits'> {
+export interface CommitDeployRequest extends Pick<CommitDeployJob, 'consents' | 'buildLimits'> {
   /** The client's name and rights. */
   holder: GrantHolder;
   /** Connects to the node that builds. Undefined: this host's engine builds. */

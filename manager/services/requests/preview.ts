@@ -9,7 +9,8 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { findDataProblems } from '../../rules/directories/problems.js';
+import { findSharingProblems } from '../../rules/directories/problems.js';
+import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
 import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { checkAttachable } from '../../rules/validate/attachments.js';
@@ -102,17 +103,18 @@ export function* previewServiceChanges(
   for (const spec of specs)
     checkDependencyCycle(spec, (name) => specsByName.get(name) ?? view.services.byName(name)?.spec);
   const { services, downtimes } = yield* simulateChanges(view, { ...request, specs }, now);
-  const data_problems = yield* findDataProblems(
-    { view, now },
-    { ...request, specs, orphans: request.orphans?.values ?? [] },
-  );
+  const change = { ...request, specs, orphans: request.orphans?.values ?? [] };
+  const sharingProblems = yield* findSharingProblems(view, change);
+  const { questions, warnings } = yield* findSwitchRisks({ view, now }, change);
   const app_upgrade = previewAppUpgrades({ view, now }, { ...request, specs });
   return {
     services,
     downtimes: [...(app_upgrade?.backup?.downtimes ?? []), ...downtimes],
     app_upgrade,
+    questions,
     data_problems: [
-      ...data_problems,
+      ...sharingProblems,
+      ...warnings,
       ...listTmpfsWarnings(view, { ...request, specs }),
       ...listAutoRestoreWarnings(view, specs),
     ],

@@ -5,6 +5,8 @@ import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { checkAnswered, decodeConsent, isAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
+import type { QuestionFinder } from '../../../model/questions/proposal.js';
 import { countServiceTasks, type TaskCounts } from '../../../model/service/task-counts.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import { ensureStackAllows } from '../../../model/volume/arbiter.js';
@@ -14,7 +16,7 @@ import type { PromoteRequest } from '../../../proto/gen/swarm/v1/PromoteRequest.
 import type { RemoveServiceRequest } from '../../../proto/gen/swarm/v1/RemoveServiceRequest.js';
 import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeService } from '../../../proto/objects.js';
-import type { Service, ServiceRevision } from '../../../proto/types.js';
+import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { filterServices } from '../../rules/objects/filters.js';
 import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactService, redactServiceRevision } from '../../rules/objects/redact.js';
@@ -36,6 +38,13 @@ import type { Store, StoreChange, StoreMoment, StoreView } from '../../store/typ
 import { planServiceRemoval } from '../deploys/removal.js';
 import { planPromotion } from './promotion.js';
 
+interface ServiceWrite {
+  consent: ConsentOptions;
+  findQuestions: QuestionFinder | undefined;
+  isRollback: boolean;
+  skipsBackup: boolean;
+}
+
 /**
  * Serves the users' requests for services. It only writes specs, and the leader's loops do the rest. No response
  * contains credentials.
@@ -55,14 +64,21 @@ export class ServiceApi {
     return redactService(resolveService(this.#store.view, ref));
   }
 
-  async create(request: CreateServiceRequestInput, author = '', refresh = keepStoredPaths): Promise<Service> {
+  async create(
+    request: CreateServiceRequestInput,
+    author = '',
+    refresh = keepStoredPaths,
+    findQuestions?: QuestionFinder,
+  ): Promise<Service> {
     const spec = toValidatedSpec(request.spec);
     const id = generateId(this.#random);
-    await this.#store.update((view) => {
+    const consent = decodeConsent(request);
+    const acceptsOlderData = isAccepted(consent, 'OLDER_DATA', spec.name);
+    await this.#write({ consent, findQuestions, isRollback: false, skipsBackup: false }, (view) => {
       const snapshot = { view, now: this.#clock.now() };
       checkClusterForStandby(view, spec);
-      const changes = buildServiceCreation(snapshot, id, spec, { author, acceptsOlderData: request.accept_older_data });
-      return withRoutesChecked(snapshot, withLeftDataChecked(refresh(view), request, changes));
+      const changes = buildServiceCreation(snapshot, id, spec, { author, acceptsOlderData });
+      return withRoutesChecked(snapshot, withLeftDataChecked(refresh(view), consent, changes));
     });
     return this.get(id);
   }
@@ -70,34 +86,55 @@ export class ServiceApi {
   /**
    * Replaces the whole specification, which must be based on `request.version`. If it equals the stored one, nothing
    * changes, so that a stack file can be deployed repeatedly. Only a paused update is resumed in that case. A request
-   * with `rollback` or `ignore_quorum` needs no specification. Throws OLDER_DATA and EMPTY_DATA.
+   * with `rollback` or `ignore_quorum` needs no specification. Throws open questions.
    */
-  async update(request: UpdateServiceRequest, author = '', refresh = keepStoredPaths): Promise<Service> {
-    const requested = request.rollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
-    const { id } = this.get(request.ref);
-    await this.#store.update((view) => {
+  async update(
+    request: UpdateServiceRequest,
+    author = '',
+    refresh = keepStoredPaths,
+    findQuestions?: QuestionFinder,
+  ): Promise<Service> {
+    const { rollback: isRollback, skip_backup: skipsBackup = false, to_revision: revisionNumber } = request;
+    const requested = isRollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
+    const { id, spec } = this.get(request.ref);
+    const consent = decodeConsent(request);
+    const attribution = { author, acceptsOlderData: isAccepted(consent, 'OLDER_DATA', spec.name), skipsBackup };
+    await this.#write({ consent, findQuestions, isRollback, skipsBackup }, (view) => {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
       if (request.ignore_quorum) return [ignoreQuorum(stored)];
       const snapshot = { view, now: this.#clock.now() };
-      const { to_revision: revisionNumber } = request;
-      const attribution = { author, acceptsOlderData: request.accept_older_data, skipsBackup: request.skip_backup };
       if (!requested) {
         const rollback = revisionNumber
           ? buildRevisionRollback(snapshot, stored, revisionNumber, attribution)
           : buildServiceRollback(snapshot, stored, attribution);
-        return withLeftDataChecked(view, request, rollback);
+        return withLeftDataChecked(view, consent, rollback);
       }
       const desired = withRegistryCredentials(current(requested), stored, request.registry_auth_from);
       checkClusterForStandby(view, desired, stored.spec);
       const changes = withLeftDataChecked(
         refresh(view),
-        request,
+        consent,
         buildServiceUpdate(snapshot, stored, desired, attribution),
       );
       return changes.length > 0 ? withRoutesChecked(snapshot, changes) : markReapplied(stored, request);
     });
     return this.get(id);
+  }
+
+  /** Decides twice: the rules for questions need the new specification, and may have to wait for nodes. */
+  async #write(
+    { consent, findQuestions, ...intent }: ServiceWrite,
+    decide: (view: StoreView) => StoreChange[],
+  ): Promise<void> {
+    const { view } = this.#store;
+    const services = listChangedSpecs(decide(view)).map((spec) => ({
+      spec,
+      before: view.services.byName(spec.name)?.spec ?? null,
+    }));
+    if (findQuestions && services.length > 0)
+      checkAnswered(await findQuestions({ services, removed: [], ...intent }), consent);
+    await this.#store.update(decide);
   }
 
   /** Promotes the canary tasks (trial tasks of a new version) of services, so that their updates continue. */
@@ -150,11 +187,7 @@ function ignoreQuorum(stored: Service): StoreChange {
 
 /** Returns the changes. Throws if the cluster's HTTP routes would be invalid after them. */
 function withRoutesChecked({ view, now }: StoreMoment, changes: StoreChange[]): StoreChange[] {
-  checkClusterRoutes(
-    view,
-    { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) },
-    now,
-  );
+  checkClusterRoutes(view, { specs: listChangedSpecs(changes) }, now);
   return changes;
 }
 
@@ -168,13 +201,12 @@ function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest
   return [{ action: 'update', kind: 'service', object: makeService({ ...stored, reapplied: true }) }];
 }
 
-/** Throws EMPTY_DATA, unless the request accepts that. */
-function withLeftDataChecked(
-  view: StoreView,
-  { accept_empty_data }: Pick<CreateServiceRequestInput, 'accept_empty_data'>,
-  changes: StoreChange[],
-): StoreChange[] {
-  const specs = changes.flatMap((change) => (change.kind === 'service' ? change.object.spec : []));
-  if (!accept_empty_data) checkNoDataLeft(view, { specs, remove_services: [] });
+const listChangedSpecs = (changes: readonly StoreChange[]): ServiceSpec[] =>
+  changes.flatMap((change) => (change.kind === 'service' ? change.object.spec : []));
+
+/** Throws EMPTY_DATA, unless the user accepts that. */
+function withLeftDataChecked(view: StoreView, consent: ConsentOptions, changes: StoreChange[]): StoreChange[] {
+  const specs = listChangedSpecs(changes).filter(({ name }) => !isAccepted(consent, 'EMPTY_DATA', name));
+  checkNoDataLeft(view, { specs, remove_services: [] });
   return changes;
 }

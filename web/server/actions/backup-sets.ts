@@ -5,7 +5,7 @@
  * state. With `accept`, a backup counts as good however much the data has shrunk.
  */
 import * as v from 'valibot';
-import { encodeDataConsent, listDataLosses } from '../../../client/consent.js';
+import { encodeConsent } from '../../../model/questions/consent.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -25,7 +25,7 @@ import {
   createTextSchema,
   type ActionHandlers,
 } from './action-handler.js';
-import { withDataLosses } from './consent.js';
+import { withQuestions } from './consent.js';
 import { buildRestorePlan, toRestoreRequest } from './restore-plan.js';
 
 export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' | 'cancel-stack-operation'> = {
@@ -83,23 +83,20 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
       // The plan shows what a partial set lacks as a loss, so confirming it is the consent.
       if (isPartialSet(backupSet) && preview.stack === backupSet.stack) request.allow_partial = true;
       const { revisions } = await fetchStackHistory(context, preview.stack, { withServices: false });
-      const losses = listDataLosses([
-        ...preview.older_data.map((text) => ({ kind: 'older_data' as const, text })),
-        ...preview.empty_data.map((text) => ({ kind: 'empty_data' as const, text })),
-      ]);
-      // The text of a loss tells ages, so it must not be among the warnings, which are part of the plan's basis.
-      const warnings = preview.warnings.filter((warning) => !losses.some(({ text }) => text === warning));
+      const { questions } = preview;
+      // The text of a question tells ages, so it must not be among the warnings, which are part of the plan's basis.
+      const warnings = preview.warnings.filter((warning) => !questions.some(({ text }) => text === warning));
       const services = listMirroredStackServices(preview.stack, mirror.state);
-      const plan = withDataLosses(
+      const plan = withQuestions(
         buildRestorePlan(request, { ...preview, warnings, set: backupSet }, services, revisions),
-        losses,
+        questions,
         preview.stack,
       );
       return {
         plan,
         async run() {
           const { operation_id } = await cluster.restoreStack(
-            { ...request, ...encodeDataConsent(plan.consent ?? {}), replace: preview.replaces },
+            { ...request, ...encodeConsent(plan.consent ?? {}), replace: preview.replaces },
             call,
           );
           // No operation was started: the restore would now replace something that appeared after the plan, and the

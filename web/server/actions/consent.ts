@@ -1,22 +1,24 @@
-/** Makes the confirmation of a plan a consent to its losses of data, which the command takes as flags. */
-import type { DataLoss } from '../../../client/consent.js';
+/** Makes the confirmation of a plan the answer to its questions. */
+import { formatConsentFlag, listConsents } from '../../../model/questions/consent.js';
+import { mergeQuestions, type Question } from '../../../model/questions/question.js';
 import type { ActionPlan } from '../../protocol/actions.js';
 import { computeBasis } from './basis.js';
 
 /**
- * Puts the losses first, and has the user type `name`. They are part of the plan's basis, so a loss that appears after
- * the plan is not accepted with it. Their texts are not, since they tell ages.
+ * Shows the questions as the first losses, and has the user type `name`. Their consents are part of the plan's basis, so
+ * a question that appears after the plan is not accepted with it. Their texts are not, since they tell ages.
  */
-export function withDataLosses(plan: ActionPlan, losses: readonly DataLoss[], name: string): ActionPlan {
-  if (losses.length === 0) return plan;
-  const flags = losses.map(({ consent }) => consent.flag);
+export function withQuestions(plan: ActionPlan, found: readonly Question[], name: string): ActionPlan {
+  if (found.length === 0) return plan;
+  const questions = mergeQuestions(found);
+  const accept = listConsents(questions);
   return {
     ...plan,
-    command: plan.command && [plan.command, ...new Set(flags)].join(' '),
-    losses: [...losses.map(({ text }) => text), ...plan.losses],
+    command: plan.command && [plan.command, ...questions.map(({ code }) => formatConsentFlag(code))].join(' '),
+    losses: [...questions.map(({ text }) => text), ...plan.losses],
     nameToConfirm: name,
-    consent: Object.fromEntries(losses.map(({ consent }) => [consent.option, true])),
-    basis: computeBasis([plan.basis, flags]),
+    consent: { accept },
+    basis: computeBasis([plan.basis, accept]),
   };
 }
 

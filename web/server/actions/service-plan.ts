@@ -12,14 +12,13 @@ import { fetchForecast, EMPTY_FORECAST, type ChangeForecast } from '../../../mod
 import { collectWarnings } from '../../../model/warnings/rules.js';
 import { diffServiceSpecs, type SettingDifference } from '../../../model/words/differences.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { listDataLosses } from '../../../client/consent.js';
 import { encodeSkipBackup, type SkipBackupOption } from '../../../client/skip-backup.js';
 import { computeServiceImpacts } from '../../../client/stack/impact.js';
 import { listTaskEffects, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
 import type { ActionPlan } from '../../protocol/actions.js';
 import type { WebUiCallContext } from '../context.js';
 import { createChange, createPlan } from './action-handler.js';
-import { withDataLosses } from './consent.js';
+import { withQuestions } from './consent.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
 /** A forecast makes the scheduler place every task. A typo in the number of replicas must not keep a manager busy. */
@@ -102,5 +101,5 @@ export async function buildServicePlan(context: WebUiCallContext, update: Servic
       ...(isTooLarge ? ['there are too many tasks to check whether they fit'] : []),
     ],
   });
-  return withDataLosses(plan, listDataLosses(forecast.dataProblems), spec.name);
+  return withQuestions(plan, forecast.questions, spec.name);
 }

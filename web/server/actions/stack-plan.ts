@@ -16,7 +16,7 @@ import { listOperationEffects } from '../../../stackfiles/plan/effects.js';
 import type { PlannedChange, ActionPlan } from '../../protocol/actions.js';
 import type { WebUiCallContext } from '../context.js';
 import { computeBasis } from './basis.js';
-import { withDataLosses } from './consent.js';
+import { withQuestions } from './consent.js';
 
 /** The most tasks that the plan lists by name for one change. */
 export const TASKS_NAMED_MAX = 6;
@@ -36,7 +36,7 @@ export async function buildStackPlan(
     warnings,
     notes = [],
     downtimes = [],
-    losses,
+    questions,
     appUpgrade,
   } = await predictPlanImpact(access, planned, options);
   const changes = plan.operations.flatMap((operation): PlannedChange[] => {
@@ -63,12 +63,12 @@ export async function buildStackPlan(
     downtimes: describeDowntimes(downtimes),
     changes,
     notes: changes.length === 0 ? [] : [...(unchangedCount > 0 ? [unchangedNote] : []), ...notes],
-    warnings: warnings.slice(losses.length),
+    warnings: warnings.slice(questions.length),
     isNothing: changes.length === 0,
     ...(appUpgrade?.backup && !appUpgrade.rehearses && { canRehearse: true as const }),
     basis: computeBasis([plan.stack, plan.restores, findLastRequestedRevision(history.revisions)?.request_id, steps]),
   };
-  return withDataLosses(actionPlan, losses, plan.stack);
+  return withQuestions(actionPlan, questions, plan.stack);
 }
 
 /**

@@ -12,7 +12,7 @@ import type { App } from '../../../app.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../../exit-codes.js';
 import { addResultFormat } from '../../../flags/scripting.js';
-import { addDataConsentOptions } from '../../data-consent.js';
+import { addConsentOptions } from '../../consent.js';
 import { addDeployOptions, executePlan, type DeployFlags } from '../execute-plan.js';
 import type { PlanFormatFlags } from '../options.js';
 import { printPlan } from '../plan.js';
@@ -27,7 +27,7 @@ export function addChangeOptions(command: Command, app: App): Command {
     .option('--stage', 'Only store the change. Services get it with the next deploy')
     .option('--dry-run', 'Show what would change, and store nothing')
     .option('--rollback-on-failure', 'If the services fail with it, roll back the stack and its variables');
-  return addResultFormat(addDataConsentOptions(addDeployOptions(command)), app);
+  return addResultFormat(addConsentOptions(addDeployOptions(command)), app);
 }
 
 export async function changeVariables(

@@ -1,17 +1,21 @@
 // Original file: proto/requests.proto
 
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
+import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
 
 export interface CreateServiceRequestInput {
   'spec'?: (_swarm_v1_ServiceSpecInput | null);
   'accept_older_data'?: (boolean);
   'accept_empty_data'?: (boolean);
+  'accepted'?: (_swarm_v1_StringListInput | null);
   '_accept_older_data'?: "accept_older_data";
   '_accept_empty_data'?: "accept_empty_data";
+  '_accepted'?: "accepted";
 }
 
 export interface CreateServiceRequest {
   'spec': (_swarm_v1_ServiceSpec | null);
   'accept_older_data'?: (boolean);
   'accept_empty_data'?: (boolean);
+  'accepted'?: (_swarm_v1_StringList | null);
 }

@@ -6,8 +6,6 @@
 export const _swarm_v1_DataProblem_Kind = {
   warning: 'warning',
   second_server: 'second_server',
-  older_data: 'older_data',
-  empty_data: 'empty_data',
 } as const;
 
 export type _swarm_v1_DataProblem_KindInput =
@@ -15,10 +13,6 @@ export type _swarm_v1_DataProblem_KindInput =
   | 0
   | 'second_server'
   | 1
-  | 'older_data'
-  | 2
-  | 'empty_data'
-  | 3
 
 export type _swarm_v1_DataProblem_Kind = typeof _swarm_v1_DataProblem_Kind[keyof typeof _swarm_v1_DataProblem_Kind]
 

@@ -31,8 +31,10 @@ export interface DeployStackRequestInput {
   'set_variables'?: (_swarm_v1_VariableSettingInput)[];
   'skip_backup'?: (boolean);
   'rehearse'?: (boolean);
+  'accepted'?: (_swarm_v1_StringListInput | null);
   '_accept_older_data'?: "accept_older_data";
   '_accept_empty_data'?: "accept_empty_data";
+  '_accepted'?: "accepted";
   '_inactive_services'?: "inactive_services";
   '_skip_backup'?: "skip_backup";
   '_rehearse'?: "rehearse";
@@ -60,4 +62,5 @@ export interface DeployStackRequest {
   'set_variables': (_swarm_v1_VariableSetting)[];
   'skip_backup'?: (boolean);
   'rehearse'?: (boolean);
+  'accepted'?: (_swarm_v1_StringList | null);
 }

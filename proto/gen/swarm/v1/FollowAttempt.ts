@@ -44,6 +44,7 @@ export interface FollowAttemptInput {
   'message'?: (string);
   'log'?: (string);
   'interruptions'?: (number);
+  'missing_consents'?: (string)[];
 }
 
 export interface FollowAttempt {
@@ -57,4 +58,5 @@ export interface FollowAttempt {
   'message': (string);
   'log': (string);
   'interruptions': (number);
+  'missing_consents': (string)[];
 }

@@ -3,6 +3,7 @@
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
 import type { NetworkSpecInput as _swarm_v1_NetworkSpecInput, NetworkSpec as _swarm_v1_NetworkSpec } from '../../swarm/v1/NetworkSpec.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
+import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
 
 export interface PreviewRequestInput {
   'specs'?: (_swarm_v1_ServiceSpecInput)[];
@@ -14,12 +15,18 @@ export interface PreviewRequestInput {
   'skip_backup'?: (boolean);
   'rollback_on_failure'?: (boolean);
   'rehearse'?: (boolean);
+  'stack'?: (string);
+  'sources'?: (_swarm_v1_DeploySourcesInput | null);
+  'inactive_services'?: (_swarm_v1_StringListInput | null);
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
   '_skip_backup'?: "skip_backup";
   '_rollback_on_failure'?: "rollback_on_failure";
   '_orphans'?: "orphans";
   '_rehearse'?: "rehearse";
+  '_stack'?: "stack";
+  '_sources'?: "sources";
+  '_inactive_services'?: "inactive_services";
 }
 
 export interface PreviewRequest {
@@ -32,4 +39,7 @@ export interface PreviewRequest {
   'skip_backup'?: (boolean);
   'rollback_on_failure'?: (boolean);
   'rehearse'?: (boolean);
+  'stack'?: (string);
+  'sources'?: (_swarm_v1_DeploySources | null);
+  'inactive_services'?: (_swarm_v1_StringList | null);
 }

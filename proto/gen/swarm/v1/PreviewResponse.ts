@@ -4,6 +4,7 @@ import type { ServicePreviewInput as _swarm_v1_ServicePreviewInput, ServicePrevi
 import type { DataProblemInput as _swarm_v1_DataProblemInput, DataProblem as _swarm_v1_DataProblem } from '../../swarm/v1/DataProblem.js';
 import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from '../../swarm/v1/ServiceDowntime.js';
 import type { AppUpgradePreviewInput as _swarm_v1_AppUpgradePreviewInput, AppUpgradePreview as _swarm_v1_AppUpgradePreview } from '../../swarm/v1/AppUpgradePreview.js';
+import type { QuestionInput as _swarm_v1_QuestionInput, Question as _swarm_v1_Question } from '../../swarm/v1/Question.js';
 
 export interface PreviewResponseInput {
   'services'?: (_swarm_v1_ServicePreviewInput)[];
@@ -12,6 +13,7 @@ export interface PreviewResponseInput {
   'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
   'follow_warning'?: (string);
   'app_upgrade'?: (_swarm_v1_AppUpgradePreviewInput | null);
+  'questions'?: (_swarm_v1_QuestionInput)[];
   '_follow_warning'?: "follow_warning";
 }
 
@@ -22,4 +24,5 @@ export interface PreviewResponse {
   'downtimes': (_swarm_v1_ServiceDowntime)[];
   'follow_warning'?: (string);
   'app_upgrade': (_swarm_v1_AppUpgradePreview | null);
+  'questions': (_swarm_v1_Question)[];
 }

@@ -1,5 +1,6 @@
 // Original file: proto/stack-backup.proto
 
+import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
 
 export interface RestoreStackRequestInput {
   'stack'?: (string);
@@ -16,9 +17,11 @@ export interface RestoreStackRequestInput {
   'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
   'accept_empty_data'?: (boolean);
+  'accepted'?: (_swarm_v1_StringListInput | null);
   '_accept_older_data'?: "accept_older_data";
   '_allow_partial'?: "allow_partial";
   '_accept_empty_data'?: "accept_empty_data";
+  '_accepted'?: "accepted";
 }
 
 export interface RestoreStackRequest {
@@ -36,4 +39,5 @@ export interface RestoreStackRequest {
   'accept_older_data'?: (boolean);
   'allow_partial'?: (boolean);
   'accept_empty_data'?: (boolean);
+  'accepted'?: (_swarm_v1_StringList | null);
 }

@@ -2,6 +2,7 @@
 
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from '../../swarm/v1/BackupSet.js';
 import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from '../../swarm/v1/ServiceDowntime.js';
+import type { QuestionInput as _swarm_v1_QuestionInput, Question as _swarm_v1_Question } from '../../swarm/v1/Question.js';
 
 export interface _swarm_v1_RestoreStackResponse_StepInput {
   'kind'?: (string);
@@ -25,8 +26,7 @@ export interface RestoreStackResponseInput {
   'replaces'?: (boolean);
   'operation_id'?: (string);
   'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
-  'older_data'?: (string)[];
-  'empty_data'?: (string)[];
+  'questions'?: (_swarm_v1_QuestionInput)[];
 }
 
 export interface RestoreStackResponse {
@@ -37,6 +37,5 @@ export interface RestoreStackResponse {
   'replaces': (boolean);
   'operation_id': (string);
   'downtimes': (_swarm_v1_ServiceDowntime)[];
-  'older_data': (string)[];
-  'empty_data': (string)[];
+  'questions': (_swarm_v1_Question)[];
 }

@@ -1,6 +1,7 @@
 // Original file: proto/requests.proto
 
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
+import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/requests.proto
@@ -30,9 +31,11 @@ export interface UpdateServiceRequestInput {
   'ignore_quorum'?: (boolean);
   'accept_empty_data'?: (boolean);
   'skip_backup'?: (boolean);
+  'accepted'?: (_swarm_v1_StringListInput | null);
   '_to_revision'?: "to_revision";
   '_accept_older_data'?: "accept_older_data";
   '_accept_empty_data'?: "accept_empty_data";
+  '_accepted'?: "accepted";
   '_ignore_quorum'?: "ignore_quorum";
   '_skip_backup'?: "skip_backup";
 }
@@ -49,4 +52,5 @@ export interface UpdateServiceRequest {
   'ignore_quorum'?: (boolean);
   'accept_empty_data'?: (boolean);
   'skip_backup'?: (boolean);
+  'accepted'?: (_swarm_v1_StringList | null);
 }

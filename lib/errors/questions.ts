@@ -1,0 +1,23 @@
+/** The errors that ask a user for consent. The code of each is also the code of its question (model/questions/). */
+import { defineError } from './row.js';
+
+/** `message` is the questions' texts, followed by the flag that answers them. A terminal asks with `prompt`. */
+const defineQuestion = <const M extends `{changes}. To ${string}, run swarm with --accept${string}`>(
+  message: M,
+  prompt: string,
+) => ({ ...defineError(message, 'FAILED_PRECONDITION'), prompt });
+
+export const questionErrors = {
+  OLDER_DATA: defineQuestion(
+    '{changes}. To continue with the older data, without the later writes, run swarm with --accept-older-data',
+    'Go on with the older data?',
+  ),
+  EMPTY_DATA: defineQuestion(
+    '{changes}. To continue without that data, run swarm with --accept-empty-data',
+    'Go on without that data?',
+  ),
+  PORT_TAKEOVER: defineQuestion(
+    '{changes}. To take the port anyway, run swarm with --accept port-takeover',
+    'Take the port anyway?',
+  ),
+};

@@ -1,0 +1,14 @@
+// Original file: proto/question.proto
+
+
+export interface QuestionInput {
+  'code'?: (string);
+  'objects'?: (string)[];
+  'text'?: (string);
+}
+
+export interface Question {
+  'code': (string);
+  'objects': (string)[];
+  'text': (string);
+}
