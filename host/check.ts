@@ -10,9 +10,10 @@ import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js'
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { buildSetKeyCommand } from '../lib/wireguard.js';
+import { detectBuildKit } from './buildkit.js';
 import { checkNodejs } from './check-nodejs.js';
 import type { HostCheckFinding, HostView } from './check-types.js';
-import { adviseTool, type Tool } from './distributions.js';
+import { adviseBuildx, adviseTool, type Tool } from './distributions.js';
 import { isPermissionError } from './network/trial.js';
 import { checkSelinux } from './selinux.js';
 
@@ -53,6 +54,7 @@ export async function checkHost(view: HostView, stateDir: string): Promise<HostC
     checkProgram(view, 'conntrack', ['--version'], 'redirecting connections when tasks move'),
     checkWireguard(view),
     checkGit(view),
+    checkBuildKit(view),
     checkClock(view),
   ]);
   const runtimeFindings = [checkNodejs(view.node, view.clock.now()), ...(await checkSelinux(view))];
@@ -198,6 +200,20 @@ async function checkGit(view: HostView): Promise<HostCheckFinding> {
   const missing = git.code === 0 ? 'ssh' : 'git';
   const found = `as the leader, this host could not follow a branch${missing === 'ssh' ? ' by SSH' : ''}: the program ${missing} is missing`;
   return { subject, level: 'good', found, fix: adviseTool(view.packaging, missing) };
+}
+
+/** Only builds on this host need BuildKit, and they are refused if it is missing, so a host without it passes. */
+async function checkBuildKit(view: HostView): Promise<HostCheckFinding> {
+  const subject = 'buildkit';
+  const client = await detectBuildKit(async (args) => {
+    // The builds of commits do not see the plugins in a user's home.
+    const { code, output } = await view.run('env', ['DOCKER_CONFIG=/nonexistent', 'docker', ...args]);
+    return code === 0 ? output : undefined;
+  });
+  if (client === 'buildx') return { subject, level: 'good', found: 'the docker command has the plugin buildx' };
+  if (client === 'built-in') return { subject, level: 'good', found: 'built into the docker command' };
+  const found = 'this host could not build a Dockerfile with heredocs or RUN --mount: the plugin buildx is missing';
+  return { subject, level: 'good', found, fix: adviseBuildx(view.packaging) };
 }
 
 /**

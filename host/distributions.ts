@@ -18,6 +18,8 @@ export interface DistributionPackaging {
   command: string;
   /** The package of each tool. */
   tools: Record<Tool, string>;
+  /** The package of the docker command's plugin buildx, for the distribution's own engine. Old releases lack it. */
+  buildx: string;
   /** The package of the kernel modules that are not installed with the kernel. It has a version for each kernel. */
   modules?: string;
 }
@@ -61,6 +63,7 @@ export interface DistributionFamily {
  */
 const APT_UNATTENDED_ENV = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
+const BUILDX = 'docker-buildx';
 const WIREGUARD_PACKAGES = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
 
 const APT: PackageManager = {
@@ -77,6 +80,7 @@ const APT: PackageManager = {
     git: 'git',
     ssh: 'openssh-client',
   },
+  buildx: BUILDX,
   libatomic: 'libatomic1',
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
@@ -103,6 +107,7 @@ const DNF: PackageManager = {
     git: 'git-core',
     ssh: 'openssh-clients',
   },
+  buildx: BUILDX,
   libatomic: 'libatomic',
   refresh: 'dnf -q -y makecache',
   offered: String.raw`dnf -q -y repoquery --latest-limit=1 --queryformat '%{name} %{version}\n' "$@"`,
@@ -115,9 +120,10 @@ const UPSTREAM_PACKAGE_NAMES = { ...APT.tools, conntrack: 'conntrack-tools', sys
 const ZYPPER: DistributionPackaging = {
   command: 'zypper install',
   tools: { ...UPSTREAM_PACKAGE_NAMES, sysctl: 'procps' },
+  buildx: BUILDX,
 };
-const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_PACKAGE_NAMES };
-const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_PACKAGE_NAMES };
+const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_PACKAGE_NAMES, buildx: BUILDX };
+const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_PACKAGE_NAMES, buildx: 'docker-cli-buildx' };
 
 export const START_ENGINE = 'systemctl enable --now docker';
 export const adviseDockerDocs = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;
@@ -126,7 +132,7 @@ const DEBIAN: DistributionFamily = {
   manager: APT,
   // Without the package apparmor, the engine starts no container on a kernel with AppArmor. Debian 13 has the docker
   // command in a separate package.
-  engine: { main: 'docker.io', extras: ['docker-cli', 'apparmor', 'ca-certificates'] },
+  engine: { main: 'docker.io', extras: ['docker-cli', BUILDX, 'apparmor', 'ca-certificates'] },
   advice: 'run "apt-get update && apt-get install docker.io"',
 };
 
@@ -138,7 +144,11 @@ const FAMILIES = new Map<string, DistributionFamily>([
   ['ubuntu', DEBIAN],
   [
     'fedora',
-    { manager: DNF, engine: { main: 'moby-engine', extras: ['docker-cli'] }, advice: 'run "dnf install moby-engine"' },
+    {
+      manager: DNF,
+      engine: { main: 'moby-engine', extras: ['docker-cli', BUILDX] },
+      advice: 'run "dnf install moby-engine"',
+    },
   ],
   ['amzn', { manager: DNF, engine: { main: 'docker', extras: [] }, advice: 'run "dnf install docker"' }],
   ['rhel', RHEL],
@@ -156,6 +166,11 @@ export function findDistributionFamily(ids: readonly string[], programs: Readonl
   const [family] = ids.flatMap((id) => FAMILIES.get(id) ?? []);
   return family && (!family.manager || programs.has(family.manager.name)) ? family : { advice: adviseDockerDocs() };
 }
+
+/** The packages of the engines that get buildx from a package of their distribution. */
+export const ENGINES_WITH_BUILDX = [
+  ...new Set(FAMILIES.values().flatMap(({ engine }) => (engine?.extras.includes(BUILDX) ? [engine.main] : []))),
+];
 
 /** The programs that `findDistributionFamily` looks for. */
 export const PACKAGE_MANAGERS = [APT.name, DNF.name];
@@ -183,6 +198,10 @@ export function readPackaging(): DistributionPackaging | undefined {
 /** Returns the command that installs a tool, or general advice if the distribution is unknown. */
 export const adviseTool = (packaging: DistributionPackaging | undefined, tool: Tool): string =>
   packaging ? `${packaging.command} ${packaging.tools[tool]}` : `install the package that has ${tool}`;
+
+/** The distribution's package conflicts with those of Docker's own repository. */
+export const adviseBuildx = (packaging: DistributionPackaging | undefined): string =>
+  `${packaging ? `${packaging.command} ${packaging.buildx}` : 'install its package'}, or docker-buildx-plugin from Docker's own repository`;
 
 /**
  * Returns advice on how to get a kernel module that modprobe does not find. Without the version, dnf would install the

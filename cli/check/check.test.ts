@@ -162,6 +162,20 @@ test('check: a key is set with the real wg and read back, and a wg that may not 
   assert.equal((await wireguard()).level, 'poor', 'the key was lost without an error');
 });
 
+test('check: a docker command without BuildKit passes, and the user learns the package', async () => {
+  const check = async (version: string, hasBuildx: boolean): Promise<string> => {
+    const run: HostView['run'] = (program, args, input) =>
+      args.includes('docker')
+        ? Promise.resolve({ code: args.includes('buildx') && !hasBuildx ? 1 : 0, output: `Docker version ${version}` })
+        : host().run(program, args, input);
+    const finding = (await checkHost(host({ run }), '/state')).find(({ subject }) => subject === 'buildkit');
+    return `${finding?.level}: ${finding?.fix ?? 'nothing to do'}`;
+  };
+  assert.match(await check('26.1.5', false), /^good: apt-get install docker-buildx,/);
+  assert.equal(await check('26.1.5', true), 'good: nothing to do');
+  assert.equal(await check('20.10.24', false), 'good: nothing to do');
+});
+
 test('check: without root, it says what it did not check, and how to', async () => {
   const barred: HostView['run'] = (program, args, input) => {
     if (program === 'unshare') return Promise.resolve({ code: 1, output: 'unshare failed: Operation not permitted' });

@@ -17,7 +17,7 @@ const INSTALLED = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo'];
 /** Patterns, because not every release has all. */
 const OFFERED = [
   ...['docker.io', 'docker-cli', 'apparmor', 'ca-certificates', 'nftables', 'conntrack', 'iptables', 'iproute2'],
-  ...['ufw', 'firewalld', 'netbase', 'wireguard-tools', 'wireguard-go', 'libatomic1', 'git'],
+  ...['ufw', 'firewalld', 'netbase', 'wireguard-tools', 'wireguard-go', 'libatomic1', 'git', 'docker-buildx'],
 ].map((name) => `?exact-name(${name})`);
 
 /** Throws SoftwareUnavailable. */

@@ -22,7 +22,10 @@ const INSTALLED = [
   ...['openssh-server', 'ca-certificates', 'iproute2', 'procps', 'netbase', 'docker.io', 'docker-cli'],
 ];
 /** What `swarm init` or a scenario may install. The packages are in a repository on the disk. */
-const OFFERED = ['nftables', 'conntrack', 'wireguard-tools', 'libatomic1', 'git', 'nfs-common', 'nfs-kernel-server'];
+const OFFERED = [
+  ...['nftables', 'conntrack', 'wireguard-tools', 'libatomic1', 'git', 'docker-buildx'],
+  ...['nfs-common', 'nfs-kernel-server'],
+];
 const REPOSITORY = '/var/cache/repository';
 
 /** `$1`: the root folder. What identifies a machine is removed, since each VM gets its own. */

@@ -3,7 +3,9 @@
  * `parseHostFacts` parses its output.
  */
 import { isIP } from 'node:net';
+import { BUILDX_NEEDED_FROM } from '../../../host/buildkit.js';
 import {
+  ENGINES_WITH_BUILDX,
   findDistributionFamily,
   PACKAGE_MANAGERS,
   TOOLS,
@@ -33,6 +35,8 @@ export interface HostPreparationFacts {
    * The programs that a node needs and the host lacks. `wireguard-go` is only needed if the kernel has no WireGuard.
    */
   missingTools: Tool[];
+  /** The engine is the distribution's own, and its docker command has no BuildKit. */
+  lacksBuildx: boolean;
   /** Node.js needs libatomic from version 25 on. */
   lacksLibatomic: boolean;
   /** The running kernel's release, if that kernel lacks a module that networks or the engine need. */
@@ -72,6 +76,10 @@ libraries=$(PATH=$PATH:/sbin ldconfig -p) && case $libraries in *libatomic.so.1*
 [ -e /snap/bin/docker ] && echo snap=yes
 echo "dockerd=$(dockerd --version)"
 engine=$(docker version --format '{{.Server.Version}}') && echo "engine=$engine"
+for package in ${ENGINES_WITH_BUILDX.join(' ')}; do
+  { dpkg-query -W -f '\${db:Status-Abbrev}' $package | grep -q ^.i || rpm -q $package; } >/dev/null &&
+    ! DOCKER_CONFIG=/nonexistent docker buildx version >/dev/null && echo buildx=missing
+done
 [ -S /var/run/docker.sock ] && echo socket=yes
 dpkg-query -W -f '\${db:Status-Abbrev}\${Package}\\n' | sed -n 's/^i[HUF]./unfinished=/p'
 ${FIREWALL_PROBES.join('\n')}
@@ -91,15 +99,18 @@ export function parseHostFacts(output: string): HostPreparationFacts {
   const getFirst = (name: string): string => getAll(name)[0] ?? '';
   const programs = new Set(getAll('program'));
   const firewall = FIREWALLS.find(({ name }) => name === getFirst('firewall'));
+  const engine = parseEngineState(getFirst, programs.has('docker'));
   return {
     system: getFirst('system'),
     distribution: getFirst('distribution') || getFirst('system'),
     family: findDistributionFamily(getFirst('ids').split(' '), programs),
     hasSystemd: getFirst('systemd') !== '',
-    engine: parseEngineState(getFirst, programs.has('docker')),
+    engine,
     missingTools: TOOLS.filter(
       (tool) => !programs.has(tool) && (tool !== 'wireguard-go' || getFirst('wireguard') === ''),
     ),
+    lacksBuildx:
+      getFirst('buildx') === 'missing' && engine.kind === 'installed' && parseInt(engine.version) >= BUILDX_NEEDED_FROM,
     lacksLibatomic: getFirst('libatomic') === 'missing',
     incompleteKernel: getAll('incomplete')[0],
     unfinishedPackages: getAll('unfinished'),

@@ -100,6 +100,12 @@ test('libatomic is installed before a Node.js that needs it, where it is missing
   assert.doesNotMatch(plan({ libatomic }, { runtime: { ...runtime, needsLibatomic: false } }), /libatomic/);
 });
 
+test("the distribution's engine gets buildx, unless its docker command has BuildKit built in", () => {
+  for (const ids of ['debian', 'ubuntu', 'fedora']) assert.match(plan({ ...BARE, ids }), /\(and .*docker-buildx/);
+  assert.equal(plan({ buildx: 'missing' }), 'Install with apt: docker-buildx');
+  assert.equal(plan({ buildx: 'missing', engine: '20.10.24+dfsg1' }), '');
+});
+
 test('a kernel without WireGuard gets wireguard-go', () => {
   assert.equal(plan({ wireguard: '' }), 'Install with apt: wireguard-go');
 });

@@ -107,14 +107,16 @@ export const formatTooOld = (engine: string): string =>
 
 /** Plans nothing if the package manager is unknown. swarmd then reports the missing tools. */
 function planInstall(
-  { family: { manager: packageManager }, missingTools, unfinishedPackages, incompleteKernel }: HostPreparationFacts,
+  { family, missingTools, lacksBuildx, unfinishedPackages, incompleteKernel }: HostPreparationFacts,
   engine: EnginePackages | undefined,
   needsLibatomic: boolean,
 ): PreparationStep[] {
+  const { manager: packageManager } = family;
   if (!packageManager) return [];
   const missing = missingTools.map((tool) => packageManager.tools[tool]);
   const packages = [...new Set(Object.values(packageManager.tools))];
   const tools = packages.filter((name) => missing.includes(name) || unfinishedPackages.includes(name));
+  if (lacksBuildx && !engine) tools.push(packageManager.buildx);
   if (needsLibatomic) tools.push(packageManager.libatomic);
   const modules = packageManager.modules && incompleteKernel ? [`${packageManager.modules}-${incompleteKernel}`] : [];
   return engine || tools.length + modules.length > 0

@@ -86,6 +86,7 @@ async function install(
   );
   const optional = [...ENCRYPTION_TOOLS, ...GIT_TOOLS]
     .map((tool) => packageManager.tools[tool])
+    .concat(packageManager.buildx)
     .filter((name) => tools.includes(name));
   const queried = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
   const availableVersions = parsePackageVersions(

@@ -80,6 +80,7 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     assert.equal(terminal.screen().match(/Downloading https:/g)?.length, 1);
     for (const version of await onServers('/proc/$(systemctl show --property MainPID --value swarmd)/exe --version'))
       assert.match(version, /^v26\./);
+    for (const found of await onServers('docker buildx version')) assert.match(found, /buildx/);
     // No node must count as down only because the test's machine is busy.
     await swarm('update --dispatcher-heartbeat 10s');
   });
