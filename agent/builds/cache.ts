@@ -4,14 +4,14 @@ import { getImageNames, removeImage } from '../../engine/images/remove.js';
 import { limits } from '../../lib/limits.js';
 import { listUnusedImages, type ImageEngine, type ListedImage } from '../disk/unused-images.js';
 
+/** `hasBuildKit`: the docker command could use it. It may still have used the classic builder for some images. */
 export async function trimBuildCache(
   engine: ImageEngine & Pick<EngineClient, 'post'>,
-  usesBuildKit: boolean,
+  hasBuildKit: boolean,
 ): Promise<void> {
   const bytes = limits.build_cache_bytes_max;
   // API 1.48 has renamed the parameter.
-  if (usesBuildKit)
-    return void (await engine.post('/build/prune', { query: { 'keep-storage': bytes, 'reserved-space': bytes } }));
+  if (hasBuildKit) await engine.post('/build/prune', { query: { 'keep-storage': bytes, 'reserved-space': bytes } });
   for (const image of listExcessStages(await listUnusedImages(engine), bytes)) await removeImage(engine, image);
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { toBuildCommand, listBuildKitKeys } from './build-command.js';
+import { toBuildCommand } from './build-command.js';
 
 const FILE = `services:
   web:
@@ -44,5 +44,4 @@ test('build command: each key becomes a flag, and no secret becomes an argument'
     env: { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', SWARM_BUILD_SECRET_1: 'hidden' },
     input: 'FROM base',
   });
-  assert.deepEqual(listBuildKitKeys({ service: 'web', context: '/', secrets: [], constraints: [], ssh: {} }), ['ssh']);
 });

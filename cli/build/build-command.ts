@@ -20,14 +20,6 @@ export interface BuildTarget {
   platform: string;
 }
 
-/** Keys that the classic builder does not have. */
-const BUILDKIT_ONLY_KEYS = [
-  ...['secrets', 'ssh', 'additional_contexts', 'cache_to', 'no_cache_filter', 'entitlements', 'privileged'],
-] as const;
-
-export const listBuildKitKeys = (build: ServiceBuild): string[] =>
-  BUILDKIT_ONLY_KEYS.filter((key) => (key === 'secrets' ? build.secrets.length > 0 : key in build));
-
 /**
  * `packed` is a tar archive of the build context, including the Dockerfile. If it is given, it goes to stdin, and
  * replaces the build's context and Dockerfile.
@@ -81,8 +73,8 @@ export function toBuildCommand(
 }
 
 /** For a build on a node. There, the classic builder must not keep the container of a step that has failed. */
-export function toLimitFlags({ memoryBytes, cgroupParent }: BuildLimits, hasBuildx: boolean): string[] {
-  if (hasBuildx) return cgroupParent === undefined ? [] : [`--cgroup-parent=${cgroupParent}`];
+export function toLimitFlags({ memoryBytes, cgroupParent }: BuildLimits, usesBuildKit: boolean): string[] {
+  if (usesBuildKit) return cgroupParent === undefined ? [] : [`--cgroup-parent=${cgroupParent}`];
   return [`--cpu-shares=${BUILD_CPU_SHARES}`, `--memory=${memoryBytes}`, '--force-rm'];
 }
 

@@ -108,7 +108,7 @@ test('--build: a node with other content under the name gets the image again, an
 
 test('--build: nothing is deployed after a build that fails or is for another processor, or if no node gets it', async () => {
   const refusal = async (keys?: string): Promise<string> => (await stack(['deploy', '-d'], keys)).err;
-  assert.match(await refusal('build: {target: broken, ssh: [default]}'), /build of web .* failed.* For ssh, .* buildx/);
+  assert.match(await refusal('build: {target: broken}'), /build of web .* failed/);
   results = ['arm64', 'amd64'];
   assert.match(await refusal(), /an image for arm64, but the nodes need linux\/amd64/);
   assert.equal(local.size, 0);
@@ -116,6 +116,23 @@ test('--build: nothing is deployed after a build that fails or is for another pr
   addNode('full', 'x86_64');
   assert.match(await refusal(), /no node received the image .* node full: .*no space left/);
   assert.equal(fake.services.size, 0);
+});
+
+const HEREDOC = String.raw`build: {dockerfile_inline: "FROM busybox\nRUN cat >/app.conf <<END\nport=1\nEND"}`;
+
+test('--build: without BuildKit, a heredoc is refused before any build', async () => {
+  const text = `services: {api: {build: .}, web: {${HEREDOC}}}`;
+  const { code, err } = await runStack(fake, { 'a.yml': text }, ['deploy', '-d', '--build', '-c', 'a.yml', 'shop']);
+  assert.match(err, /^Error: the build of web needs BuildKit for the heredoc in line 2 .* buildx/);
+  assert.deepEqual([code, fake.services.size], [1, 0]);
+});
+
+test("--build: Debian 12's docker command uses its own BuildKit, for the builds that need it", async () => {
+  installDocker(fake.dir, join(fake.dir, 'docker.sock'), '20.10.24+dfsg1');
+  results = ['amd64', 'amd64'];
+  assert.match((await stack(['plan'])).err, /DOCKER_BUILDKIT=$/m);
+  assert.match((await stack(['plan'], HEREDOC)).err, /^docker build .* DOCKER_BUILDKIT=1$/m);
+  assert.match((await stack(['plan'], HEREDOC.replace('{', '{target: broken, '))).err, /# syntax=docker\/dockerfile:1/);
 });
 
 test('--build: equal builds run once, and each service gets the image under its own name', async () => {

@@ -48,6 +48,7 @@ export async function buildStack(
 ): Promise<NamedBuild[]> {
   const { io } = app;
   const [nodes, builder] = await Promise.all([listNodes(app), ImageBuilder.detect(io, { quiet, limits })]);
+  for (const build of builds) builder.checkBuild(build);
   const requests = builds.map((build) => ({ build, platforms: selectPlatforms(build, nodes) }));
   const report = (line: string): void => void (quiet || io.err(`${line}\n`));
   return withExportTools(io.env, async (tools) => {

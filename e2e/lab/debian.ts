@@ -66,10 +66,10 @@ export async function programsOf(kind: Kind, release: string): Promise<string> {
  * Returns the path of a program that has a package of its own name, and needs no newer library than this machine has.
  * Throws SoftwareUnavailable.
  */
-export async function programOf(name: string, release: string): Promise<string> {
+export async function programOf(name: string, release: string, place = 'usr/bin'): Promise<string> {
   const packages = { names: [name], more: [], withLibraries: false };
   const folder = await cached(`${name}-${release}`, (draft) => fetch(name, packages, release, draft));
-  return join(folder, 'root/usr/bin', name);
+  return join(folder, 'root', place, name);
 }
 
 /** Returns a folder with a package and all that it needs, including the C library. Throws SoftwareUnavailable. */

@@ -60,6 +60,10 @@ export const cliErrors = {
     'the build of {service} for {platform} has failed, so nothing was deployed',
     'FAILED_PRECONDITION',
   ),
+  BUILD_NEEDS_BUILDKIT: defineError(
+    'the build of {service} needs BuildKit for {need}, so nothing was deployed. Install the plugin buildx of the docker command (for a followed branch, on every manager), and do not set DOCKER_BUILDKIT=0',
+    'FAILED_PRECONDITION',
+  ),
   BUILD_WRONG_PLATFORM: defineError(
     'the build of {service} has made an image for {made}, but the nodes need {wanted}. Install the plugin buildx of the docker command, and use base images for that platform',
     'FAILED_PRECONDITION',

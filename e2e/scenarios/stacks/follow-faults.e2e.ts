@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { condaProgram } from '../../images/conda.js';
+import { installBuildx } from '../../lab/buildx.js';
 import { LabGitServer } from '../../lab/git-server.js';
 import { Registry } from '../../lab/registry.js';
 import { until } from '../../lab/run.js';
@@ -149,11 +150,7 @@ test('a followed branch reaches nothing outside its checkout, and says why it ca
   await t.test('BuildKit has the same limits from Docker Engine 23 on, and a pause ends its build', async (inner) => {
     const buildx = await available(inner, condaProgram('docker-buildx', '0.*'));
     if (!buildx) return;
-    const plugins = '/usr/local/lib/docker/cli-plugins';
-    const script = `mkdir -p /var/lib/upper /var/lib/work
-      mount -t overlay overlay -o lowerdir=/usr/local/lib,upperdir=/var/lib/upper,workdir=/var/lib/work /usr/local/lib
-      mkdir -p ${plugins}; ln -sf "$1" ${plugins}/docker-buildx`;
-    await lab.must('h1', ['sh', '-ec', script, 'sh', buildx]);
+    await installBuildx(lab, 'h1', buildx);
     const engine = await lab.must('h2', ['docker', 'version', '--format', '{{.Server.Version}}']);
     const [canLimit, found] = [parseInt(engine, 10) >= 23, await startSlowBuild('Build with BuildKit')];
     if (canLimit) await assertLimited(found);

@@ -5,10 +5,12 @@
 /** Runs the guide "Deploy from git" on three managers, with a visitor. h4 has the repository, and is no node. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { fetchBuildx, installBuildx } from '../../lab/buildx.js';
 import { LabGitServer } from '../../lab/git-server.js';
 import { asSoonAs, until } from '../../lab/run.js';
 import { Load, PATIENT } from '../../load/load.js';
 import { describe } from '../../load/report.js';
+import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { assertShownIn, printedIn } from '../printed.js';
@@ -142,6 +144,22 @@ test('a stack follows a branch through pushes, failures and lost leaders, and no
       );
     },
   );
+
+  await t.test('a heredoc is refused without BuildKit, and writes its file with buildx', async (inner) => {
+    const dockerfile = `${SHOP_FILES['app/Dockerfile']}\nRUN cat >/app/www/app.conf <<END\nport=8080\nEND`;
+    const commit = await git.push('Add settings', { 'app/Dockerfile': dockerfile, 'app/build.sh': 'true' });
+    const { state, message } = await awaitCommit(lab, 'h1', commit);
+    assert.equal(state, 'failed');
+    // An older engine would have to fetch its support for heredocs from Docker Hub.
+    if (parseInt(await lab.must('h1', ['docker', 'version', '--format', '{{.Server.Version}}']), 10) < 23) return;
+    assert.match(message, /needs BuildKit for the heredoc in line 5/);
+    assert.match((await lab.exec('h1', ['swarm', 'check'])).stdout, /^buildkit .* buildx is missing/m);
+    const buildx = await available(inner, fetchBuildx());
+    if (!buildx) return;
+    await Promise.all(MANAGERS.map((host) => installBuildx(lab, host, buildx)));
+    await expectDeployed(await git.push('Try again', { 'README.md': 'A shop with settings' }), 'version 9');
+    assert.equal(await lab.fetch('h4', `${url}app.conf`), 'port=8080\n');
+  });
 
   await chapter('no request has failed, ./data has stayed, and no checkout or key is left', async () => {
     const counted = await load?.stop();
