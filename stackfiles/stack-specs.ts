@@ -42,13 +42,8 @@ export interface StackSpecs {
   projectPaths?: string[];
   /** The settings for which a variable or an env file was missing. */
   gaps?: VariableGap[];
-  /**
-   * The names of the database migrations (services that run once) for which the files set no restart policy, so that by
-   * default they would be retried after a failure.
-   */
-  retriedMigrations?: string[];
-  /** By service name: the dependencies that only `links` gives. They apply if the swarm has that default. */
-  linkedDependencies?: Record<string, string[]>;
+  /** The names of the services that run once, such as migrations, for which the files set no restart policy. */
+  defaultRestartJobs?: string[];
   /** By service name: its dependencies with `restart: true`, which a deploy does not follow. */
   restartsWith?: Record<string, string[]>;
   /**

@@ -146,9 +146,6 @@ export class ProxyConfigApplier {
       trustedNetworks: proxy?.trusted_networks ?? [],
       hasIpv6,
       logsRequests,
-      compresses: proxy?.compresses ?? false,
-      cancelsRequests: proxy?.cancels_requests ?? false,
-      usesHttp1WebSockets: proxy?.uses_http1_websockets ?? false,
     });
     return (this.#desired = { version, certificates, setup: computeProxyPlan(this.#records, certificates), settings });
   }
@@ -166,13 +163,9 @@ export class ProxyConfigApplier {
    * Writes the files of `setup`. A worker cannot report its backends' rules and options, so those come from the
    * desired configuration.
    */
-  async #writeFiles(
-    setup: WorkerSetup,
-    { rules, compresses, usesHttp1WebSockets }: ProxyPlan,
-    certificates: CertificateNames,
-  ): Promise<void> {
+  async #writeFiles(setup: WorkerSetup, { rules }: ProxyPlan, certificates: CertificateNames): Promise<void> {
     if (this.#writtenSetup === setup) return;
-    await this.#folder.write(buildSetupFiles({ ...setup, rules, compresses, usesHttp1WebSockets }, certificates));
+    await this.#folder.write(buildSetupFiles({ ...setup, rules }, certificates));
     await this.#folder.pruneCertificates(certificates.values());
     this.#writtenSetup = setup;
   }

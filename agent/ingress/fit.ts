@@ -57,7 +57,7 @@ export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup
     const deadline = desired.holds?.get(sourceBackend);
     if (deadline !== undefined) holds.set(name, deadline);
   }
-  return { backends, routes, holds: current.holds && holds, usesHttp1WebSockets: desired.usesHttp1WebSockets };
+  return { backends, routes, holds: current.holds && holds };
 }
 
 /**

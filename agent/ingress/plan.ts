@@ -118,8 +118,6 @@ export function computeProxyPlan(
     routes: { http, https },
     rules,
     holds: queueDeadlines,
-    compresses: proxy?.compresses ?? false,
-    usesHttp1WebSockets: proxy?.uses_http1_websockets ?? false,
   };
 }
 

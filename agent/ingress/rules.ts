@@ -57,7 +57,7 @@ export function buildRouteRules(
     lines,
     sections,
     failsFast: retry || hold_off,
-    ...(compress !== 'unset' && { compresses: compress === 'on' }),
+    compresses: compress !== 'off',
   };
 }
 

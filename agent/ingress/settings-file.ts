@@ -51,7 +51,7 @@ export interface SettingsFile {
 export function buildSettingsFile(settings: StaticProxySettings): SettingsFile {
   const sections = [
     ...(settings.logsRequests ? [formatSection('ring requests', REQUEST_LOG_RING)] : []),
-    formatSection('defaults common', [...DEFAULTS, formatAbortOption(settings)]),
+    formatSection('defaults common', DEFAULTS),
     ...SCHEMES.flatMap((scheme) => [
       formatCommonSection(`frontend ${scheme}`, buildPublicFrontend(scheme, settings)),
       formatCommonSection(`backend to_newest_${scheme}`, buildHandoverBackend(scheme)),
@@ -106,11 +106,9 @@ const DEFAULTS = [
   `timeout tunnel ${limits.route_stream_idle_ms}ms`,
   // A client may be sending a request just when an old worker would close its idle connection.
   'option idle-close-on-response',
+  // A request ends when its client closes the connection. That is the default only since HAProxy 3.3.
+  'option abortonclose',
 ];
-
-/** The option is off by default only before HAProxy 3.3. */
-const formatAbortOption = ({ cancelsRequests }: StaticProxySettings): string =>
-  `${cancelsRequests ? '' : 'no '}option abortonclose`;
 
 /** A worker never waits for its ring buffer. If the buffer is full, lines are lost. */
 const REQUEST_LOG_RING = [
@@ -137,14 +135,7 @@ const buildLoggingRules = (condition = ''): string[] => [
 ];
 
 /** The defaults for the backends of services, which follow in the next configuration file. */
-const buildServiceDefaults = ({
-  source: sourceAddress,
-  compresses,
-  usesHttp1WebSockets,
-}: StaticProxySettings): string[] => [
-  // These two are written into each backend. As comments here, they make a change reload the backends.
-  `# compression ${compresses ? 'on' : 'off'}`,
-  `# WebSockets beside h2c by HTTP/${usesHttp1WebSockets ? '1.1' : '2'}`,
+const buildServiceDefaults = ({ source: sourceAddress }: StaticProxySettings): string[] => [
   // Connections to tasks come from the node's own address in the ingress network. The gateway address would not do:
   // every node has the same, so a task's response would stay on the task's node.
   ...(sourceAddress === '' ? [] : [`source ${sourceAddress}`]),

@@ -43,7 +43,7 @@ export function diffSetups(
         addOrReweight.push(
           isInMaintenance(serverPath)
             ? setWeight
-            : `add server ${serverPath} ${formatServerOptions(backend, server, weight, next)}`,
+            : `add server ${serverPath} ${formatServerOptions(backend, server, weight)}`,
         );
         opened.push(serverPath);
       }

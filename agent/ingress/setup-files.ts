@@ -23,7 +23,6 @@ import {
   type BackendServer,
   type ProxyPlan,
   type ServerWeights,
-  type WorkerSetup,
 } from './setup.js';
 import { formatSection } from './syntax.js';
 import { buildHoldRules } from './waiting-room.js';
@@ -54,7 +53,7 @@ export function buildSetupFiles(plan: ProxyPlan, certificates: CertificateNames)
 export const formatCertificateLine = (host: string, name: string): string =>
   `${toContainerPath(getCertificateFile(name))} ${host}`;
 
-const NO_RULES: BackendRules = { name: '', lines: [], sections: [], failsFast: false };
+const NO_RULES: BackendRules = { name: '', lines: [], sections: [], failsFast: false, compresses: true };
 
 /**
  * Renders the sections of all backends. A backend's name includes the key of its request rules (access control, rate
@@ -62,7 +61,7 @@ const NO_RULES: BackendRules = { name: '', lines: [], sections: [], failsFast: f
  * requests for it get 404.
  */
 function buildBackendsFile(plan: ProxyPlan): string {
-  const { backends, rules, holds, compresses } = plan;
+  const { backends, rules, holds } = plan;
   const sections = [...backends].flatMap(([name, servers]) => {
     const rulesName = parseBackendName(name).rules;
     /** With `failsFast`, a request gets only the usual few retries, even if its task may be about to be replaced. */
@@ -70,20 +69,15 @@ function buildBackendsFile(plan: ProxyPlan): string {
     if (!backendRules) return [];
     const lines = [
       ...backendRules.lines,
-      ...((backendRules.compresses ?? compresses) ? COMPRESSION_RULES : []),
+      ...(backendRules.compresses ? COMPRESSION_RULES : []),
       ...buildHoldRules({ isHeld: holds?.has(name) ?? false, failsFast: backendRules.failsFast }),
     ];
-    return [...backendRules.sections, buildBackendSection(name, lines, servers, plan)];
+    return [...backendRules.sections, buildBackendSection(name, lines, servers)];
   });
   return [...new Set(sections)].join('');
 }
 
-function buildBackendSection(
-  name: string,
-  rules: readonly string[],
-  servers: ServerWeights,
-  setup: WorkerSetup,
-): string {
+function buildBackendSection(name: string, rules: readonly string[], servers: ServerWeights): string {
   const { isSticky, protocol, timeout } = parseBackendName(name);
   /**
    * 0 means that the backend has no timeout of its own, so the proxy's default applies. Backends that speak HTTP/2
@@ -98,7 +92,7 @@ function buildBackendSection(
     ...(protocol === 'https' ? ['timeout connect 2s'] : []),
     ...(idleTimeout > 0 ? [`timeout server ${idleTimeout}ms`, `timeout tunnel ${idleTimeout}ms`] : []),
     ...rules,
-    ...[...servers].map(([server, weight]) => `server ${server} ${formatServerOptions(name, server, weight, setup)}`),
+    ...[...servers].map(([server, weight]) => `server ${server} ${formatServerOptions(name, server, weight)}`),
   ]);
 }
 
@@ -111,18 +105,18 @@ const CLOSE_IDLE_CONNECTIONS_EARLY = 'pool-purge-delay 100ms';
 
 const PROTOCOL_OPTIONS: Record<BackendServer['protocol'], string> = {
   http: CLOSE_IDLE_CONNECTIONS_EARLY,
-  h2c: 'proto h2',
+  // Few servers accept WebSockets over HTTP/2.
+  h2c: 'proto h2 ws h1',
   // Such programs make their own certificates, which no authority has signed.
   https: `ssl verify none sni req.fhdr(host),field(1,:) ${CLOSE_IDLE_CONNECTIONS_EARLY}`,
 };
 
 /** Returns the text after a server's name, both in a configuration file and in the command `add server`. */
-export function formatServerOptions(backend: string, server: string, weight: number, setup: WorkerSetup): string {
+export function formatServerOptions(backend: string, server: string, weight: number): string {
   const { address, port, protocol } = parseServerName(server);
   return [
     `${address}:${port} weight ${weight}`,
     PROTOCOL_OPTIONS[protocol],
-    ...(protocol === 'h2c' && setup.usesHttp1WebSockets ? ['ws h1'] : []),
     ...(parseBackendName(backend).isSticky ? [`id ${computeServerId(server)}`] : []),
   ].join(' ');
 }

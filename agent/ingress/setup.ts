@@ -26,16 +26,12 @@ export interface WorkerSetup {
    * at which the waiting ends. Undefined if this process's HAProxy cannot keep requests waiting.
    */
   holds: ReadonlyMap<string, Millis> | undefined;
-  /** As in `StaticProxySettings`. Undefined in a setup that was read from a worker. */
-  usesHttp1WebSockets?: boolean | undefined;
 }
 
 /** A setup with the text of its rules, which is needed to start a worker. */
 export interface ProxyPlan extends WorkerSetup {
   /** By `BackendRules.name`. */
   rules: ReadonlyMap<string, BackendRules>;
-  /** As in `StaticProxySettings`. */
-  compresses: boolean;
 }
 
 /** What a backend does to requests before a task gets them. */
@@ -51,8 +47,8 @@ export interface BackendRules {
    * request gets extra retries, in case that task is about to be replaced.
    */
   failsFast: boolean;
-  /** Whether responses are compressed. Undefined if the proxy's setting decides. */
-  compresses?: boolean;
+  /** Whether responses with text are compressed. */
+  compresses: boolean;
 }
 export const formatRulesName = (isPrivate: boolean, digest: string): string =>
   `${isPrivate ? 'private' : 'public'}-${digest}`;
@@ -66,12 +62,6 @@ export interface StaticProxySettings {
   hasIpv6: boolean;
   /** Whether any route logs requests. */
   logsRequests: boolean;
-  /** Whether backends compress responses, unless their rules decide. */
-  compresses: boolean;
-  /** Whether a request ends when its client closes the connection. That includes a close of only the sending side. */
-  cancelsRequests: boolean;
-  /** Whether WebSockets reach the tasks of an `h2c` route by HTTP/1.1. Few servers accept them over HTTP/2. */
-  usesHttp1WebSockets: boolean;
 }
 
 /**

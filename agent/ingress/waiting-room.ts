@@ -160,10 +160,8 @@ const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${l
 const HANDOVER_BACKEND = [...LONGEST_TIMEOUTS, formatWaitingRoomServer('var(txn.backend)')];
 
 /**
- * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. The option also cuts off
- * clients that merely close their sending side, so a service's backend has it only with `cancelsRequests`.
- * The requests that arrive during a hold always pass through a backend with this option, which relays them to a
- * frontend that routes them again.
+ * The requests that arrive during a hold pass through this backend, which cancels those whose clients have closed their
+ * connections, and relays the others to a frontend that routes them again.
  */
 const buildAbortOnCloseBackend = (scheme: Scheme): string[] => [
   'option abortonclose',

@@ -3,7 +3,6 @@
  * other one could change a password that its database already has.
  */
 import { collectItems } from '../../lib/listing.js';
-import { hasDefault } from '../../model/defaults.js';
 import { ENV_FILE_DIALECT_LEVEL } from '../../model/features/levels.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -18,8 +17,7 @@ export async function fetchEnvFileDialect(context: Context, stack: string): Prom
   // One service is enough: other clients add services without the field.
   if (specs.length > 0) return specs.some((spec) => spec.env_file_dialect !== 'docker_stack') ? 'compose' : 'docker';
   const cluster = await context.cluster.getCluster({}, context.call);
-  const canBeRecorded = cluster.feature_level >= ENV_FILE_DIALECT_LEVEL;
-  return canBeRecorded && hasDefault(cluster, 'compose_env_files') ? 'compose' : 'docker';
+  return cluster.feature_level >= ENV_FILE_DIALECT_LEVEL ? 'compose' : 'docker';
 }
 
 /** Returns the stack's services, or those before its removal. A removed stack is not new: its volumes stay. */

@@ -15,6 +15,7 @@ import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../stackfiles/convert/convert.js';
+import { withDefaultUpdateOrders } from '../../stackfiles/convert/default-orders.js';
 import { listSecretsToMatch } from '../../stackfiles/plan/objects.js';
 import { hasChanges, type DeployPlan } from '../../stackfiles/plan/operations.js';
 import { computePlan } from '../../stackfiles/plan/plan.js';
@@ -26,7 +27,6 @@ import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import { checkDatabasesRecognized, warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
 import type { DeployContext, DeployReporter } from '../context.js';
-import { withSwarmDefaults } from './defaults.js';
 import { listEnvFileWarnings } from './env-file-warnings.js';
 import {
   describeReplacedEdit,
@@ -105,9 +105,10 @@ export async function planDeploy(
   const { stack, prune, credentials, settings = [] } = request;
   const localValueWarnings = await checkLocalValues(context, stack, request.localValues ?? [], settings);
   const withBackups = await withFeasibleBackups(context, request.wanted);
-  const specsWithDefaults = await withSwarmDefaults(context, withBackups, request.files?.filesets);
+  const cluster = await context.cluster.getCluster({}, context.call);
+  const withOrders = await withDefaultUpdateOrders(withBackups, cluster, request.files?.filesets ?? []);
   const history = await fetchStackHistory(context, stack);
-  const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, specsWithDefaults, settings);
+  const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, withOrders, settings);
   const { services, networks, secrets, configs: listedConfigs } = await fetchClusterObjects(context);
   checkDatabasesRecognized(stack, wanted, services);
   const configs = await withConfigData(context, listedConfigs, request);

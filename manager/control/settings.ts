@@ -2,7 +2,6 @@ import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
-import { parseDefaults } from '../../model/defaults.js';
 import { validateAlertDelay } from '../../model/health/times.js';
 import { validateLogRetention } from '../../model/logs/retention.js';
 import { getClusterEncryptionMode } from '../../model/network/encryption.js';
@@ -83,7 +82,7 @@ export class SettingsApi {
       const requested = request.spec ?? cluster.spec;
       // Docker's clients do not know the following settings, and send them unset ('inherit', 'unset', 0, "" or null).
       // An unset setting keeps its stored value. `on_loss` is the default for what happens to a volume whose node is
-      // lost, and `defaults` names the version of swarm-ts whose default behavior the cluster uses.
+      // lost.
       const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
       const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
       const down_after = requested.down_after ?? cluster.spec.down_after;
@@ -97,7 +96,7 @@ export class SettingsApi {
         ...(down_after !== undefined && { down_after }),
         log_retention,
         network_encryption,
-        defaults: requested.defaults || cluster.spec.defaults,
+        defaults: cluster.spec.defaults,
         ...mergeRouteSettings(requested, cluster.spec),
       };
       if (getClusterEncryptionMode(cluster) === 'off' && getClusterEncryptionMode({ spec }) !== 'off')
@@ -153,8 +152,6 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   checkRouteSettings(spec);
   validateLogRetention(spec.log_retention);
   checkKnownEnum('encryption', spec.network_encryption);
-  if (spec.defaults !== '' && parseDefaults('defaults', spec.defaults) !== spec.defaults)
-    throw swarmError('INVALID_FIELD', { field: 'defaults', value: spec.defaults, expected: 'a version such as 0.17' });
   checkKnownEnum('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
     throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS_CHOICES });

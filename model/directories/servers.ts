@@ -30,8 +30,6 @@ export interface ServerKind {
   mayBeCache?: true;
   /** Matches the command and variables of the server, if its executable is also its client. */
   invocation?: RegExp;
-  /** Known since 0.23, so it changes a stored update order only with the defaults of that version. */
-  isRecent?: true;
 }
 
 const SERVERS: readonly ServerKind[] = [
@@ -103,14 +101,12 @@ const SERVERS: readonly ServerKind[] = [
     dataPaths: ['/var/lib/influxdb3'],
     flags: ['--data-dir'],
     variable: 'INFLUXDB3_DB_DIR',
-    isRecent: true,
   },
   {
     name: 'PostgreSQL',
     images: /(^|\/)postgresql-repmgr$/,
     programs: [],
     dataPaths: ['/bitnami/postgresql'],
-    isRecent: true,
   },
   { name: 'CouchDB', images: /(^|\/)couchdb$/, programs: ['couchdb'], dataPaths: ['/opt/couchdb/data'] },
 ];

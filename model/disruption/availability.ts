@@ -54,11 +54,11 @@ export function listQuorumMembers(view: MemberLookup, service: Service, now: Mil
  * (`quorum.group`) can span several services.
  */
 export function listGroupServices(view: MemberLookup, service: Service): Service[] {
-  const group = findQuorumGroup(service.spec, view.cluster());
+  const group = findQuorumGroup(service.spec);
   if (!group) return [];
   if (!service.spec.quorum?.group) return [service];
   return [...view.services.values()]
-    .filter(({ spec }) => spec.quorum?.group && findQuorumGroup(spec, view.cluster())?.key === group.key)
+    .filter(({ spec }) => spec.quorum?.group && findQuorumGroup(spec)?.key === group.key)
     .sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
 }
 

@@ -1,11 +1,6 @@
-/**
- * Chooses the update order (start-first or stop-first) of a service whose user has not set one. The rules depend on
- * which optional defaults the cluster has enabled (`hasDefault`). `routed_start_first` chooses start-first for services
- * with HTTP routes, and `called_start_first` for services that publish ports or that get requests from other services.
- */
+/** Chooses the update order (start-first or stop-first) of a service whose user has not set one. */
 import { makeUpdateConfig } from '../../proto/blank.js';
 import type { Cluster, ServiceSpec, UpdateConfig } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
 import { recognizeContainerServer } from '../directories/servers.js';
 import { hasState } from '../directories/state.js';
 import { START_AHEAD_LEVEL, UNSET_ORDER_LEVEL } from '../features/levels.js';
@@ -20,47 +15,35 @@ import { findExclusiveResource } from './order.js';
 export const ROLLOUT_FIELDS = ['update_config', 'rollback_config'] as const;
 export type RolloutField = (typeof ROLLOUT_FIELDS)[number];
 
-export interface DefaultOrderContext {
-  cluster: Pick<Cluster, 'spec'>;
+interface DefaultOrderContext {
+  cluster: Pick<Cluster, 'feature_level'>;
   /** Whether another service of the same stack calls the service. */
   isCalled?: boolean;
 }
 
 /**
- * Whether the swarm's defaults let the service update start-first: the service is stateless, and has clients that wait
- * for its responses.
+ * Whether the service is stateless, and has clients that wait for its responses. `isCalled`: another service of the
+ * same stack calls it.
  */
-export function shouldDefaultToStartFirst(
-  spec: ServiceSpec,
-  { cluster, isCalled = false }: DefaultOrderContext,
-): boolean {
-  if (!canOverlap(spec, cluster)) return false;
-  if (hasDefault(cluster, 'more_servers_stop_first') && isRecentlyKnownServer(spec)) return false;
-  if (hasDefault(cluster, 'own_keycloak_stops_first') && hasKeycloakSettings(spec.task_template.container_spec))
-    return false;
-  if (withAllRoutes(spec).routes.some(leadsToTasks)) return hasDefault(cluster, 'routed_start_first');
+export function shouldDefaultToStartFirst(spec: ServiceSpec, isCalled = false): boolean {
+  if (!canOverlap(spec) || isStatefulServer(spec)) return false;
+  if (withAllRoutes(spec).routes.some(leadsToTasks)) return true;
   const isPublished = (spec.endpoint_spec?.ports.length ?? 0) > 0;
   // Without a health or readiness check, the new task would get connections before it listens.
-  return (
-    hasDefault(cluster, 'called_start_first') &&
-    (isPublished || isCalled) &&
-    hasHealthOrReadyCheck(spec.task_template) &&
-    !isSingleton(spec)
-  );
+  return (isPublished || isCalled) && hasHealthOrReadyCheck(spec.task_template) && !isSingleton(spec);
 }
 
 /** Whether two tasks of the service can run on one host at once, because they need no exclusive resource. */
-export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): boolean {
+export function canOverlap(spec: ServiceSpec): boolean {
   const { mounts, devices, project_mounts } = spec.task_template.container_spec;
   // Whether a volume holds no state, so that two tasks may share it. That is so if it only has a single file that a
   // deploy has uploaded (`project_mounts`), and no task has written to that file. A write would show as an entry for
   // the volume in `spec.volumes`. Uploaded folders always count as state, because they often get their data later.
   const isUnwritten = (source: string): boolean =>
-    hasDefault(cluster, 'called_start_first') &&
     !spec.volumes.some((policy) => policy.source === source) &&
     project_mounts.some((mount) => mount.volume === source && mount.file !== '' && mayBeReproducible(mount));
   const isStateful = mounts.some((mount) => hasState('default_order', mount) && !isUnwritten(mount.source));
-  return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { cluster, isUnwritten });
+  return devices.length === 0 && !isStateful && !findExclusiveResource(spec, { isUnwritten });
 }
 
 /** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */
@@ -73,18 +56,22 @@ const STATEFUL_IMAGE =
  */
 function isSingleton({ mode, task_template: { container_spec: container } }: ServiceSpec): boolean {
   const { image, hostname, mounts } = container;
-  const server = recognizeContainerServer(container);
   return (
     !mode.replicated ||
+    recognizeContainerServer(container) !== undefined ||
     hostname !== '' ||
     mounts.some(({ source }) => source.endsWith('/docker.sock')) ||
-    STATEFUL_IMAGE.test(withoutDigest(image)) ||
-    (server !== undefined && !server.kind.isRecent)
+    STATEFUL_IMAGE.test(withoutDigest(image))
   );
 }
 
-const isRecentlyKnownServer = ({ task_template: { container_spec: container } }: ServiceSpec): boolean =>
-  isKeycloakImage(container.image) || recognizeContainerServer(container)?.kind.isRecent === true;
+/** The next task of such a server may convert what the old one still uses, so not even a route makes them overlap. */
+function isStatefulServer({ task_template: { container_spec: container } }: ServiceSpec): boolean {
+  const server = recognizeContainerServer(container);
+  return (
+    (server !== undefined && !server.isGuess) || isKeycloakImage(container.image) || hasKeycloakSettings(container)
+  );
+}
 
 /**
  * Returns the update and rollback settings that the defaults change. `explicit`: the fields in which the user has set
@@ -93,11 +80,14 @@ const isRecentlyKnownServer = ({ task_template: { container_spec: container } }:
 export function computeDefaultOrders(
   spec: ServiceSpec,
   explicit: readonly RolloutField[],
-  context: DefaultOrderContext & { cluster: Pick<Cluster, 'feature_level'> },
+  context: DefaultOrderContext,
 ): Partial<Pick<ServiceSpec, RolloutField>> {
   const { update_config: update } = spec;
   const isUpdateOrderExplicit = explicit.includes('update_config');
-  if (shouldDefaultToStartFirst(spec, context) && (!isUpdateOrderExplicit || update?.order === 'start_first')) {
+  if (
+    shouldDefaultToStartFirst(spec, context.isCalled) &&
+    (!isUpdateOrderExplicit || update?.order === 'start_first')
+  ) {
     const unsetFields = ROLLOUT_FIELDS.filter((field) => !explicit.includes(field));
     return Object.fromEntries(
       unsetFields.map((field) => [
@@ -116,8 +106,5 @@ export function computeDefaultOrders(
 /** Whether update settings in which the user has written no `parallelism` record that, as `parallelism_unset`. */
 export const recordsUnsetParallelism = (
   config: Partial<Pick<UpdateConfig, 'order'>> | null | undefined,
-  cluster: Pick<Cluster, 'spec' | 'feature_level'>,
-): boolean =>
-  config?.order === 'start_first' &&
-  cluster.feature_level >= START_AHEAD_LEVEL &&
-  hasDefault(cluster, 'batches_start_ahead');
+  cluster: Pick<Cluster, 'feature_level'>,
+): boolean => config?.order === 'start_first' && cluster.feature_level >= START_AHEAD_LEVEL;

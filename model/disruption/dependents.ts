@@ -1,6 +1,5 @@
 /** Follows `depends_on` between services. A dependency with `required: false` is not followed. */
-import type { Cluster, Route, ServiceSpec } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
+import type { Route, ServiceSpec } from '../../proto/types.js';
 import { leadsToTasks } from '../route/ports.js';
 
 interface ServiceLookup<T> {
@@ -25,8 +24,4 @@ export function listRequiredServices<T extends { spec: ServiceSpec }>(
 }
 
 /** Whether proxies hold the route's requests during a planned stop of a service that its own service needs. */
-export const waitsForDependencies = (route: Route, cluster: Pick<Cluster, 'spec'> | undefined): boolean =>
-  cluster !== undefined &&
-  hasDefault(cluster, 'routes_wait_for_dependencies') &&
-  leadsToTasks(route) &&
-  !route.hold_off;
+export const waitsForDependencies = (route: Route): boolean => leadsToTasks(route) && !route.hold_off;

@@ -61,7 +61,7 @@ export function assessDisruption(
   const { servingTasks, affectedTasks, affectedMembers = affectedTasks, members = 3 } = context;
   if (affectedTasks === 0) return { kind: 'none', reason };
   if (isStartFirst) return { kind: 'start_first', reason };
-  if (findQuorumGroup(spec, context.cluster)) {
+  if (findQuorumGroup(spec)) {
     const membersDown = isStoppingAction(action) ? affectedMembers : 1;
     return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }

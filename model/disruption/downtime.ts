@@ -1,11 +1,9 @@
 /** Forecasts the downtime that an action causes for a service, and suggests a way to avoid it. */
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { LATEST_DEFAULTS } from '../defaults.js';
 import { leadsToTasks } from '../route/ports.js';
 import { hasHealthOrReadyCheck } from '../service/monitor.js';
 import { findBackupRemedy, type BackupRemedy } from './backups.js';
-import { shouldDefaultToStartFirst } from './default-order.js';
 import { assessDisruption, isDowntime, type DisruptionContext, type DisruptiveAction } from './disruption.js';
 import { findExclusiveResource, type DisruptionReason } from './order.js';
 import { computeHoldTime } from './sites.js';
@@ -28,15 +26,14 @@ export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
 /**
  * Codes for the advice on how to avoid a downtime. format.ts has their texts. `room` means free resources for a second
- * task, `check` a health or readiness check, `latest_defaults` the cluster defaults of the newest version,
- * `more_members` a larger quorum, and `quorum` a quorum group for the services of a replica set.
+ * task, `check` a health or readiness check, `more_members` a larger quorum, and `quorum` a quorum group for the
+ * services of a replica set.
  */
 export type DowntimeRemedy =
   | 'parallelism'
   | 'start_first'
   | 'start_first_if_shared'
   | 'check_and_start_first'
-  | 'latest_defaults'
   | 'room'
   | 'room_and_start_first'
   | 'ingress_port'
@@ -136,18 +133,6 @@ function chooseRemedy(
   if (context.exclusion) return undefined;
   if (context.lacksRoom) return exclusiveResource ? undefined : 'room_and_start_first';
   if (exclusiveResource) return 'start_first_if_shared';
-  return chooseOrderRemedy(spec, code, context);
-}
-
-function chooseOrderRemedy(
-  spec: ServiceSpec,
-  code: DisruptionReason['code'],
-  { cluster }: DowntimeContext,
-): DowntimeRemedy {
-  if (code === 'default' && cluster && !shouldDefaultToStartFirst(spec, { cluster })) {
-    const latest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS } };
-    if (shouldDefaultToStartFirst(spec, { cluster: latest })) return 'latest_defaults';
-  }
   // Without a health or readiness check, the old task would stop as soon as the new process exists.
   return spec.routes.some(leadsToTasks) || hasHealthOrReadyCheck(spec.task_template)
     ? 'start_first'

@@ -75,18 +75,16 @@ const REASONS: Phrases<DisruptionReason['code']> = {
 
 const START_FIRST = 'the update order start-first';
 const FREEZE_ADVICE = 'The method freeze needs no stop, for about 1 GB of changing files that survive a power loss';
-const TAKE_DEFAULTS = '"swarm update --defaults latest"';
 
 /**
  * How the user can avoid the downtime. "The method dump" is the backup method that stores the output of a database's
- * dump command. `latest_defaults` switches the cluster to the default settings of the newest version.
+ * dump command.
  */
 const REMEDIES: Phrases<DowntimeRemedy> = {
   parallelism: () => 'To avoid that, set its update parallelism to 1',
   start_first: () => `If two of its tasks may run at once, use ${START_FIRST}`,
   start_first_if_shared: () => `If two of its tasks may write at once, use ${START_FIRST}`,
   check_and_start_first: () => `If two of its tasks may run at once, use a health check and ${START_FIRST}`,
-  latest_defaults: () => `To avoid that, use ${START_FIRST}, or run ${TAKE_DEFAULTS}`,
   room: () => 'To avoid that, make room for a second task',
   room_and_start_first: () => `To avoid that, make room for a second task, and use ${START_FIRST}`,
   ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
@@ -146,9 +144,8 @@ type SiteEffect = AffectedSite & { needed: string };
 function describeSiteEffects(effects: readonly SiteEffect[], when: string): string {
   const hold = Math.min(...effects.map((effect) => effect.hold));
   const worst = effects.filter((effect) => effect.hold === hold);
-  const remedy = worst.every(({ needs_defaults }) => needs_defaults) ? `. To make them wait, run ${TAKE_DEFAULTS}` : '';
   const outcome = hold > 0 ? describeWait(hold) : 'fail';
-  return `${outcome}${when && ` ${when}`}, since they need ${formatNames(worst.map(({ needed }) => needed))}${remedy}`;
+  return `${outcome}${when && ` ${when}`}, since they need ${formatNames(worst.map(({ needed }) => needed))}`;
 }
 
 function describeSites(downtimes: readonly ServiceDowntime[], when: string): string[] {

@@ -2,8 +2,7 @@
  * Recognizes quorum groups: the tasks that form a clustered data store, such as etcd or a MongoDB replica set, and must
  * therefore stop one at a time.
  */
-import type { Cluster, ServiceSpec } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { withoutDigest } from '../image/reference.js';
 import { STACK_LABEL } from '../labels.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
@@ -18,18 +17,12 @@ export interface QuorumGroup {
 
 /**
  * Returns the service's quorum group, or undefined if it is in none. A stack file can name the group with `x-quorum`.
- * Otherwise the group is guessed from the service's volumes. A wrong guess would slow down a working setup, so the
- * guess applies only if the cluster has turned on that behaviour (named `slots_are_members`) with `swarm update
- * --defaults`.
+ * Otherwise the group is guessed from the service's volumes.
  */
-export function findQuorumGroup(
-  spec: ServiceSpec,
-  cluster: Pick<Cluster, 'spec'> | undefined,
-): QuorumGroup | undefined {
+export function findQuorumGroup(spec: ServiceSpec): QuorumGroup | undefined {
   const { name, labels, quorum } = spec;
   if (quorum?.group) return { key: `${labels[STACK_LABEL] ?? ''}/${quorum.group}`, name: quorum.group };
-  const isGuessedGroup = looksClustered(spec) && cluster !== undefined && hasDefault(cluster, 'slots_are_members');
-  return isGuessedGroup ? { key: name, name } : undefined;
+  return looksClustered(spec) ? { key: name, name } : undefined;
 }
 
 /** Whether the user has named a group, or each of several replicas writes to a volume of its own. */

@@ -1,5 +1,5 @@
 /** Decides whether the replacement of a task starts before the old task stops, and why. */
-import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { hasState } from '../directories/state.js';
 import { findQuorumGroup } from './members.js';
 
@@ -36,7 +36,6 @@ export interface DisruptionReason {
 
 /** What the decision needs to know in addition to the specification. */
 export interface TaskOrderContext {
-  cluster: Pick<Cluster, 'spec'> | undefined;
   /** Set if the two tasks cannot run at once, regardless of the configured order. */
   exclusion?: DisruptionReason | undefined;
   /**
@@ -61,8 +60,8 @@ export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, cont
   const isStartFirst = config?.order === 'start_first';
   if (isStartFirst || config?.order_unset === false) return { isStartFirst, reason: { code: 'configured' } };
   const exclusiveResource = findExclusiveResource(spec, context);
-  // In a move, both tasks have the same version, so they may overlap. For updates and rollbacks, the swarm's defaults
-  // were already applied when the specification was stored.
+  // In a move, both tasks have the same version, so they may overlap. For updates and rollbacks, the default order
+  // was already applied when the specification was stored.
   return { isStartFirst: !exclusiveResource && action === 'move', reason: exclusiveResource ?? { code: 'default' } };
 }
 
@@ -73,7 +72,7 @@ export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, cont
  */
 export function findExclusiveResource(
   spec: ServiceSpec,
-  { cluster, isUnwritten }: TaskOrderContext,
+  { isUnwritten }: TaskOrderContext,
 ): DisruptionReason | undefined {
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };
@@ -83,6 +82,6 @@ export function findExclusiveResource(
   if (mount) return { code: mount.type === 'bind' ? 'folder' : 'volume', subject: mount.source || mount.target };
   const port = spec.endpoint_spec?.ports.find(({ publish_mode }) => publish_mode === 'host');
   if (port) return { code: 'host_port', subject: String(port.published_port || port.target_port) };
-  const group = findQuorumGroup(spec, cluster);
+  const group = findQuorumGroup(spec);
   return group && { code: 'member', subject: group.name };
 }

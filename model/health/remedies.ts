@@ -15,9 +15,10 @@ import { getNodeAttribute, matchesConstraints, parseConstraint } from '../servic
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isWalReceiver } from '../volume/archive.js';
-import { findAdvisedMembership, listRecoveryOptions } from '../volume/doubts.js';
+import { listRecoveryOptions } from '../volume/doubts.js';
 import { listFallbacks } from '../volume/fallbacks.js';
 import { awaitsFolderOfVolumeNode } from '../volume/lost-folders.js';
+import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import type { ExternalCause } from './external-cause.js';
@@ -203,7 +204,7 @@ function adviseOnVolumeRecovery(volume: Volume, { view, now, findPendingRestore 
     return `wait for the automatic restore of volume ${name} (it begins ${start})`;
   }
   const [options, fallbacks] = [listRecoveryOptions(volume, view, now), listFallbacks(volume, view)];
-  if (findAdvisedMembership(volume, view))
+  if (findMembership(volume, view.services))
     return fallbacks[0]?.asOf === Infinity ? (options[0] ?? '') : options.join(', or ');
   // Never advise losing data while a complete copy exists (`asOf` is Infinity), or losing all data while some is left.
   if (fallbacks[0]?.asOf === Infinity) return options.at(-1 - fallbacks.length) ?? '';

@@ -45,7 +45,7 @@ export interface RouteDefinition {
   retry?: string | boolean;
   /** Whether requests wait while the service has no task, instead of getting 503 at once. */
   hold?: string | boolean;
-  /** Whether responses with text are compressed. Without it, the swarm's defaults decide. */
+  /** Whether responses with text are compressed. They are, unless it is false. */
   compress?: string | boolean;
 }
 

@@ -12,7 +12,6 @@ import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
-import { resolveOnLossPolicy } from './binding.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
 import {
   listFallbacks,
@@ -25,7 +24,6 @@ import {
   describeWholeRestore,
   findMembership,
   getDataStoreName,
-  isMemberRestoreRefused,
   listMemberVolumes,
   type ServiceLookup,
   type DataStoreMembership,
@@ -106,16 +104,6 @@ export const formatDoubt = ({ text, advice }: VolumeDoubt): string => `The ${tex
  */
 export const listRecoveryOptions = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
   new VolumeAdviceFormatter(volume, view, now).listRecoveryOptions();
-
-/**
- * Returns the volume's membership in a clustered store, if advice should consider it. Returns undefined if the managers
- * restore the volume automatically, so that no advice contradicts them.
- */
-export function findAdvisedMembership(volume: Volume, view: DoubtView): DataStoreMembership | undefined {
-  const membership = findMembership(volume, view.services);
-  if (!membership || isMemberRestoreRefused(membership, view.cluster())) return membership;
-  return resolveOnLossPolicy(volume, view.cluster()) === 'restore' && hasBackup(volume, view) ? undefined : membership;
-}
 
 const hasBackup = (volume: Volume, view: DoubtView): boolean =>
   listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
@@ -295,7 +283,7 @@ class VolumeAdviceFormatter {
     const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && getNodeState(node_id) === 'ready';
     const standby = findStandbyFallback(volume);
     const downStandbys = standby && getNodeState(standby.nodeId) === 'down' ? [standby] : [];
-    const membership = findAdvisedMembership(volume, this.#view);
+    const membership = findMembership(volume, this.#view.services);
     const fallbacks = listFallbacks(volume, this.#view).filter(({ asOf }) => !membership || asOf === Infinity);
     return [
       ...(isUsable ? [`go on with the copy on ${this.formatNode(node_id)} by ${this.formatUseCommand(node_id)}`] : []),
@@ -315,10 +303,9 @@ class VolumeAdviceFormatter {
   #listMemberOptions(membership: DataStoreMembership): string[] {
     const recovery = this.#describeMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];
-    const needsAloneFlag = isMemberRestoreRefused(membership, this.#view.cluster());
     const olderDataOptions = listFallbacks(this.#volume, this.#view)
       .filter(({ asOf }) => asOf !== Infinity)
-      .map((candidate) => this.#describeFallback(candidate, needsAloneFlag));
+      .map((candidate) => this.#describeFallback(candidate, { needsAloneFlag: true }));
     const independentAdvice = olderDataOptions.length > 0 ? olderDataOptions.join(' or ') : this.#startEmptyAdvice;
     return [
       `if the replicas of ${membership.service.spec.name} are independent, ${independentAdvice}`,
@@ -358,7 +345,7 @@ class VolumeAdviceFormatter {
    * `--alone`, without which one member of a clustered store is not restored. A `suspect` backup was empty or had
    * shrunk, so the command names the last good one.
    */
-  #describeFallback(fallback: VolumeFallback, needsAloneFlag = false): string {
+  #describeFallback(fallback: VolumeFallback, { needsAloneFlag = false } = {}): string {
     const data = this.#describeFallbackAge(fallback);
     if (fallback.kind === 'backup') {
       const { suspect, last_snapshot } = this.#volume.backup_status;

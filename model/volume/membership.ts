@@ -5,8 +5,8 @@
  * restored from the dump of one). Otherwise it is guessed from replicas that each have a volume of their own. Pure.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
-import { findQuorumGroup, looksClustered } from '../disruption/members.js';
+import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
+import { looksClustered } from '../disruption/members.js';
 import { STACK_LABEL } from '../labels.js';
 import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from './names.js';
 import { buildSlotTasks } from './policy.js';
@@ -30,10 +30,7 @@ export interface DataStoreMembership {
 /** Returns the data store's name, which is the same for all services of a stack that form it. */
 export const getDataStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
 
-/**
- * Returns undefined if no member writes to the volume, or if several members share it. Guesses a data store even if the
- * cluster's settings do not enable that guess.
- */
+/** Returns undefined if no member writes to the volume, or if several members share it. */
 export function findMembership(volume: Volume, lookup: ServiceLookup): DataStoreMembership | undefined {
   const service = volume.services
     .flatMap((name) => lookup.byName(name) ?? [])
@@ -57,15 +54,6 @@ export const listMemberVolumes = (
   listNodeIndependentVolumeNames(member)
     .flatMap((name) => [...volumes.byName(name)])
     .filter(({ services }) => services.includes(member.service_name));
-
-/**
- * Whether restoring only this member is refused. A guessed membership counts only if the cluster's settings enable that
- * guess.
- */
-export const isMemberRestoreRefused = (
-  { isGuessed, service }: DataStoreMembership,
-  cluster: Cluster | undefined,
-): boolean => !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 
 /** Returns a clause with the commands that restore the whole data store. */
 export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: DataStoreMembership): string {

@@ -125,7 +125,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "RemoveVolumeCopyRequest": () => ({ copy: null, force: false }),
   "RemoveVolumeCopyResponse": () => ({  }),
   "ServiceDowntime": () => ({ sites: [], service: "", action: "", kind: "", reason: "", subject: "", remedy: "", stopped_tasks: 0, node: "", schedule: "", hold: 0, has_published_ports: false, members: 0, is_deferred: false, is_guessed_store: false }),
-  "AffectedSite": () => ({ service: "", route: "", hold: 0, needs_defaults: false }),
+  "AffectedSite": () => ({ service: "", route: "", hold: 0 }),
   "ContainerSpec": () => ({ command: [], args: [], env: [], groups: [], mounts: [], hosts: [], secrets: [], configs: [], capability_add: [], capability_drop: [], ulimits: [], devices: [], device_cgroup_rules: [], device_requests: [], project_mounts: [], variables: [], labels: {}, sysctls: {}, storage_opt: {}, annotations: {}, image: "", hostname: "", dir: "", user: "", tty: false, open_stdin: false, read_only: false, stop_signal: "", healthcheck: null, privileges: null, dns_config: null, oom_score_adj: 0, pull_options: null, privileged: false, pid_mode: "", ipc_mode: "", userns_mode: "", cgroupns_mode: "", domainname: "", shm_size: 0, runtime: "", cgroup_parent: "", never_pull: false }),
   "Privileges": () => ({ se_linux_context: null, seccomp: null, app_armor: null, no_new_privileges: false }),
   "SeLinuxContext": () => ({ disable: false, user: "", role: "", type: "", level: "" }),

@@ -21,7 +21,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { convertContainer } from './container.js';
 import { computeExtraAliases } from './container-names.js';
 import { convertLabelSettings } from './label-settings.js';
-import { computeLinkedDependencies } from './links.js';
+import { computeLinkedDependencies, withLinkedDependencies } from './links.js';
 import { convertAttachments, convertNetworks, findHostOrNoneNetwork, type ServiceNames } from './networks.js';
 import { convertConfigs, convertSecrets } from './objects.js';
 import { EXPLICIT_ROLLBACK_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
@@ -42,7 +42,7 @@ export { STACK_IMAGE_LABEL, STACK_LABEL };
 
 /**
  * Returns the specifications of the stack. Throws a StackFileError if the content of a secret or config cannot be read.
- * The result also has hints for the planner: `retriedMigrations` (services that run once, and set no `restart`), `gaps`
+ * The result also has hints for the planner: `defaultRestartJobs` (services that run once, and set no `restart`), `gaps`
  * (missing variables and env files), `chosenOrders` (update orders that the files set explicitly) and `inferredBackups`
  * (volumes that get a PostgreSQL backup without asking for it).
  */
@@ -63,14 +63,15 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const linkedDependencies = computeLinkedDependencies(project, stack);
   const restartDependencies = listRestartDependencies(project, stack);
   return {
-    ...(Object.keys(linkedDependencies).length > 0 && { linkedDependencies }),
     ...(restartDependencies.length > 0 && { restartsWith: Object.fromEntries(restartDependencies) }),
-    ...(defaultRestartKeys.length > 0 && { retriedMigrations: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
+    ...(defaultRestartKeys.length > 0 && { defaultRestartJobs: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
     services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
       const finalSpec = runOnceKeys.has(key) ? withRunOncePolicy(spec, service) : spec;
       const specs = service['x-pre-deploy'] ? withPreDeploy(finalSpec, service['x-pre-deploy']) : [finalSpec];
-      return specs.map((serviceSpec) => withStoredVariables(serviceSpec, key, project, [...secrets, ...configs]));
+      return specs
+        .map((each) => withLinkedDependencies(each, linkedDependencies[each.name ?? '']))
+        .map((each) => withStoredVariables(each, key, project, [...secrets, ...configs]));
     }),
     networks: convertNetworks(project, stack),
     secrets,
@@ -180,11 +181,11 @@ function convertAutoscale(config: DeployConfig['x-autoscale']): AutoscaleInput |
 }
 
 /**
- * For a service that runs once, such as a migration: restarts its task only if it fails. `restart: "no"` prevents even
- * that, and so do the defaults of newer clusters (client/stack/defaults.ts).
+ * A service that runs once, such as a migration, gets one try, as in Compose: a second one could find a schema that the
+ * first has half changed. With a `restart` other than "no", it restarts after a failure.
  */
 function withRunOncePolicy(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
-  const restart_policy = { condition: restart === 'no' ? 'none' : 'on_failure' } as const;
+  const restart_policy = { condition: (restart ?? 'no') === 'no' ? 'none' : 'on_failure' } as const;
   return { ...spec, task_template: { ...spec.task_template, restart_policy } };
 }
 

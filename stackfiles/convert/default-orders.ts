@@ -37,7 +37,7 @@ export async function withDefaultUpdateOrders(
   stackSpecs: StackSpecs,
   cluster: Cluster,
   filesets: readonly LocalFileset[],
-): Promise<ServiceSpecInput[]> {
+): Promise<StackSpecs> {
   /**
    * Looks up a non-secret variable that the cluster stores for the stack. Its placeholders are filled in, since the
    * value may be a host name.
@@ -55,8 +55,7 @@ export async function withDefaultUpdateOrders(
   const servicesWithUpdateOrders: ServiceSpecInput[] = [];
   for (const [index, spec] of services.entries()) {
     // The search for callers reads files, so it only runs if its result matters.
-    const dependsOnCallers =
-      shouldDefaultToStartFirst(spec, { cluster, isCalled: true }) && !shouldDefaultToStartFirst(spec, { cluster });
+    const dependsOnCallers = shouldDefaultToStartFirst(spec, true) && !shouldDefaultToStartFirst(spec);
     const orderContext = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
     const defaultUpdateOrders = networkOwners.has(spec.name)
       ? {}
@@ -69,7 +68,7 @@ export async function withDefaultUpdateOrders(
       ...(isUnset && { update_config: { ...update, parallelism_unset: true } }),
     });
   }
-  return servicesWithUpdateOrders;
+  return { ...stackSpecs, services: servicesWithUpdateOrders };
 }
 
 async function isCalledInStack(service: ServiceSpec, stack: StackContents): Promise<boolean> {

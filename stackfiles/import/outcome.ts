@@ -77,7 +77,7 @@ export async function predictOutcome(
   };
   try {
     const specs = convertProject(project, stack);
-    const servicesWithUpdateOrders = await withDefaultUpdateOrders(
+    const { services: servicesWithUpdateOrders } = await withDefaultUpdateOrders(
       { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
       cluster,
       [],

@@ -70,10 +70,7 @@ function listFreezeRefusals(
       .flatMap((spec) => {
         const { container_spec, ready } = spec.task_template;
         // A member of a quorum group is frozen for a shorter time.
-        const maxFreeze = Math.min(
-          getMaxFreeze(policy),
-          findQuorumGroup(spec, undefined) ? limits.freeze_member_ms : Infinity,
-        );
+        const maxFreeze = Math.min(getMaxFreeze(policy), findQuorumGroup(spec) ? limits.freeze_member_ms : Infinity);
         const risk = explainFreezeRisk({ health: container_spec.healthcheck, ready }, maxFreeze);
         if (risk === undefined) return [];
         return { location, warning: `${name} will get no backup, since ${spec.name} cannot be frozen: ${risk}` };

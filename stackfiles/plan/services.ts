@@ -34,9 +34,9 @@ export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Pla
 interface ServicePlanInput {
   stack: string;
   /**
-   * `retriedMigrations`: the names of the migrations whose files set no restart policy, so that they get the default.
+   * `defaultRestartJobs`: the names of the migrations whose files set no restart policy, so that they get the default.
    */
-  wanted: { services: ServiceSpecInput[]; retriedMigrations?: string[] };
+  wanted: { services: ServiceSpecInput[]; defaultRestartJobs?: string[] };
   services: readonly Service[];
   networks: NetworkPlanner;
   secrets: ObjectPlanner<'secret'>;
@@ -69,7 +69,7 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
     return {
       current,
       spec:
-        current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec,
+        current && wanted.defaultRestartJobs?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec,
     };
   });
   // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the

@@ -78,7 +78,7 @@ const routeKeys = record({
     withZero(flag),
     'Lets requests wait for up to a minute while the service or one that it needs restarts. Default: true.',
   ),
-  compress: field(withZero(flag), 'Compresses responses with text, by gzip. Default: true with the defaults of 0.24.'),
+  compress: field(withZero(flag), 'Compresses responses with text, by gzip. Default: true.'),
 });
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');

@@ -1,5 +1,5 @@
 /**
- * Applies the swarm's default update order in `service create` and `service update`. The order says whether an update
+ * Applies the default update order in `service create` and `service update`. The order says whether an update
  * or rollback starts the new task first or stops the old task first. The `draft` is the service's specification, as the
  * command's flags have changed it.
  */
@@ -52,10 +52,8 @@ export async function applyDefaultOrder(
   // user now chooses stop-first for updates, or if two tasks of the service can no longer run at once (for example
   // because it now writes to a volume). In both cases, each start-first order that this command does not set becomes
   // stop-first, with a warning.
-  if (!previous || !shouldDefaultToStartFirst(previous, { cluster })) return;
-  const mustStopFirst = isGiven('update_config')
-    ? spec.update_config?.order === 'stop_first'
-    : !canOverlap(spec, cluster);
+  if (!previous || !shouldDefaultToStartFirst(previous)) return;
+  const mustStopFirst = isGiven('update_config') ? spec.update_config?.order === 'stop_first' : !canOverlap(spec);
   if (!mustStopFirst) return;
   for (const field of ROLLOUT_FIELDS.filter(
     (candidate) => !isGiven(candidate) && spec[candidate]?.order === 'start_first',

@@ -21,7 +21,6 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { ConvergenceView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
-import { CircleWatch } from './circle-watch.js';
 import { printFailedTaskLogs, printRehearsalLogs, printServingVersion } from './explain-failure.js';
 
 const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
@@ -48,22 +47,16 @@ export async function waitForRevision(
     hint: `swarm stack ps ${shellQuote(stack)}`,
   });
   let latest: FollowProgress | undefined;
-  const circleWatch = await CircleWatch.start(app, deployed, () => latest && report(latest));
   const logs = new DeployLogs(createClusterContext(app), () => latest && report(latest));
   const report = (progress: FollowProgress): void => {
     latest = progress;
     if (progress.type === 'reconnecting') return progressView.showObstacle(progress.obstacle);
     const { revision } = progress;
     if (!revision || !isRevisionInEffect(revision)) return;
-    progressView.show(progress, [
-      ...getProgressNotes(revision),
-      ...circleWatch.listProgressNotes(progress),
-      ...logs.update(progress),
-    ]);
+    progressView.show(progress, [...getProgressNotes(revision), ...logs.update(progress)]);
   };
   const followOptions = { revision: startedRevision, until: 'ended', deployed } as const;
   const outcome = await followRevision(createClusterContext(app), followOptions, report)
-    .finally(circleWatch.stop)
     .finally(logs.stop)
     .catch((error: unknown) => {
       progressView.printContinuesInBackground();
@@ -89,11 +82,9 @@ export async function waitForRevision(
   if (hasFailed)
     app.result.addError(swarmError('DEPLOY_FAILED', { what: revisionLabel, why: lateFailure ?? revision.message }));
   const failure = { since: parseTime(startedRevision.created_at), faultyService: revision.fault?.service };
-  const printCircle = (): void => circleWatch.listFailureNotes(outcome).forEach((note) => io.err(`${note}\n`));
   if (rollback) {
     await printFailedTaskLogs(app, deployed, failure);
     printError(`${revisionLabel} has failed: ${revision.message}`);
-    printCircle();
     await printServingVersion(app, deployed, failure.since);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
@@ -114,7 +105,6 @@ export async function waitForRevision(
     return printError(`${revisionLabel} has failed right after its start: ${lateFailure}`);
   }
   if (revision.state === 'failed') {
-    printCircle();
     await printServingVersion(app, deployed, failure.since);
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(

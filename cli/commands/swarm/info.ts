@@ -1,10 +1,8 @@
 /** `swarm info`: prints the status of this node and, on a manager, the cluster's settings. */
-import { getDefaultsVersion } from '../../../model/defaults.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import { toTemplateValue } from '../../../proto/api-json.js';
-import type { OnLoss } from '../../../proto/types.js';
 import { callUnary } from '../../call.js';
 import { parseTemplate } from '../../render/template.js';
 import { getAddressPools } from '../../../model/network/pools.js';
@@ -40,18 +38,13 @@ interface ClusterSettings {
   data_path_port: number;
   /** A version number that says which features all managers support. It rises when they are upgraded. */
   feature_level: number;
-  /**
-   * What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. 'inherit'
-   * means that nobody has chosen, and acts like the latter.
-   */
-  on_loss: OnLoss;
+  /** What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. */
+  on_loss: 'wait' | 'empty';
   /** How long nodes may be unreachable, as text for display. Omitted if it is not set. */
   down_after?: string;
   /** How long the nodes store the logs of tasks, as text for display. */
   keep_logs: string;
   encryption: EncryptionMode;
-  /** The version of swarm-ts whose default settings services get. */
-  defaults: string;
 }
 
 /**
@@ -70,8 +63,7 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
       encryption: toEncryptionMode(cluster.spec.network_encryption),
-      defaults: getDefaultsVersion(cluster),
-      on_loss: cluster.spec.on_loss ?? 'inherit',
+      on_loss: cluster.spec.on_loss === 'empty' ? 'empty' : 'wait',
       ...(cluster.spec.down_after ? { down_after: formatDuration(cluster.spec.down_after) } : {}),
       keep_logs: formatLogRetention(cluster.spec.log_retention, feature_level),
     };
@@ -134,11 +126,10 @@ function formatSettingLines(settings: ClusterSettings | undefined): string[] {
   if (!settings) return [];
   return [
     ` Feature Level: ${settings.feature_level}`,
-    ` On Loss: ${settings.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : settings.on_loss}`,
+    ` On Loss: ${settings.on_loss}`,
     ...(settings.down_after ? [` Down After: ${settings.down_after}`] : []),
     ` Keep Logs: ${settings.keep_logs}`,
     ` Encryption: ${settings.encryption}`,
-    ` Defaults: ${settings.defaults}`,
     ` Default Address Pool: ${settings.default_addr_pool.join('  ')}`,
     ` SubnetSize: ${settings.subnet_size}`,
     ` Data Path Port: ${settings.data_path_port}`,

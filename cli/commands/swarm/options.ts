@@ -8,7 +8,6 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { parseTimeSpan } from '../../../lib/moment.js';
 import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../../../model/access/web-ui-flags.js';
-import { parseDefaults } from '../../../model/defaults.js';
 import { validateLogRetention } from '../../../model/logs/retention.js';
 import { validateDownAfter } from '../../../model/node/down-after.js';
 import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../../../model/service/opt-ins.js';
@@ -259,13 +258,6 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
       const mode = ENCRYPTION_MODES.find((candidate) => candidate === value.toLowerCase());
       if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
       spec.network_encryption = mode;
-    },
-  ),
-  textFlag(
-    '--defaults <version>',
-    'Take the defaults of this release, or "latest". Each service gets them with its next deploy (default latest in a new swarm)',
-    (spec, value, flag) => {
-      spec.defaults = parseDefaults(flag, value);
     },
   ),
   textFlag(

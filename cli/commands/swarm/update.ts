@@ -5,8 +5,6 @@
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { describeNodesUnableToEncrypt } from '../../../model/health/encryption.js';
 import { validateAlertDelay } from '../../../model/health/times.js';
@@ -140,19 +138,11 @@ async function updateSettings(app: App, command: Command, options: UpdateOptions
   });
   app.io.out('Swarm updated.\n');
   if (changesRoutes) warnAboutMissingAcmeEmail(app, cluster.spec);
-  if (command.getOptionValueSource('defaults') === 'cli') warnAboutOlderManagers(app, cluster);
   if (command.getOptionValueSource('encryption') === 'cli') await warnAboutNodesWithoutEncryption(app, cluster);
   if (cluster.spec.exec_off && !wasExecOff) await warnAboutFailingBackups(app);
   if (wasLocked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
   const { unlock_key: key } = await app.cluster.getUnlockKey({});
   app.io.out(formatUnlockInstructions(key));
-}
-
-function warnAboutOlderManagers(app: App, { spec, feature_level }: Cluster): void {
-  if (spec.defaults !== LATEST_DEFAULTS || feature_level >= FEATURE_LEVEL) return;
-  app.io.err(
-    `Warning: some defaults of ${LATEST_DEFAULTS} apply only once all managers have that version. Use "swarm upgrade"\n`,
-  );
 }
 
 function warnAboutMissingAcmeEmail(app: App, { acme }: ClusterSpec): void {

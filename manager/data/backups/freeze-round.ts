@@ -46,7 +46,7 @@ export function computeFreezeLimit(view: StoreView, volumes: readonly Volume[], 
   const [group] = volumes
     .flatMap((volume) => listTasksOnTrueCopy(view, volume).filter((task) => writesToVolume(task, volume.name)))
     .flatMap(({ service_id }) => view.services.get(service_id) ?? [])
-    .flatMap(({ spec }) => findQuorumGroup(spec, view.cluster()) ?? []);
+    .flatMap(({ spec }) => findQuorumGroup(spec) ?? []);
   return group && maxFreeze > limits.freeze_member_ms
     ? { duration: limits.freeze_member_ms, group: group.name }
     : { duration: maxFreeze };

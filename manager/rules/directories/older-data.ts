@@ -2,7 +2,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
 import { buildGivenUp, namesRecord, toLegacyGivenUp } from '../../../model/directories/given-up.js';
 import { describeOlderData, explainOlderData } from '../../../model/directories/older-data-text.js';
@@ -49,7 +48,7 @@ import {
   listOwnWrites,
   listWritesOfUsers,
 } from './node-writes.js';
-import { describeOlderDatabase, findOlderDatabases, refusesOlderDatabases } from './older-databases.js';
+import { describeOlderDatabase, findOlderDatabases } from './older-databases.js';
 
 /** One service of a change. */
 export interface ServiceChange {
@@ -168,17 +167,10 @@ export function findSwitchToOlderData(
 const isStillMounted = ({ spec }: Service, { mount, newer }: OlderDataMount): boolean =>
   !newer.isOutOfReach && listSpecMounts(spec).some((other) => isSameLocation(other, mount));
 
-/** A return to the original of a converted folder needs --accept-older-data under all defaults. */
-export function needsConsent(view: StoreView, olderData: OlderDataMount): boolean {
-  const cluster = view.cluster();
-  return (
-    isConvertedOriginal(olderData) ||
-    (olderData.isData && cluster !== undefined && hasDefault(cluster, 'older_data_refused'))
-  );
-}
+export const needsConsent = (olderData: OlderDataMount): boolean => olderData.isData || isConvertedOriginal(olderData);
 
 const listRefusals = (view: StoreView, change: ServiceChange, actor: SwitchActor): OlderDataMount[] =>
-  findSwitchToOlderData(view, change, actor).filter((finding) => needsConsent(view, finding));
+  findSwitchToOlderData(view, change, actor).filter(needsConsent);
 
 /** Describes each return to an earlier database that needs consent. A release that was never ready must still roll back. */
 function explainDatabaseRefusals(
@@ -187,7 +179,7 @@ function explainDatabaseRefusals(
   actor: SwitchActor,
   others?: readonly ServiceSpec[],
 ): string[] {
-  if (!stored || !refusesOlderDatabases(view)) return [];
+  if (!stored) return [];
   return findOlderDatabases(view, stored, spec, others)
     .filter(({ hasServed }) => hasServed || actor === 'user')
     .map(describeOlderDatabase);
@@ -331,9 +323,7 @@ function listGivenUp(
 ): DataSwitch['given_up'] {
   const { stored, spec } = change;
   const isAccepted = (finding: OlderDataMount): boolean =>
-    Boolean(acceptsOlderData) ||
-    !needsConsent(view, finding) ||
-    (stored !== undefined && isStillGivenUp(stored, finding));
+    Boolean(acceptsOlderData) || !needsConsent(finding) || (stored !== undefined && isStillGivenUp(stored, finding));
   const findings = findInSpec(view, change);
   const mounts = listSpecMounts(spec);
   const left = listChangeWrites(view, change).filter(

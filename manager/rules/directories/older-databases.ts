@@ -2,7 +2,6 @@
  * Finds the changes that give a service older data without touching its mounts: it would stop calling the database
  * that it has used last, and call an earlier one again. A database is any other service with data. Pure.
  */
-import { hasDefault } from '../../../model/defaults.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
 import { findLastUse, isMounted, type NodeWriteRecord } from '../../../model/directories/older-data.js';
 import { matchSuccessor } from '../../../model/directories/renames.js';
@@ -134,11 +133,6 @@ function hasServedSince(view: StoreView, { id }: Service, index: number): boolea
     ({ spec, outcome }) =>
       outcome === 'well' || readyTasks.some((task) => isSameTaskTemplate(task.spec, spec.task_template)),
   );
-}
-
-export function refusesOlderDatabases(view: StoreView): boolean {
-  const cluster = view.cluster();
-  return cluster !== undefined && hasDefault(cluster, 'older_databases_refused');
 }
 
 export const describeOlderDatabase = ({ caller, older, newer }: OlderDatabase): string =>

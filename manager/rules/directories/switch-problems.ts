@@ -52,6 +52,6 @@ function findOlderMounts({ view, now }: StoreMoment, change: ServiceChange): (Qu
     return findUnacceptedData(view, stored).map((olderData) => toWarning(describeUnacceptedData(olderData, spec)));
   return findSwitchToOlderData(view, change).map((olderData) => {
     const text = explainOlderData(olderData, now);
-    return needsConsent(view, olderData) ? createQuestion('OLDER_DATA', [spec.name], text) : toWarning(text);
+    return needsConsent(olderData) ? createQuestion('OLDER_DATA', [spec.name], text) : toWarning(text);
   });
 }

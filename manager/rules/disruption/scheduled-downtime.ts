@@ -40,7 +40,6 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   const groupServices = listGroupServices(view, service);
   const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];
   return forecastDowntime(service.spec, 'backup', {
-    cluster: view.cluster(),
     isUnwritten: () => false,
     exclusion: { code: 'backup', subject: backup.volume },
     servingTasks: tasks,

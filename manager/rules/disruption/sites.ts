@@ -25,7 +25,7 @@ export function withAffectedSites(
       .filter(({ service, required }) => service.id !== down.id && required.some(({ id }) => downIds.has(id)))
       // A service that the same deploy creates has no visitors before the later backups.
       .filter(({ service }) => downtime.action === 'backup' || view.services.get(service.id))
-      .flatMap(({ service }) => listDependentSites(service.spec, downtime, planned.cluster()));
+      .flatMap(({ service }) => listDependentSites(service.spec, downtime));
     return { ...downtime, sites: [...listOwnSites(down.spec, downtime), ...sites] };
   });
 }

@@ -5,7 +5,6 @@
 import { formatRfc3339, millisToNanos, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { formatDuration } from '../../../lib/units.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { DRAINING_LEVEL } from '../../../model/features/levels.js';
@@ -35,9 +34,7 @@ export function isTaskDraining(taskId: string, view: StoreView): boolean {
 /** Returns the task as draining, or undefined if it may not drain. Call it for a task whose requests take long. */
 export function beginDraining(task: Task, moment: StoreMoment): Task | undefined {
   const { view, now } = moment;
-  const cluster = view.cluster();
-  if (!cluster || !hasDefault(cluster, 'transfers_survive_deploys') || getClusterLevel(view) < DRAINING_LEVEL)
-    return undefined;
+  if (getClusterLevel(view) < DRAINING_LEVEL) return undefined;
   if (task.draining || !isStopping(task) || hasError(task)) return undefined;
   if (!listSlotTasks(view, task).some((other) => isRunningAsDesired(other, view) && !other.prepared_ahead))
     return undefined;
@@ -114,7 +111,7 @@ const wasRolledBack = (task: Task, service: Service, view: StoreView): boolean =
 
 /** Whether the service's tasks of today may run beside this earlier one. */
 export function mayRunBesideSuccessors(task: Task, service: Service, view: StoreView): boolean {
-  if (findQuorumGroup(service.spec, view.cluster()) || listKeptDirectories(task, view).length > 0) return false;
+  if (findQuorumGroup(service.spec) || listKeptDirectories(task, view).length > 0) return false;
   // The scheduler makes later writers of such a volume wait for one that is stopping.
   if (listVolumeNeeds(task, service, view).some(({ name, isShared }) => !isShared && writesToVolume(task, name)))
     return false;

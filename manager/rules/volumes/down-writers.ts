@@ -1,7 +1,6 @@
 /** Finds tasks that may write to a volume although their node cannot stop them, so that replacing its data needs consent. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { hasUnconfirmedEnd, mayStillWrite } from '../../../model/task/writing.js';
 import type { Task, Volume } from '../../../proto/types.js';
@@ -25,9 +24,8 @@ export function describeDownWriters(view: StoreView, volume: Volume): string | u
  * looks like one that is off, and may still serve its visitors.
  */
 export function describeSilentWriters(view: StoreView, volume: Volume): string | undefined {
-  const cluster = view.cluster();
   const tasks = listTasksOnTrueCopy(view, volume).filter(hasUnconfirmedEnd);
-  if (tasks.length === 0 || !cluster || !hasDefault(cluster, 'silent_writers_ask')) return undefined;
+  if (tasks.length === 0) return undefined;
   return (
     `${describeWriters(view, volume, tasks)}, which does not answer. ` +
     'If that host is only cut off, what it goes on writing would stay behind. Make sure that it is off'

@@ -4,23 +4,9 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
-import {
-  describeWholeRestore,
-  findMembership,
-  getDataStoreName,
-  isMemberRestoreRefused,
-  type DataStoreMembership,
-} from '../../../model/volume/membership.js';
+import { describeWholeRestore, findMembership, getDataStoreName } from '../../../model/volume/membership.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-
-/**
- * If the volume belongs to a member of a replicated database that must not be restored alone, returns that membership.
- */
-export function findProtectedMembership(view: StoreView, volume: Volume): DataStoreMembership | undefined {
-  const membership = findMembership(volume, view.services);
-  return membership && isMemberRestoreRefused(membership, view.cluster()) ? membership : undefined;
-}
 
 /**
  * Throws if this volume must not be restored alone: RESTORE_IMPOSSIBLE for an automatic restore, otherwise
@@ -28,7 +14,7 @@ export function findProtectedMembership(view: StoreView, volume: Volume): DataSt
  * the same dump (`same_dump`), which only a backup of the whole stack provides.
  */
 export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic }: { isAutomatic: boolean }): void {
-  const membership = findProtectedMembership(view, volume);
+  const membership = findMembership(volume, view.services);
   if (!membership) return;
   const { name, policy } = volume;
   const databaseName = getDataStoreName(membership.service.spec);

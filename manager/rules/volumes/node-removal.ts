@@ -2,7 +2,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { capitalize } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { describeSharedWriter, listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
@@ -16,14 +15,12 @@ import { holdsData, HostPathPlacement } from './host-path-placement.js';
 
 /**
  * Throws NODE_HAS_DATA. Users type `force` for a manager, or for a node that is up, so it counts as consent only from a
- * client that has no other flag, and under earlier defaults.
+ * client that has no other flag.
  */
 export function checkRemovalConsent(view: StoreView, node: Node, request: RemoveNodeRequest): void {
   const { force, accept_data_risk: isAccepted = force } = request;
-  const cluster = view.cluster();
-  const isStrict = cluster !== undefined && hasDefault(cluster, 'node_removal_asks');
-  if (isAccepted || (force && !isStrict)) return;
-  const [first, ...others] = [...describeWriters(view, node), ...(isStrict ? describeFolders(view, node) : [])];
+  if (isAccepted) return;
+  const [first, ...others] = [...describeWriters(view, node), ...describeFolders(view, node)];
   if (first === undefined) return;
   const hint = request.accept_data_risk === undefined ? ['To remove the node anyway, use --force'] : [];
   throw swarmError('NODE_HAS_DATA', { why: [first, ...others.map(capitalize), ...hint].join('. ') });

@@ -1,6 +1,5 @@
 /** Decides how long the cluster keeps the record of a volume. Pure. */
 import { limits } from '../../../lib/limits.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { hasBoundServices, isServiceBoundTo } from '../../../model/volume/copies.js';
@@ -31,15 +30,13 @@ export function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Vo
 
 /** Whether any later service must wait for this data on a removed node, as it would if the node were only down. */
 function isAwaited(view: StoreView, volume: Volume): boolean {
-  const cluster = view.cluster();
-  if (!cluster || !hasDefault(cluster, 'lost_data_needs_consent')) return false;
   const isLost = (each: Volume): boolean =>
     !each.in_use &&
     each.has_data &&
     !each.has_driver &&
     each.services.length + each.spread_services.length > 0 &&
     !view.nodes.get(each.node_id) &&
-    resolveOnLossPolicy(each, cluster) !== 'empty';
+    resolveOnLossPolicy(each, view.cluster()) !== 'empty';
   // A record that is just falling out of use is about to be written, and so is the newest.
   const index = view.volumes.get(volume.id)?.in_use ? Infinity : volume.version.index;
   const newer = [...view.volumes.values()].filter((other) => other.version.index > index && isLost(other));

@@ -1,6 +1,4 @@
 /** Finds the stored specifications that mount a volume, whether or not a task runs them now. Pure. */
-import { hasDefault } from '../../../model/defaults.js';
-import { listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
@@ -19,15 +17,10 @@ function* listStoredSpecs(view: StoreView): Iterable<StoredSpec> {
     if (previous_spec) yield { id, spec: previous_spec };
     for (const revision of view.serviceRevisions.byService(id)) yield { id, spec: revision.spec };
   }
-  const cluster = view.cluster();
-  const includesRemoved = cluster !== undefined && hasDefault(cluster, 'lost_data_outlasts_removal');
-  for (const stack of new Set(Array.from(view.stackRevisions.values(), (revision) => revision.stack))) {
-    const history = view.stackRevisions.byStack(stack);
-    for (const { services } of includesRemoved ? history : listRevisionsSinceRemoval(history))
-      for (const spec of services) yield { id: view.services.byName(spec.name)?.id ?? '', spec };
-  }
+  for (const { services } of view.stackRevisions.values())
+    for (const spec of services) yield { id: view.services.byName(spec.name)?.id ?? '', spec };
   // A stack is removed service by service, and only the last one writes a revision.
-  if (includesRemoved) for (const { service } of view.removedObjects.values()) if (service) yield service;
+  for (const { service } of view.removedObjects.values()) if (service) yield service;
 }
 
 /** Whether the specification mounts the volume in any of its slots. */

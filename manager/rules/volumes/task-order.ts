@@ -35,7 +35,6 @@ export function gatherOrderInput(
 ): TaskOrderContext {
   const isUnready = action === 'move' && isRunningButNotReady(old);
   return {
-    cluster: view.cluster(),
     exclusion: findStopFirstReason(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
     isUnwritten: (source) => isUnwrittenProjectVolume(old, service.spec, source, view),
   };

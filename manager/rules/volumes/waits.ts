@@ -12,11 +12,11 @@ import { findCopyOnNode, hasDivergedCopyOnNode } from '../../../model/volume/cop
 import { listVolumeDoubts, listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { listNodesWithNewerCopy } from '../../../model/volume/fallbacks.js';
 import { awaitsFolderOfVolumeNode } from '../../../model/volume/lost-folders.js';
+import { findMembership } from '../../../model/volume/membership.js';
 import { describeCurrentOperation } from '../../../model/volume/operation-text.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { formatStoredVolumeRef, formatNodeName } from './find.js';
-import { findProtectedMembership } from './lone-restore.js';
 import { adviseOnSplitCopy } from './split-advice.js';
 
 export const createHoldStopError = (volume: Volume): TaskError => ({
@@ -110,7 +110,7 @@ function describeAutoRestore(view: StoreView, volume: Volume, node: Node | undef
     backup_status: { restore_failure: failure },
   } = volume;
   if (policy.on_loss !== 'restore' || (node && node.status.state !== 'down')) return '';
-  if (findProtectedMembership(view, volume)) return 'One member of a clustered store is not restored automatically. ';
+  if (findMembership(volume, view.services)) return 'One member of a clustered store is not restored automatically. ';
   if (failure !== '') return `It was not restored automatically (${failure}). `;
   const newer = listNodesWithNewerCopy(volume, view).find(({ status }) => status.state !== 'down');
   if (newer)

@@ -58,7 +58,7 @@ export async function checkRestoreDirectories(
   // A user who restores a backup set accepts the older data in it, but not that in other directories.
   const questions = [
     ...switches
-      .filter(({ olderData }) => needsConsent(view, olderData) && !restored.has(olderData.mount.volume))
+      .filter(({ olderData }) => needsConsent(olderData) && !restored.has(olderData.mount.volume))
       .map(({ service, olderData }) => createQuestion('OLDER_DATA', [service], describeOlderData(olderData, now))),
     ...leftData
       .filter((finding) => needsEmptyDataConsent(view, finding))

@@ -4,7 +4,6 @@
  * their `former_routes` until the new tasks run, and then all routes switch together. So a failed release leaves the
  * site as it was. Pure.
  */
-import { hasDefault } from '../../../model/defaults.js';
 import { FORMER_ROUTES_LEVEL } from '../../../model/features/levels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { getRouteKey, getServedRoutes } from '../../../model/route/hosts.js';
@@ -33,9 +32,7 @@ export function listServicesAwaitedByRoutes(
   { changed }: DeployWork,
   last: StackRevision | undefined,
 ): string[] {
-  const cluster = view.cluster();
-  if (!cluster || getClusterLevel(view) < FORMER_ROUTES_LEVEL || !hasDefault(cluster, 'routes_await_release'))
-    return [];
+  if (getClusterLevel(view) < FORMER_ROUTES_LEVEL) return [];
   const takesAddress = changed.some(
     ({ current, spec }) =>
       current && !current.stopped && getServedRoutes(current).some((route) => !findSameAddressRoute(route, spec)),

@@ -19,7 +19,7 @@ import { isGlobal } from '../../../model/service/job-runs.js';
 import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { listTmpfsPeers } from '../../rules/placement/tmpfs-group.js';
@@ -135,9 +135,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     },
     volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
-      if (event.action !== 'update') return;
-      if (event.old.spec.defaults !== event.object.spec.defaults) this.enqueueAll();
-      if (!changesOnLoss(event.old, event.object)) return;
+      if (event.action !== 'update' || event.old.spec.on_loss === event.object.spec.on_loss) return;
       for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
       for (const id of this.#strandedServices) this.enqueue(id);
     },
@@ -207,10 +205,6 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
 function isAboutToTakeOver({ desired_state, status: { state } }: Task, hasNewError: boolean): boolean {
   return desired_state === 'ready' && (hasNewError || state === 'assigned' || state === 'ready');
 }
-
-/** `on_loss` is the cluster's default for what happens to a volume whose node is lost. On shared storage, `defaults` decide too. */
-const changesOnLoss = (old: Cluster, cluster: Cluster): boolean =>
-  old.spec.on_loss !== cluster.spec.on_loss || old.spec.defaults !== cluster.spec.defaults;
 
 /** Whether the node's members of quorum groups may have become available, or may now be stopped by force. */
 const affectsQuorumMembers = (old: Node, node: Node): boolean =>

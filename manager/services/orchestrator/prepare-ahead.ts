@@ -45,7 +45,7 @@ function mayPrepareAhead(service: Service, view: StoreView): boolean {
   const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
   if (!isRolling || getClusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
   if (reservesRoom(service.spec) && !allowsStartAhead(service)) return false;
-  return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec, view.cluster());
+  return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec);
 }
 
 function reservesRoom({ task_template: { resources } }: ServiceSpec): boolean {

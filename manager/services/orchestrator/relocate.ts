@@ -68,7 +68,7 @@ export function relocateService(
   if (candidates.length === 0) return;
   plan.watchesOwnTasks = true;
   // In a quorum group, a stop waits for the other members anyway, and reports that wait to the user.
-  const busySlots = findQuorumGroup(service.spec, view.cluster()) ? 0 : countBusy();
+  const busySlots = findQuorumGroup(service.spec) ? 0 : countBusy();
   let freeTurns =
     readUpdateRules(service.spec, 'update_config').parallelism -
     busySlots -

@@ -149,7 +149,7 @@ function updateNextSlots(
    * Whether the service's tasks are members of a clustered data store, such as etcd (a "quorum group"). They are
    * updated one at a time.
    */
-  const isQuorumMember = findQuorumGroup(service.spec, view.cluster()) !== undefined;
+  const isQuorumMember = findQuorumGroup(service.spec) !== undefined;
   let freeTurns = isQuorumMember ? 1 : rules.parallelism;
   /** An extra wait between two batches, for updates that create the containers of the next batch ahead of its turn. */
   const preparedBatchDelay = getPreparedBatchDelay(service, view);

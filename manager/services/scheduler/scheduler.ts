@@ -160,11 +160,8 @@ function isCurrent(
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
 
-/**
- * Whether the event changes the placement requirements of all pending tasks: a change of the cluster's network
- * encryption, or of `defaults`, the swarm-ts release whose default settings apply.
- */
+/** A change of the cluster's network encryption changes the placement requirements of all pending tasks. */
 const changesAllRequirements = (event: StoreEvent): boolean =>
   event.kind === 'cluster' &&
   event.action === 'update' &&
-  (['network_encryption', 'defaults'] as const).some((key) => event.old.spec[key] !== event.object.spec[key]);
+  event.old.spec.network_encryption !== event.object.spec.network_encryption;

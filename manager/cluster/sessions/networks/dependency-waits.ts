@@ -68,10 +68,6 @@ export class DependencyWaits {
           old?.status.state === event.object.status.state && old.reboot?.state === event.object.reboot?.state;
         return isSame ? [] : Array.from(view.tasks.byNode(event.object.id), ({ service_id }) => service_id);
       }
-      case 'cluster':
-        return event.action === 'update' && event.old.spec.defaults === event.object.spec.defaults
-          ? []
-          : toIds(view.services.values());
       default:
         return [];
     }

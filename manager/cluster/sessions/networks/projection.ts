@@ -221,7 +221,6 @@ export class NetworkProjection {
       for (const node of this.#view.nodes.values()) this.#putNode(node);
     }
     this.#putProxy();
-    if (old?.spec.defaults !== cluster.spec.defaults) this.#putTasks(this.#view.tasks.values());
     if (event.action === 'update' && event.old.tests_paths !== event.object.tests_paths)
       for (const { id } of this.#view.nodes.values()) this.#changes.nodes.add(id);
     for (const host of listMaintenanceChanges(old, cluster))

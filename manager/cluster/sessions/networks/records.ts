@@ -7,7 +7,6 @@
  * `lasting_names` are DNS names that the task's successor inherits. One-off tasks (those with `task.run`) never serve.
  */
 import { limits } from '../../../../lib/limits.js';
-import { hasDefault } from '../../../../model/defaults.js';
 import { readStackLabel } from '../../../../model/labels.js';
 import { getClusterEncryptionMode, getEncryptionState, isBehindNat } from '../../../../model/network/encryption.js';
 import { computeBridgeMac, computeContainerMac } from '../../../../model/network/facts.js';
@@ -120,11 +119,8 @@ export function buildEndpointRecords(task: Task, view: StoreView, isInterim = fa
 }
 
 /** Members of a cluster may become healthy only by reaching each other, so their names cannot wait for that. */
-function mayMeetPeers(task: Task, view: StoreView): boolean {
-  const cluster = view.cluster();
-  if (!cluster || !hasDefault(cluster, 'members_meet')) return false;
-  return !task.run && task.desired_state === 'running' && !isExcludedFromTraffic(task, view);
-}
+const mayMeetPeers = (task: Task, view: StoreView): boolean =>
+  !task.run && task.desired_state === 'running' && !isExcludedFromTraffic(task, view);
 
 /**
  * Whether the task can get new connections, by its last known status: it runs, is healthy, and ready, and its desired

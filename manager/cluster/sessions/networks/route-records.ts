@@ -4,7 +4,6 @@
  * record's `group` selects the nodes that get it. Pure.
  */
 import { millisToNanos } from '../../../../lib/clock.js';
-import { hasDefault } from '../../../../model/defaults.js';
 import { findSystemImage, getNodeProxyImages, resolveSystemImage } from '../../../../model/image/system-images.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getServiceDrainTimeout, isDraining } from '../../../../model/route/drain.js';
@@ -40,9 +39,10 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
     trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
     acme_thumbprint: findAcmeAccount(cluster, view.issuers.values())?.thumbprint ?? '',
     maintenance: cluster?.maintenance ?? [],
-    compresses: cluster !== undefined && hasDefault(cluster, 'routes_compress'),
-    cancels_requests: cluster !== undefined && hasDefault(cluster, 'closes_cancel_requests'),
-    uses_http1_websockets: cluster !== undefined && hasDefault(cluster, 'http1_websockets'),
+    // Only agents of 0.24.0 read these three.
+    compresses: true,
+    cancels_requests: true,
+    uses_http1_websockets: true,
   };
   return { group: PROXY, kind: 'proxies', value };
 }
@@ -135,11 +135,8 @@ const isLostTarget = (task: Task, view: StoreView): boolean =>
   !isTerminal(task.status.state) &&
   isRouted(task, view);
 
-function isStoppingTarget(task: Task, view: StoreView): boolean {
-  if (task.route_ports.length === 0 || isDesiredToRun(task) || task.status.state !== 'running') return false;
-  const cluster = view.cluster();
-  return cluster !== undefined && hasDefault(cluster, 'transfers_survive_deploys') && !isServing(task, view);
-}
+const isStoppingTarget = (task: Task, view: StoreView): boolean =>
+  task.route_ports.length > 0 && !isDesiredToRun(task) && task.status.state === 'running' && !isServing(task, view);
 
 /**
  * Whether proxies may have sent requests to the task. `route_ports` are the ports to which its service's routes led

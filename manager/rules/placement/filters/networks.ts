@@ -4,7 +4,6 @@
  * `explain` sums that up for several nodes. `getNodeLevel` is the feature level of a node's version.
  */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
-import { hasDefault } from '../../../../model/defaults.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/levels.js';
 import { canEncrypt, getClusterEncryptionMode, getEncryptionState } from '../../../../model/network/encryption.js';
 import { findConflictingSubnet, describeHostRoute } from '../../../../model/network/host-subnets.js';
@@ -68,12 +67,8 @@ const EXTENSION_SUPPORT: PlacementRequirement = {
  */
 export const requireOverlaySupport: PlacementFilter = (task) => (needsAddresses(task) ? OVERLAY_SUPPORT : undefined);
 
-/**
- * If the task is in an overlay network, requires the kernel module that virtual IPs need. Swarms that keep the defaults
- * of an older version are exempt, since they may have tasks that use no virtual IP.
- */
-export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): PlacementRequirement | undefined =>
-  cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? BRIDGE_FILTER : undefined;
+/** If the task is in an overlay network, requires the kernel module that virtual IPs need. */
+export const requireBridgeFilter: PlacementFilter = (task) => (needsAddresses(task) ? BRIDGE_FILTER : undefined);
 
 /**
  * If a network of the task must be encrypted, requires a node that can encrypt overlay traffic. Such traffic is never

@@ -6,12 +6,10 @@ export interface AffectedSiteInput {
   'service'?: (string);
   'route'?: (string);
   'hold'?: (number | string | Long);
-  'needs_defaults'?: (boolean);
 }
 
 export interface AffectedSite {
   'service': (string);
   'route': (string);
   'hold': (number);
-  'needs_defaults': (boolean);
 }
