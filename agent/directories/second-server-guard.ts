@@ -96,7 +96,7 @@ function checkContainer(own: Workload, container: Workload, node: Node): void {
   });
 }
 
-/** The managers have judged what the specifications show, and they know more of the services, such as `x-shared`. */
+/** The managers have judged what the specifications show, and they know more of the services, such as their current labels. */
 function checkTask(own: Workload, other: Workload, node: Node): void {
   const conflict = findConflict(own, other, node);
   if (!conflict || findConflict(own, other)) return;

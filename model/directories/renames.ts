@@ -7,7 +7,7 @@ import { buildFirstSlotTask } from '../volume/policy.js';
 import { areOverlapping, formatDirectory, isHostFolder } from './directory.js';
 import { hasBuiltImage, hasDefaultCommand, haveSameCommand, haveSameImage } from './programs.js';
 import { isDatabasePath } from './servers.js';
-import { adviseOnSharing, toWorkload, type Workload, type WorkloadMount } from './sharing.js';
+import { expectsNoOtherWriter, adviseOnSharing, toWorkload, type Workload, type WorkloadMount } from './sharing.js';
 import { holdsData } from './state.js';
 
 export interface ServiceRename {
@@ -104,7 +104,12 @@ function matchRename(former: DataUser, added: DataUser): ServiceRename | undefin
     former.dataMounts
       .filter((old) => areOverlapping(old.directory, mount.directory))
       .filter((old) => isSameImage || (isDatabase(former, old) && isDatabase(added, mount)))
-      .map((old) => ({ from: former.spec, to: added.spec, mount, isExclusive: old.mayConflict && mount.mayConflict })),
+      .map((old) => ({
+        from: former.spec,
+        to: added.spec,
+        mount,
+        isExclusive: [old, mount].every(expectsNoOtherWriter),
+      })),
   );
   return renames.find(({ isExclusive }) => isExclusive) ?? renames[0];
 }

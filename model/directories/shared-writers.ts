@@ -11,6 +11,7 @@ import { hasUnconfirmedEnd, mayStillWrite } from '../task/writing.js';
 import type { MountingTask } from '../volume/names.js';
 import { areOverlapping, formatDirectory, isOnSharedStorage, type DirectoryMount } from './directory.js';
 import {
+  expectsNoOtherWriter,
   adviseOnSharing,
   findDatabase,
   toWorkload,
@@ -57,11 +58,11 @@ export function listExclusiveMounts(
   const spec = service?.spec;
   const labels = spec?.labels ?? task.service_labels;
   return workload.mounts.flatMap((mount) => {
-    if ((!mount.mayConflict && !mount.isSharedWriter) || !mayBeShared(mount)) return [];
+    if (!mount.mayConflict || !mayBeShared(mount)) return [];
     if (!isOnSharedStorage(mount, nodes)) return [];
     const isDatabase = hasDatabase(workload, mount, nodes);
     const onLoss = readOnLoss(mount, labels, spec);
-    const isSoleWriter = mount.mayConflict && mount.isSoleTask && !spec?.mode.global;
+    const isSoleWriter = expectsNoOtherWriter(mount) && mount.isSoleTask && !spec?.mode.global;
     const hasData = isSoleWriter && mayHaveExclusiveData(task, mount.expanded);
     const isExclusive =
       isDatabase || hasData || (isSoleWriter && (onLoss === 'wait' || hasState('second_writer', mount.expanded)));
@@ -126,10 +127,7 @@ function hasFailedOver({ task, mount }: SharedWriter, service: Service | undefin
 /** Returns what `old` keeps of the directories to which `next`, a later task of its service, would write. */
 export const findKeptDirectory = (old: Task, next: Workload, view: SharedWriterView): SharedWriter | undefined =>
   listKeptDirectories(old, view).find(({ mount }) =>
-    next.mounts.some(
-      ({ mayConflict, isSharedWriter, directory }) =>
-        (mayConflict || isSharedWriter) && areOverlapping(directory, mount.directory),
-    ),
+    next.mounts.some(({ mayConflict, directory }) => mayConflict && areOverlapping(directory, mount.directory)),
   );
 
 /** Whether the writer's node cannot stop it, so that a wait does not end by itself. */

@@ -162,7 +162,6 @@ test('directories: a copy of an unknown program is a guess, and anything less is
   });
   const media = (own: string): Side => ({ mounts: ['/srv/media:/data', `${own}:/config`] });
   check('unknown', {
-    'two servers with x-shared': [{}, { spec: { volumes: [{ source: 'db', shared_by_tasks: true }] } }],
     "a script in the server's image": [{}, { command: ['/scripts/backup-entrypoint.sh'] }],
     "a shell in the server's image": [{}, { args: ['bash'] }],
     Sentinel: [
@@ -189,6 +188,7 @@ test("directories: a database's files make a server of any image, but not of a s
   const twice = (side: Side): [Side, Side] => [side, side];
   check('server', {
     'other settings': [own({ env: ['POSTGRES_HOST=a'] }), own({ env: ['POSTGRES_HOST=b'], args: ['-c', 'fsync=on'] })],
+    'x-shared': twice(own({ spec: { volumes: [{ source: 'found', shared_by_tasks: true }] } })),
     'another target': [own(), own({ ...at('found', '/x'), env: ['PGDATA=/x/pg'] })],
     'a start script': twice(own({ command: ['/start.sh'] })),
     'a built image': [own({ image: 'swarm.internal/shop/db:1' }), own({ image: 'swarm.internal/staging/db:2' })],

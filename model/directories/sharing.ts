@@ -53,10 +53,10 @@ export interface WorkloadMount extends DirectoryMount {
    */
   mayConflict: boolean;
   /**
-   * Like `mayConflict`, but the stack file marks the volume `x-shared`, which declares that several tasks may use it at
-   * once.
+   * The stack file marks the volume `x-shared`, which declares that several tasks may use it at once. That overrides
+   * guesses, but never lets a second database server in.
    */
-  isSharedWriter: boolean;
+  isDeclaredShared: boolean;
   /**
    * No other task of the service mounts the directory. Replicas that share a directory are assumed to be designed for
    * that, unless they are database servers.
@@ -105,13 +105,10 @@ export function toWorkload(task: WorkloadTask, service?: WorkloadService): Workl
     .map((target) => cleanPath(target.trim()));
   const mounts = directoryMounts.map((mount) => {
     const { source, target, isWritable } = mount;
-    const isLongRunningWriter =
-      isWritable && !isTemporary && !multiWriterTargets.includes(target) && !isStandby(labels);
-    const isShared = spec !== undefined && isSharedBy(spec, source);
     return {
       ...mount,
-      mayConflict: isLongRunningWriter && !isShared,
-      isSharedWriter: isLongRunningWriter && isShared,
+      mayConflict: isWritable && !isTemporary && !multiWriterTargets.includes(target) && !isStandby(labels),
+      isDeclaredShared: spec !== undefined && isSharedBy(spec, source),
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server.dataPaths, target, container),
       database: findMountDatabase(databaseMounts, mount.named, target),
@@ -119,6 +116,10 @@ export function toWorkload(task: WorkloadTask, service?: WorkloadService): Workl
   });
   return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
 }
+
+/** Whether nothing says that other tasks may write to the directory too. */
+export const expectsNoOtherWriter = ({ mayConflict, isDeclaredShared }: WorkloadMount): boolean =>
+  mayConflict && !isDeclaredShared;
 
 function findDataPath(dataPaths: readonly string[], target: string, { mounts }: ContainerSpec): string | undefined {
   const nestedTargets = mounts
@@ -165,16 +166,14 @@ const listSides = (workload: Workload, node: Node | undefined): OverlapSide[] =>
 
 function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other'> {
   const [a, b] = sides;
-  if (!sides.every(({ mount }) => mount.mayConflict || mount.isSharedWriter)) return { verdict: 'shared' };
-  const isDeclaredShared = !(a.mount.mayConflict && b.mount.mayConflict);
+  if (!sides.every(({ mount }) => mount.mayConflict)) return { verdict: 'shared' };
+  const isDeclaredShared = sides.some(({ mount }) => mount.isDeclaredShared);
   const kind = a.workload.server?.kind === b.workload.server?.kind ? a.workload.server?.kind : undefined;
   const isRecognized = kind !== undefined && sides.some(({ workload }) => hasDataMount(workload));
   const database = isRecognized ? kind.name : findServerOfOwnImage(sides);
   if (database === undefined) return { verdict: isDeclaredShared ? 'shared' : guessOverlap(sides) };
   const [x, y] = sides.map((side) => locateData(side, database));
   if (!x || !y || !areOverlapping(x, y)) return { verdict: 'shared' };
-  // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
-  if (isDeclaredShared) return { verdict: kind?.mayBeCache ? 'shared' : 'unknown' };
   return { verdict: 'server', database };
 }
 

@@ -6,6 +6,7 @@
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { toWorkload } from '../directories/sharing.js';
 import { getNodeName } from '../node/name.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
@@ -109,7 +110,10 @@ function describeExcludedData(
   const allowed = listAllowedNodes(spec, context);
   if (dataNodes.length === 0 || allowed.length === 0 || dataNodes.some((node) => allowed.includes(node)))
     return undefined;
-  return `the data of its volume ${name} is on ${formatShortList(dataNodes.map(getNodeName))}, which its constraints exclude. So all replicas start empty. With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along`;
+  const advice =
+    formatDatabaseAdvice(spec, source) ??
+    'With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along';
+  return `the data of its volume ${name} is on ${formatShortList(dataNodes.map(getNodeName))}, which its constraints exclude. So all replicas start empty. ${advice}`;
 }
 
 /**
@@ -134,8 +138,19 @@ function describeDivergence(
     : `its tasks read the volume ${source}, which ${formatShortList(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${formatSharingAdvice(spec, source)}`;
 }
 
-function formatSharingAdvice({ task_template }: ServiceSpec, source: string): string {
-  const path = task_template.container_spec.project_mounts.find(({ volume }) => volume === source)?.path;
+/** Returns undefined unless the service runs a database server on the volume, of which `x-shared` would start only one. */
+function formatDatabaseAdvice(spec: ServiceSpec, source: string): string | undefined {
+  const { server, mounts } = toWorkload(buildFirstSlotTask(spec), { spec });
+  const hasData = mounts.some((mount) => mount.source === source && mount.mayConflict && mount.dataPath !== undefined);
+  return server && hasData
+    ? `${server.kind.name} servers cannot share their files, so use one replica. For a separate database in each, put {{.Task.Slot}} into the volume's name`
+    : undefined;
+}
+
+function formatSharingAdvice(spec: ServiceSpec, source: string): string {
+  const databaseAdvice = formatDatabaseAdvice(spec, source);
+  if (databaseAdvice !== undefined) return databaseAdvice;
+  const path = spec.task_template.container_spec.project_mounts.find(({ volume }) => volume === source)?.path;
   return path === undefined
     ? `To let them share files on one node, give the volume "x-shared: true", or use --shared-volume ${source}`
     : `If they only read ${path}, mount it with ":ro". To let them share it on one node, add a top-level volume with "x-folder: ${path}" and "x-shared: true"`;

@@ -38,6 +38,18 @@ export async function renameDatabase(cluster: Cluster, chapter: Chapter): Promis
     server = await project.verifyAndWrite(volume, 'books_postgres');
   });
 
+  await chapter('with x-shared, a second replica of the database waits', async () => {
+    const postgres = { ...definePostgres('db'), scale: 2 };
+    await project.writeFile({ services: { postgres }, volumes: { db: { 'x-shared': true } } });
+    await project.type('swarm stack deploy --detach');
+    const listStates = () => cluster.tasks('books_postgres').map(({ status }) => status.reason_code || status.state);
+    const isDecided = (state: string): boolean => state === 'running' || state === 'directory_in_use';
+    await cluster.until('both replicas run or wait', () => listStates().filter(isDecided).length === 2);
+    assert.equal(await project.verifyAndWrite(volume, 'books_postgres'), server);
+    await nameService('postgres');
+    await project.type('swarm stack deploy');
+  });
+
   const others = ['by-swarm', 'by-docker'];
   await chapter('second servers that no plan has refused wait, even while the first one restarts', async () => {
     const flags = `--detach --no-resolve-image --mount source=books_db,target=${PGDATA}`;

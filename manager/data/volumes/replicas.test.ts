@@ -93,6 +93,16 @@ test('plan: the first one warns of replicas that write to one name, and names th
   assert.equal(await plan(c, { db: {}, report: jobs }), '');
 });
 
+test('plan: the replicas of a database are not told to share their volume', async () => {
+  const mounts = [{ type: 'volume' as const, source: 'data', target: '/var/lib/postgresql/data' }];
+  const db = { task_template: { container_spec: { image: 'postgres:15', mounts } } };
+  for (const c of [await start(), await start({ db })]) {
+    const said = await plan(c, { db: { ...db, ...TWO } });
+    assert.match(said, /PostgreSQL servers cannot share their files, so use one replica/);
+    assert.doesNotMatch(said, /x-shared/);
+  }
+});
+
 test('plan: the first one warns of replicas that read what another service writes', async () => {
   const warning = /^nginx: its tasks read the volume data, which php writes\. [^\n]*"x-shared: true"[^\n]*$/;
   const nginx = { ...TWO, ...READS };

@@ -14,6 +14,7 @@ import {
   type DirectoryMount,
 } from '../../../model/directories/directory.js';
 import {
+  expectsNoOtherWriter,
   adviseOnConflict,
   describeConflict,
   toWorkload,
@@ -190,7 +191,9 @@ function warnAboutOtherStacks(directory: string, findings: readonly OverlapFindi
   const reportable = findings.filter((finding) => {
     const { verdict, own, other } = finding.overlap;
     if (!isAcrossStacks(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
-    return !finding.existsAlready || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
+    return (
+      !finding.existsAlready || verdict !== 'shared' || (expectsNoOtherWriter(own) && !isHostFolder(own.directory))
+    );
   });
   if (reportable.length === 0) return undefined;
   const writers = new Set(

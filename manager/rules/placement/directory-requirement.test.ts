@@ -181,6 +181,34 @@ test('directories: replicas of a server get a node each, and an update stops the
   );
 });
 
+const SHARED_PAIR = { mode: { replicated: { replicas: 2 } }, volumes: [{ source: 'data', shared_by_tasks: true }] };
+
+test('directories: x-shared starts no second server, as a replica or as another service', async () => {
+  for (const image of ['postgres:15', 'redis:7']) {
+    const { cluster: c } = await Hosts.start();
+    await c.deploy('db', server('data', { ...SHARED_PAIR, image }));
+    assert.equal(c.shown('db'), 'running on h1, pending: directory_in_use');
+    assert.match(plan(c, 'other', server('data', { volumes: SHARED_PAIR.volumes, image })), /^second_server: /);
+  }
+});
+
+test('directories: with x-shared, the update of a server stops the old task first', async () => {
+  const { cluster: c } = await Hosts.start();
+  for (const image of ['postgres:15.1', 'postgres:15.2'])
+    await c.deploy('db', server('data', { volumes: SHARED_PAIR.volumes, ...START_FIRST, image }));
+  await c.settle(30_000);
+  assert.deepEqual([c.task('db').spec.container_spec.image, c.mostAtOnce], ['postgres:15.2', 1]);
+});
+
+test('directories: x-multi-writer starts a second server, and servers that run go on without it', async () => {
+  const { cluster: c } = await Hosts.start();
+  await c.deploy('db', server('data', { ...SHARED_PAIR, labels: { [MULTI_WRITER_LABEL]: DATA } }));
+  assert.equal(c.shown('db'), 'running on h1, running on h1');
+  await c.deploy('db', server('data', SHARED_PAIR));
+  await c.settle(60_000);
+  assert.equal(c.shown('db'), 'running on h1, running on h1');
+});
+
 test('directories: a network file system is one directory for all nodes, and a local folder is not', async () => {
   for (const shared of [true, false]) {
     const hosts = await Hosts.start();

@@ -11,6 +11,7 @@ import {
   type SharedWriter,
 } from '../../../model/directories/shared-writers.js';
 import {
+  expectsNoOtherWriter,
   adviseOnConflict,
   describeConflict,
   toWorkload,
@@ -197,7 +198,7 @@ export class DirectoryRequirement implements PlacementRequirement {
   #compare(workload: Workload, node: Node | undefined, isLeaving: boolean, mayBeFormer = false): DirectoryHolder[] {
     // Each node has a tmpfs volume of its own, so a task would not wait there, but leave the volume's other users.
     const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
-      own.mayConflict && own.isSoleTask && other.mayConflict && classifyStorage(own.expanded).kind !== 'memory';
+      [own, other].every(expectsNoOtherWriter) && own.isSoleTask && classifyStorage(own.expanded).kind !== 'memory';
     return findMountOverlaps(this.#workload, workload, node && this.#withSharedPaths(node))
       .filter((overlap) => isConflict(overlap) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));
