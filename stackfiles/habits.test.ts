@@ -195,8 +195,7 @@ test('habits: redundant values are accepted', () => {
   ] as const) {
     const { project, warnings } = loadFiles({ 'a.yml': keys(written) });
     assert.equal(project.services['web']?.deploy?.restart_policy?.condition, meant);
-    const place = 'a.yml:2:55: services.web.deploy.restart_policy.condition';
-    assert.deepEqual(warnings, [`${place}: "${written}" is treated as "${meant}"`]);
+    assert.deepEqual(warnings, []);
   }
 });
 

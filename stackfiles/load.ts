@@ -8,6 +8,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
 import { describeUndecodableValue } from '../model/variables/values.js';
+import { createWarning, type Warning } from '../model/warnings/warning.js';
 import type { StackFiles } from '../proto/gen/swarm/v1/StackFiles.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
 import { readBuilds, type ServiceBuild } from './builds.js';
@@ -105,7 +106,7 @@ export interface LoadedStack {
   /** The stack's name from the input, the environment, the files or `defaultName`, in this order. */
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
-  warnings: string[];
+  warnings: Warning[];
   /** This machine's values for variables that the cluster stores. Only `loadStackWithCluster` sets this. */
   localValues?: LocalValue[];
   /** Returns what the managers store of these files, or undefined if that is too large. Requires `toDeploy`. */
@@ -163,7 +164,10 @@ function throwIfInvalid({
   warnings: otherWarnings,
   captureFiles,
 }: ExaminedStack): LoadedStack {
-  const warnings = [...(unset.size > 0 ? [formatUnsetWarning(...[...unset.keys()].sort())] : []), ...otherWarnings];
+  const warnings = [
+    ...(unset.size > 0 ? [createWarning('variable_unset', formatUnsetWarning(...[...unset.keys()].sort()))] : []),
+    ...otherWarnings,
+  ];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
   return { project, builds, ...(name !== undefined && { name }), warnings, captureFiles };
 }
@@ -404,19 +408,26 @@ function listIgnoredKeyWarnings(
   tree: MapNode | undefined,
   project: Project,
   { toDeploy, toBuild }: LoadInput,
-): string[] {
+): Warning[] {
   const used = new Set(tree ? listUsedServiceKeys(tree) : []);
   const ignored = ignoredKeys.filter((key) => used.has(key)) as string[];
   const ignoresBuild = used.has('build') && !toBuild;
   if (ignoresBuild) ignored.push('build');
   if (Object.values(project.services).some(ignoresRestart)) ignored.push('restart');
   const deprecated = [...deprecatedKeys].filter(([key]) => used.has(key)).map(([key, reason]) => `${key}: ${reason}`);
-  const warnings: string[] = [];
-  if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
+  const warnings: Warning[] = [];
+  if (ignored.length > 0)
+    warnings.push(createWarning('ignored_options', `Ignoring unsupported options: ${ignored.sort().join(', ')}`));
   if (ignoresBuild && toDeploy)
-    warnings.push('To build the images and send them to the nodes, use "swarm stack deploy --build"');
+    warnings.push(
+      createWarning(
+        'build_not_requested',
+        'To build the images and send them to the nodes, use "swarm stack deploy --build"',
+      ),
+    );
   // Deprecated keys require no action, so a deploy does not repeat the warning each time.
-  if (deprecated.length > 0 && !toDeploy) warnings.push(`Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`);
+  if (deprecated.length > 0 && !toDeploy)
+    warnings.push(createWarning('deprecated_options', `Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`));
   return warnings;
 }
 

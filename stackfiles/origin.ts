@@ -1,5 +1,6 @@
 /** The scope in which a stack file is read: its variables, and the folder that its relative paths start from. */
 import { listPlaceholderNames } from '../model/variables/placeholders.js';
+import { createWarning, type Warning } from '../model/warnings/warning.js';
 
 /** Values of variables, by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -39,7 +40,10 @@ export function getVariable(env: Environment, name: string): string | undefined 
 export type VariableLookup = (name: string) => string | undefined | { error: string };
 
 /** Returns a function that looks up variables for interpolation, and adds their diagnostics to `warnings`. */
-export function createVariableLookup({ env, diagnostics, used }: VariableScope, warnings: Set<string>): VariableLookup {
+export function createVariableLookup(
+  { env, diagnostics, used }: VariableScope,
+  warnings: Set<Warning>,
+): VariableLookup {
   return (name) => {
     const value = getVariable(env, name);
     // An env file may have computed the value from variables that the cluster stores. The value then has placeholders
@@ -47,7 +51,7 @@ export function createVariableLookup({ env, diagnostics, used }: VariableScope, 
     for (const usedName of [name, ...listPlaceholderNames(value ?? '')]) used?.add(usedName);
     const diagnostic = diagnostics.get(name);
     if (diagnostic?.unreadable) return { error: diagnostic.message };
-    if (diagnostic) warnings.add(diagnostic.message);
+    if (diagnostic) warnings.add(createWarning('env_value_incomplete', diagnostic.message));
     return value;
   };
 }

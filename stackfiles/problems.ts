@@ -1,5 +1,6 @@
 /** Collects and formats the mistakes found in stack files, each with its file, line and column. */
 import { hasCode, getErrorMessage, SwarmError } from '../lib/errors.js';
+import type { Warning } from '../model/warnings/warning.js';
 import { escapeInvisible } from './visible.js';
 
 /** A position in a stack file. Lines and columns count from 1. */
@@ -53,10 +54,10 @@ export class StackFileError extends SwarmError {
   /** All problems, including those that the message leaves out. */
   readonly problems: readonly StackFileProblem[];
   /** Warnings that may explain the problems, one per line, such as variables without a value. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   readonly #files: readonly StackFile[];
 
-  constructor(problems: readonly StackFileProblem[], files: readonly StackFile[], warnings: readonly string[]) {
+  constructor(problems: readonly StackFileProblem[], files: readonly StackFile[], warnings: readonly Warning[]) {
     super('STACK_FILE_INVALID', summarizeProblems(problems, formatProblem).join('\n'));
     this.problems = problems;
     this.warnings = warnings;

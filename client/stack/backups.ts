@@ -18,6 +18,7 @@ import {
 } from '../../model/variables/deciding-values.js';
 import { hasExplicitPolicy, listArchivedVolumes, listNamedVolumeSources } from '../../model/volume/policy.js';
 import { truncateToSecond } from '../../model/volume/spans.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service } from '../../proto/types.js';
@@ -81,8 +82,11 @@ export async function warnAboutOtherClusterBackups(
 ): Promise<string[]> {
   const target = wanted.services[0]?.stack_backup?.target;
   if (!target || existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return [];
-  const describeUnknown = (reason: string): string =>
-    `cannot tell whether the target ${target} has earlier backups of ${stack}: ${reason}`;
+  const describeUnknown = (reason: string): Warning =>
+    createWarning(
+      'earlier_backups_unknown',
+      `cannot tell whether the target ${target} has earlier backups of ${stack}: ${reason}`,
+    );
   const controller = new AbortController();
   const timeoutMs = limits.set_first_deploy_wait_ms;
   const shortCall = { ...call, timeoutMs, signal: AbortSignal.any([call.signal, controller.signal]) };

@@ -12,6 +12,7 @@ import {
   isRevisionInProgress,
   listRevisionsSinceRemoval,
 } from '../../model/revision/stack-history.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
@@ -106,13 +107,16 @@ export async function checkPlan(
 function listRollbackTargetWarnings(
   { plan, history }: PlannedDeploy,
   { rollbackOnFailure, rollbackWithin }: DeployOptions,
-): string[] {
+): Warning[] {
   if (!(rollbackOnFailure || rollbackWithin) || !hasChanges(plan)) return [];
   const revisions = listRevisionsSinceRemoval(history.revisions);
   const [last, target] = [revisions.at(-1), findLastGoodStackRevision(revisions)];
   if (last?.cause !== 'deployed' || !isRevisionInProgress(last) || !target) return [];
   return [
-    `revision ${last.number} of stack ${plan.stack} has not finished, so a failure of this deploy may undo it too, and return to revision ${target.number}`,
+    createWarning(
+      'unfinished_revision',
+      `revision ${last.number} of stack ${plan.stack} has not finished, so a failure of this deploy may undo it too, and return to revision ${target.number}`,
+    ),
   ];
 }
 

@@ -12,6 +12,7 @@ import {
   type FilesetManifest,
 } from '../../model/project/manifest.js';
 import { findInnerPath, type UploadedMount } from '../../model/project/mounted-files.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { LocalFileset, MountListing, ProjectReader } from '../../stackfiles/project-files/reader.js';
 import type { DeployContext } from '../context.js';
 
@@ -35,9 +36,9 @@ export async function createEditedMountsReader(
   stack: string,
   mounts: readonly UploadedMount[],
   changes: readonly FileChange[],
-): Promise<{ reader: ProjectReader; warnings: string[] }> {
+): Promise<{ reader: ProjectReader; warnings: Warning[] }> {
   const listings: { mount: UploadedMount; listing: MountListing }[] = [];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   for (const mount of mounts) {
     const candidates = changes.flatMap((change) => {
       const innerPath = findInnerPath(mount, mounts, change.path);
@@ -50,7 +51,13 @@ export async function createEditedMountsReader(
       const entry = manifest.get(innerPath);
       if (entry?.kind !== 'file') continue;
       if (entry.hash === hashContent(before)) contents.set(innerPath, after);
-      else warnings.push(`the copy of ${path} that tasks mount stays as it is. Only "swarm stack deploy" replaces it`);
+      else
+        warnings.push(
+          createWarning(
+            'mounted_copy_stays',
+            `the copy of ${path} that tasks mount stays as it is. Only "swarm stack deploy" replaces it`,
+          ),
+        );
     }
     if (contents.size > 0)
       listings.push({ mount, listing: toListing(mount, replaceFiles(mount.digest, manifest, contents)) });

@@ -10,6 +10,7 @@ import { parseManifest } from '../../model/project/manifest.js';
 import { findInnerPath, selectUploadedMounts } from '../../model/project/mounted-files.js';
 import { findDeploySources } from '../../model/revision/sources.js';
 import { listLostEdits, toStackContent } from '../../model/stack/edit.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { MountedFile } from '../../proto/gen/swarm/v1/MountedFile.js';
 import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
@@ -81,15 +82,25 @@ function keepsMountedFile({ plan, filesets = [] }: PlannedFiles, { path, data }:
 }
 
 /** `stackFiles` is undefined if they are too large. */
-export function listUnstoredFileWarnings(stackFiles: StackFiles | undefined): string[] {
+export function listUnstoredFileWarnings(stackFiles: StackFiles | undefined): Warning[] {
   const limit = `a deploy stores at most ${formatBytes(limits.stack_files_bytes_max)} in ${limits.page_upload_files_max} files`;
   if (!stackFiles)
-    return [`the stack's files will not be stored, since ${limit}. Keep your own copy: the web UI cannot show them`];
+    return [
+      createWarning(
+        'stack_files_not_stored',
+        `the stack's files will not be stored, since ${limit}. Keep your own copy: the web UI cannot show them`,
+      ),
+    ];
   const configs = Object.entries(stackFiles.omitted_contents).flatMap(([key, path]) =>
     key.startsWith('configs.') && key.endsWith('.file') ? toPortablePath(stackFiles.folder, path) : [],
   );
   return configs.length > 0
-    ? [`the web UI will not show ${formatShortList([...new Set(configs)])}, since ${limit}`]
+    ? [
+        createWarning(
+          'configs_not_stored',
+          `the web UI will not show ${formatShortList([...new Set(configs)])}, since ${limit}`,
+        ),
+      ]
     : [];
 }
 
@@ -99,11 +110,13 @@ export function hasOtherImageThanFile({ labels, task_template }: ServiceSpec): b
   return Boolean(inFile) && !matchesImageReference(task_template.container_spec.image, inFile ?? '');
 }
 
-export const listKeptImageWarnings = (plan: DeployPlan): string[] =>
+export const listKeptImageWarnings = (plan: DeployPlan): Warning[] =>
   listSpecs(plan)
     .filter((spec) => hasOtherImageThanFile(spec) && getPreDeployTarget(spec) === undefined)
-    .map(
-      ({ name, labels, task_template }) =>
+    .map(({ name, labels, task_template }) =>
+      createWarning(
+        'image_set_outside_file',
         `${name} keeps the image ${task_template.container_spec.image}, which was set outside the file. ` +
-        `To get the file's ${labels[STACK_IMAGE_LABEL]}, deploy with "--resolve-image always"`,
+          `To get the file's ${labels[STACK_IMAGE_LABEL]}, deploy with "--resolve-image always"`,
+      ),
     );

@@ -6,6 +6,7 @@
 import { mergeSentences } from '../../lib/merge-sentences.js';
 import { awaitsRehearsal } from '../../model/app-upgrade/rehearsal.js';
 import { describeDowntimes } from '../../model/disruption/format.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import type { AppUpgradeGate } from '../../proto/types.js';
 import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
 import type { DeployProgress } from '../context.js';
@@ -38,7 +39,14 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
     case 'orphans':
       return describeOrphans(progress.services, progress.inactive).flatMap((note) => toNote(`Note: ${note}`));
     case 'no-revision':
-      return [toWarning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
+      return [
+        toWarning(
+          createWarning(
+            'deploy_without_revision',
+            `this deploy has no revision, and stops if the command does: ${progress.why}`,
+          ),
+        ),
+      ];
     case 'step': {
       const text = formatStepProgress(progress.step);
       const files = (progress.step.files ?? []).flatMap((line) => toNote(`  ${line}`));

@@ -8,6 +8,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { selectUploadedMounts } from '../../model/project/mounted-files.js';
 import { listRouteSecrets } from '../../model/route/secrets.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { isSameMessage, makeServiceSpec } from '../../proto/objects.js';
 import type { Config, Secret, ServiceSpec } from '../../proto/types.js';
 import { findDeployedImage, withBuiltImages, type NamedBuild, type ServiceBuild } from '../../stackfiles/builds.js';
@@ -92,7 +93,7 @@ function withDeployedContent(
 }
 
 /** Returns a warning about new paths, which have no files. Throws if a deployed path would lose its files. */
-function checkProjectMounts(stack: string, wanted: StackSpecs, deployed: readonly ServiceSpec[]): string[] {
+function checkProjectMounts(stack: string, wanted: StackSpecs, deployed: readonly ServiceSpec[]): Warning[] {
   const before = listDeployedMounts({ specs: deployed });
   const newPaths = listDeployedMounts({ specs: wanted.services.map(makeServiceSpec) })
     .filter(({ path, volume }) => !before.some((mount) => mount.path === path && mount.volume === volume))
@@ -105,5 +106,10 @@ function checkProjectMounts(stack: string, wanted: StackSpecs, deployed: readonl
     });
   if (newPaths.length === 0) return [];
   const paths = formatShortList([...new Set(newPaths)]);
-  return [`tasks get an empty folder for ${paths}. Only "swarm stack deploy" sends project files`];
+  return [
+    createWarning(
+      'edit_adds_empty_folder',
+      `tasks get an empty folder for ${paths}. Only "swarm stack deploy" sends project files`,
+    ),
+  ];
 }

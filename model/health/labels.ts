@@ -1,6 +1,7 @@
 /** The labels with which a service configures its alerts. */
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { parseDuration } from '../../lib/units.js';
+import { createWarning, type Warning } from '../warnings/warning.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { ALERTS_LABEL } from '../labels.js';
 
@@ -62,13 +63,24 @@ export function parseAlertSettings({ labels }: ServiceSpec): AlertSettings {
 }
 
 /** Returns a warning for each label that looks like an alert setting, but has no effect. */
-export function listAlertLabelWarnings({ name: service, labels }: ServiceSpec): string[] {
+export function listAlertLabelWarnings({ name: service, labels }: ServiceSpec): Warning[] {
   return Object.entries(labels).flatMap(([name, value]) => {
     if (!name.startsWith('swarm.alert')) return [];
     const label = LABELS.get(name);
-    if (!label) return [`${service}: the label ${name} has no effect. Alerts know ${[...LABELS.keys()].join(', ')}`];
+    if (!label)
+      return [
+        createWarning(
+          'unknown_alert_label',
+          `${service}: the label ${name} has no effect. Alerts know ${[...LABELS.keys()].join(', ')}`,
+        ),
+      ];
     return label.read(value.trim())
       ? []
-      : [`${service}: the label ${name}=${value} has no effect: expected ${label.expected}`];
+      : [
+          createWarning(
+            'invalid_alert_label',
+            `${service}: the label ${name}=${value} has no effect: expected ${label.expected}`,
+          ),
+        ];
   });
 }

@@ -2,6 +2,8 @@
  * Options of the network driver that have an effect here (`network create --opt`, `driver_opts` of a Compose
  * file). The names are Docker's.
  */
+import { createWarning, type Warning } from '../warnings/warning.js';
+
 export const NETWORK_OPTIONS = {
   /** Encrypts what the nodes send each other over this network. Any value enables it, as in Docker. */
   encrypted: 'encrypted',
@@ -20,12 +22,19 @@ const KNOWN_OPTIONS: ReadonlySet<string> = new Set(Object.values(NETWORK_OPTIONS
 export function listNetworkOptionWarnings(
   network: string,
   options: { driver?: Readonly<Record<string, string>>; ipam?: Readonly<Record<string, string>> },
-): string[] {
+): Warning[] {
   const known = Object.values(NETWORK_OPTIONS).join(', ');
   const names = Object.keys(options.driver ?? {});
   const unknownOptions = names.filter((name) => !KNOWN_OPTIONS.has(name));
   return [
-    ...unknownOptions.map((name) => `network ${network}: the option "${name}" has no effect: use one of ${known}`),
-    ...Object.keys(options.ipam ?? {}).map((name) => `network ${network}: the IPAM option "${name}" has no effect`),
+    ...unknownOptions.map((name) =>
+      createWarning(
+        'unknown_network_option',
+        `network ${network}: the option "${name}" has no effect: use one of ${known}`,
+      ),
+    ),
+    ...Object.keys(options.ipam ?? {}).map((name) =>
+      createWarning('ipam_option', `network ${network}: the IPAM option "${name}" has no effect`),
+    ),
   ];
 }

@@ -2,6 +2,7 @@
  * Decides which volume and backup policies a service has after a rollback, and warns about them. A rollback keeps the
  * current ones, so that it does not stop the backups, unless they cannot apply to the earlier version.
  */
+import { createWarning, type Warning } from '../warnings/warning.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { wantsRehearsals } from '../app-upgrade/rehearsal.js';
@@ -71,7 +72,7 @@ const STACK_FILE_KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
 };
 
 /** `target` are the services in the revision to roll back to, and `current` the services whose policies are kept. */
-export function listKeptPolicyWarnings(target: readonly ServiceSpec[], current: readonly ServiceSpec[]): string[] {
+export function listKeptPolicyWarnings(target: readonly ServiceSpec[], current: readonly ServiceSpec[]): Warning[] {
   const warnings = target.flatMap((earlier) => {
     const live = current.find(({ name }) => name === earlier.name);
     if (!live) return [];
@@ -89,7 +90,7 @@ export function listKeptPolicyWarnings(target: readonly ServiceSpec[], current: 
 function listVolumeWarnings(
   source: string,
   ...specs: [earlier: ServiceSpec, live: ServiceSpec, result: ServiceSpec]
-): string[] {
+): Warning[] {
   const [earlier, live, result] = specs.map((spec) => findPolicy(spec, source));
   return (Object.keys(STACK_FILE_KEYS) as (keyof typeof STACK_FILE_KEYS)[]).flatMap((field) =>
     describePolicy(`${STACK_FILE_KEYS[field]} of volume ${source}`, earlier?.[field], live?.[field], result?.[field]),
@@ -99,14 +100,24 @@ function listVolumeWarnings(
 /** `inherit` is the default of `on_loss`, and means the cluster's setting. */
 const isSet = (value: unknown): boolean => Boolean(value) && value !== 'inherit';
 
-function describePolicy(key: string, earlier: unknown, live: unknown, result: unknown): string[] {
+function describePolicy(key: string, earlier: unknown, live: unknown, result: unknown): Warning[] {
   if (!isSet(live))
     return isSet(earlier) && !isSet(result)
-      ? [`a rollback does not bring back ${key}. Deploy a stack file that has the key`]
+      ? [
+          createWarning(
+            'rollback_omits_policy',
+            `a rollback does not bring back ${key}. Deploy a stack file that has the key`,
+          ),
+        ]
       : [];
   if (!isSameMessage([result], [live]))
     return [
-      `a rollback ${isSet(result) ? 'replaces' : 'ends'} the current ${key}, which cannot apply to the earlier version`,
+      createWarning(
+        'rollback_changes_policy',
+        `a rollback ${isSet(result) ? 'replaces' : 'ends'} the current ${key}, which cannot apply to the earlier version`,
+      ),
     ];
-  return isSameMessage([earlier], [live]) ? [] : [`a rollback keeps the current ${key}. Only a deploy changes the key`];
+  return isSameMessage([earlier], [live])
+    ? []
+    : [createWarning('rollback_keeps_policy', `a rollback keeps the current ${key}. Only a deploy changes the key`)];
 }

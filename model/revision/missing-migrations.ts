@@ -1,3 +1,4 @@
+import { createWarning, type Warning } from '../warnings/warning.js';
 import type { StackRevision } from '../../proto/types.js';
 import { isOneOffJob } from '../service/mode.js';
 import { isDependencyBehind } from './stack-history.js';
@@ -10,14 +11,16 @@ import { isDependencyBehind } from './stack-history.js';
 export function listMissingMigrationWarnings(
   { number, services }: StackRevision,
   history: readonly StackRevision[],
-): string[] {
+): Warning[] {
   return services.flatMap((spec) =>
     services
       .filter((job) => isOneOffJob(job) && spec.depends_on.some(({ service }) => service === job.name))
       .filter((job) => isDependencyBehind(history, job, spec, { together: false }))
-      .map(
-        (job) =>
+      .map((job) =>
+        createWarning(
+          'revision_lacks_migration',
           `in revision ${number}, job ${job.name} is older than ${spec.name}. So that code may run without its migration`,
+        ),
       ),
   );
 }

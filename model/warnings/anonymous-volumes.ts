@@ -25,6 +25,7 @@ import { findShadowedMount, isWithinFolder } from '../volume/shadows.js';
 import { mayRelocateData } from './images.js';
 import { describeMountProblem, findPostgresData } from './postgres.js';
 import type { InspectedChanges } from './proposal.js';
+import { createWarning } from './warning.js';
 
 /**
  * Warns when a service gets an anonymous volume, and again only when tasks that have written to one are about to be
@@ -115,9 +116,10 @@ function listShadowWarnings(
       isImageRead || written.includes(path)
         ? `Mount ${mount.source} at ${path} instead of ${mount.target}, or a second named volume there`
         : 'Mount a second named volume there';
-    return (
+    return createWarning(
+      'shadowed_volume',
       `${spec.name}: what it writes to ${path} is not in the volume ${mount.source}, since its image has a VOLUME there. ` +
-      `Each task starts without that data, and backups fail. ${advice}. ${formatCacheAdvice([path])}`
+        `Each task starts without that data, and backups fail. ${advice}. ${formatCacheAdvice([path])}`,
     );
   });
 }
@@ -139,8 +141,11 @@ function listNewVolumeWarnings(
   const explicit = listAnonymousTargets(spec);
   const places = targets.map((target) => (explicit.includes(target) ? target : `${target} (a VOLUME of its image)`));
   return [
-    `${spec.name}: each task gets a new anonymous volume at ${places.join(', ')}, so an update or a restart begins without its data. ` +
-      `To keep the data, mount a named volume there. ${formatCacheAdvice(targets)}`,
+    createWarning(
+      'new_anonymous_volume',
+      `${spec.name}: each task gets a new anonymous volume at ${places.join(', ')}, so an update or a restart begins without its data. ` +
+        `To keep the data, mount a named volume there. ${formatCacheAdvice(targets)}`,
+    ),
   ];
 }
 

@@ -27,6 +27,7 @@ import {
   fetchVolumeContext,
   type VolumeWarningContext,
 } from './volume-context.js';
+import { createWarning } from './warning.js';
 
 type ProposedChange = ProposedChanges['services'][number];
 interface BindMountContext {
@@ -102,8 +103,11 @@ function listRemainingWriterWarnings(
   const staying = findHostPathEntry(from, path)?.services.filter((other) => !isMoving(other)) ?? [];
   if (staying.length === 0) return [];
   return [
-    `${name}: ${formatShortList(staying)} also wrote to ${path} on ${getNodeName(from)}. ` +
-      'Services that share a folder need the same constraint, or each works on a copy of its own',
+    createWarning(
+      'folder_writer_stays',
+      `${name}: ${formatShortList(staying)} also wrote to ${path} on ${getNodeName(from)}. ` +
+        'Services that share a folder need the same constraint, or each works on a copy of its own',
+    ),
   ];
 }
 
@@ -124,9 +128,10 @@ function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMo
   return listNodeLocalFolders(spec).flatMap((folder) => {
     const writers = listEligibleNodes(spec, context).filter((node) => hasWrittenTo(node, cleanPath(folder)));
     if (writers.length < 2) return [];
-    return (
+    return createWarning(
+      'rival_folder_copies',
       `${spec.name}: it has written to ${folder} on ${formatShortList(writers.map(getNodeName))}, and gets only one ` +
-      'of these copies. To choose it, add the constraint node.hostname==NODE'
+        'of these copies. To choose it, add the constraint node.hostname==NODE',
     );
   });
 }
@@ -145,9 +150,12 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
       ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
       : `"${constraint}" under deploy.placement.constraints`;
   return [
-    `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
-      `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
-      `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`,
+    createWarning(
+      'unpinned_folder',
+      `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
+        `For a single copy of the data, use a named volume, or keep the service on one node with ${pinAdvice}. ` +
+        `If all nodes have the same files there, give it ${formatSetting('x-shared-paths', folders)}`,
+    ),
   ];
 }
 

@@ -14,6 +14,7 @@ import { stripStackPrefix } from '../labels.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isAnonymousName, isCacheVolume, normalizeMountTarget } from '../volume/anonymous.js';
 import type { ProposedChanges } from './proposal.js';
+import { createWarning } from './warning.js';
 
 export interface ComposeWarningContext {
   stack: string;
@@ -45,7 +46,10 @@ function listTakeoverWarnings(
   const takenOverVolumes = added.filter((volumeName) => volumes.some((volume) => volume.name === volumeName));
   if (takenOverVolumes.length === 0) return [];
   return [
-    `stack ${stack} takes over ${formatVolumeList(takenOverVolumes)} of the Compose project ${name} on ${node}, with the data. "docker compose down -v" would delete that data`,
+    createWarning(
+      'compose_volume_taken_over',
+      `stack ${stack} takes over ${formatVolumeList(takenOverVolumes)} of the Compose project ${name} on ${node}, with the data. "docker compose down -v" would delete that data`,
+    ),
   ];
 }
 
@@ -67,10 +71,11 @@ function listOtherProjectWarnings(context: ComposeWarningContext): string[] {
   return (similar.length > 0 ? similar : candidates).slice(0, CANDIDATES_MAX).map(({ project, volumes }) => {
     const emptyVolumesText = formatVolumeList(volumes.map(({ key }) => `${stack}_${key}`));
     const nameSettings = volumes.map(({ key, name }) => `${key} "name: ${name}"`).join(', ');
-    return (
+    return createWarning(
+      'compose_volume_elsewhere',
       `stack ${stack} starts with ${emptyVolumesText} empty, but the Compose project ${project.name} on ${project.node} has ` +
-      `${formatShortList(volumes.map(({ name }) => name))}. If the stack continues that project, deploy it under the name ` +
-      `${project.name}, or give the volume ${nameSettings} in the stack file`
+        `${formatShortList(volumes.map(({ name }) => name))}. If the stack continues that project, deploy it under the name ` +
+        `${project.name}, or give the volume ${nameSettings} in the stack file`,
     );
   });
 }

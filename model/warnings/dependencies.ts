@@ -2,6 +2,7 @@ import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import type { ProposedChanges } from './proposal.js';
+import { createWarning, type Warning } from './warning.js';
 
 /**
  * Warns about required dependencies that will not exist after the change. `services` are the services that the change
@@ -11,7 +12,7 @@ export async function listDependencyWarnings(
   { name, depends_on }: ServiceSpec,
   { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listServices'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const dependenciesOutsideChange = depends_on
     .filter(({ service, required }) => required && !services.some(({ spec }) => spec.name === service))
     .map(({ service }) => service);
@@ -20,5 +21,7 @@ export async function listDependencyWarnings(
   const existingNames = new Set((await collectItems(listed.services)).map(({ service }) => service.spec.name));
   return dependenciesOutsideChange
     .filter((service) => !existingNames.has(service) || removed.includes(service))
-    .map((service) => `${name}: it will wait for service ${service}, which does not exist`);
+    .map((service) =>
+      createWarning('missing_dependency', `${name}: it will wait for service ${service}, which does not exist`),
+    );
 }

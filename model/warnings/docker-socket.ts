@@ -6,6 +6,7 @@ import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { createWarning, type Warning } from './warning.js';
 
 const SOCKETS = ['/var/run/docker.sock', '/run/docker.sock'];
 
@@ -16,15 +17,17 @@ const SOCKETS = ['/var/run/docker.sock', '/run/docker.sock'];
 export async function listDockerSocketWarnings(
   { services }: ProposedChanges,
   { cluster, call }: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const added = services.filter(({ spec, before }) => expectsOneHost(spec) && !(before && expectsOneHost(before)));
   if (added.length === 0) return [];
   const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
   if (nodes.length < 2) return [];
-  return added.map(
-    ({ spec }) =>
+  return added.map(({ spec }) =>
+    createWarning(
+      'docker_socket_of_one_node',
       `${spec.name}: through docker.sock, it lists and starts containers only on its own node, which may be any. ` +
-      'Use "mode: global" under deploy to run it on every node, or a constraint to choose one',
+        'Use "mode: global" under deploy to run it on every node, or a constraint to choose one',
+    ),
   );
 }
 

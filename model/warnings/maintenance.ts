@@ -7,11 +7,12 @@ import type { ClusterAccess } from '../cluster-access.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { STACK_LABEL } from '../labels.js';
 import type { ProposedChanges } from './proposal.js';
+import { createWarning, type Warning } from './warning.js';
 
 export async function listInheritedMaintenanceWarnings(
   { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const newHosts = services.flatMap(({ spec, before }) =>
     [...new Set(spec.routes.map(({ host }) => host))]
       .filter((host) => !before?.routes.some((route) => route.host === host))
@@ -23,9 +24,10 @@ export async function listInheritedMaintenanceWarnings(
     const page = maintenance.find((entry) => entry.host === host);
     const isOwn = routes.some(({ route, stack }) => route.host === host && stack === spec.labels[STACK_LABEL]);
     if (!page || isOwn) return [];
-    return (
+    return createWarning(
+      'inherited_maintenance_page',
       `${spec.name}: ${host} has a maintenance page from before this route, which another stack may have set. ` +
-      `All visitors get that page, also without a password. To end it: swarm route maintenance off ${shellQuote(host)}`
+        `All visitors get that page, also without a password. To end it: swarm route maintenance off ${shellQuote(host)}`,
     );
   });
 }

@@ -11,12 +11,13 @@ import { listLocalVolumes, expandVolumeName } from '../service/local-volumes.js'
 import { getDataNodeId } from '../volume/sharing.js';
 import type { ProposedChanges } from './proposal.js';
 import { listRequiredVolumes, listAllowedNodes, type VolumeWarningContext } from './volume-context.js';
+import { createWarning, type Warning } from './warning.js';
 
 export async function listMovedVolumeWarnings(
   proposal: ProposedChanges,
   access: ForecastAccess,
   context: VolumeWarningContext | undefined,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const { previews, restarted, nodes } = proposal.forecast ?? (await fetchVolumeForecast(proposal, access));
   const moved = new Set(previews.flatMap(({ moved_task_ids }) => moved_task_ids));
   return restarted.flatMap((task) => {
@@ -34,7 +35,12 @@ export async function listMovedVolumeWarnings(
     if (volumes.length === 0) return [];
     const from = node ? getNodeName(node) : dataNodeId;
     const stayingText = volumes.length === 1 ? `volume ${volumes[0]} stays` : `volumes ${volumes.join(', ')} stay`;
-    return [`${task.service_name}.${task.slot} moves away from ${from}, but its local ${stayingText} there`];
+    return [
+      createWarning(
+        'task_leaves_volume',
+        `${task.service_name}.${task.slot} moves away from ${from}, but its local ${stayingText} there`,
+      ),
+    ];
   });
 }
 
@@ -42,7 +48,7 @@ export async function listMovedVolumeWarnings(
  * Warns if the constraints forbid the node with the data, and the task may not start without it. There is no warning if
  * a user has `copied` the volume to an allowed node.
  */
-export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningContext): string[] {
+export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningContext): Warning[] {
   const allowed = listAllowedNodes(spec, context);
   const isAllowed = (nodeId: string): boolean => allowed.some(({ id }) => id === nodeId);
   return listRequiredVolumes(spec, context).flatMap(({ name, record, onLoss }) => {
@@ -52,7 +58,10 @@ export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningCo
     const [onlyNode, secondNode] = allowed;
     const move = `swarm volume move ${name} ${onlyNode && !secondNode ? getNodeName(onlyNode) : 'NODE'}`;
     return [
-      `${spec.name}: its constraints exclude ${getNodeName(dataNode)}, which has its volume ${name}. The task does not move without its data: run "${move}"`,
+      createWarning(
+        'constraints_exclude_volume',
+        `${spec.name}: its constraints exclude ${getNodeName(dataNode)}, which has its volume ${name}. The task does not move without its data: run "${move}"`,
+      ),
     ];
   });
 }

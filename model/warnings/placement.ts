@@ -6,6 +6,7 @@ import { parseConstraint, type PlacementConstraint } from '../service/constraint
 import { isSameMessage } from '../../proto/objects.js';
 import { normalizeTaskSpec } from '../task/normalize-spec.js';
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { createWarning, type Warning } from './warning.js';
 
 const SPREAD_LABEL_PATTERN = /^(?:node|engine)\.labels\..+$/i;
 
@@ -13,7 +14,7 @@ const SPREAD_LABEL_PATTERN = /^(?:node|engine)\.labels\..+$/i;
  * Returns warnings for constraints and preferences that Docker accepts, although no node can
  * meet them or they have no effect.
  */
-export function listPlacementWarnings(spec: ServiceSpec): string[] {
+export function listPlacementWarnings(spec: ServiceSpec): Warning[] {
   const { name, task_template } = spec;
   const { placement } = task_template;
   const spreads = (placement?.preferences ?? []).map(({ spread }) => spread?.spread_descriptor ?? '');
@@ -21,26 +22,28 @@ export function listPlacementWarnings(spec: ServiceSpec): string[] {
   return [
     ...listRebalanceWarnings(spec),
     ...(placement?.constraints ?? []).flatMap((text) => listConstraintWarnings(name, text)),
-    ...ineffective.map(
-      (descriptor) =>
+    ...ineffective.map((descriptor) =>
+      createWarning(
+        'ineffective_preference',
         `${name}: the placement preference "spread=${descriptor}" changes nothing: tasks are spread over node.labels.NAME and engine.labels.NAME`,
+      ),
     ),
   ];
 }
 
-function listRebalanceWarnings({ name, rebalance, mode }: ServiceSpec): string[] {
+function listRebalanceWarnings({ name, rebalance, mode }: ServiceSpec): Warning[] {
   if (rebalance !== 'rebalance_on_join' || mode.replicated) return [];
   const reason = mode.global
     ? 'a global service gets a task on each new node anyway'
     : 'the tasks of a job do not move';
-  return [`${name}: the rebalance "on-join" changes nothing: ${reason}`];
+  return [createWarning('ineffective_rebalance', `${name}: the rebalance "on-join" changes nothing: ${reason}`)];
 }
 
 /**
  * Warns about an update that lowers the replicas per node, or changes the spread preferences. Users expect running
  * tasks to move, but tasks stay on their nodes unless the update also changes something that restarts them.
  */
-export function listRebalanceHints(spec: ServiceSpec, before: ServiceSpec): string[] {
+export function listRebalanceHints(spec: ServiceSpec, before: ServiceSpec): Warning[] {
   const { name, mode, task_template: task } = spec;
   const [next, previous] = [getSpreadRules(task), getSpreadRules(before.task_template)];
   const isStricter =
@@ -51,7 +54,12 @@ export function listRebalanceHints(spec: ServiceSpec, before: ServiceSpec): stri
     { ...normalizeTaskSpec(before.task_template), placement: null },
   );
   if (restarts) return [];
-  return [`${name}: running tasks stay on their nodes. To move them, use "swarm service rebalance ${name}"`];
+  return [
+    createWarning(
+      'tasks_stay_in_place',
+      `${name}: running tasks stay on their nodes. To move them, use "swarm service rebalance ${name}"`,
+    ),
+  ];
 }
 
 const getSpreadRules = ({ placement }: TaskSpec) => ({
@@ -59,7 +67,7 @@ const getSpreadRules = ({ placement }: TaskSpec) => ({
   spread: placement?.preferences ?? [],
 });
 
-function listConstraintWarnings(name: string, text: string): string[] {
+function listConstraintWarnings(name: string, text: string): Warning[] {
   let constraint: PlacementConstraint;
   try {
     constraint = parseConstraint(text);
@@ -69,7 +77,7 @@ function listConstraintWarnings(name: string, text: string): string[] {
   const reason = explainImpossibleValue(constraint);
   if (reason === undefined) return [];
   const effect = constraint.equal ? 'fits no node' : 'changes nothing';
-  return [`${name}: the constraint "${text}" ${effect}: ${reason}`];
+  return [createWarning('impossible_constraint', `${name}: the constraint "${text}" ${effect}: ${reason}`)];
 }
 
 /** Returns why no node has the value of a constraint, or undefined if one may have it. */

@@ -11,12 +11,13 @@ import { EMPTY_DATA_LEVEL } from '../features/levels.js';
 import { getNodeName } from '../node/name.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, mayHaveBeenFilled, type VolumeWarningContext } from './volume-context.js';
+import { createWarning, type Warning } from './warning.js';
 
 export function listReplacedVolumeWarnings(
   spec: ServiceSpec,
   before: ServiceSpec,
   { cluster, volumes, nodes }: VolumeWarningContext,
-): string[] {
+): Warning[] {
   const task = buildFirstSlotTask(spec);
   const mounts = listTrackedMounts(task);
   const dropped = listTrackedMounts(buildFirstSlotTask(before)).filter(
@@ -31,6 +32,6 @@ export function listReplacedVolumeWarnings(
       return [];
     const nodeNames = nodes.filter(({ id }) => records.some(({ node_id }) => node_id === id)).map(getNodeName);
     const left = { ...old, service: spec.name, nodes: nodeNames, isDatabase: false, hasChanged: false };
-    return explainLeftData({ kind: 'empty', spec, mount, left });
+    return createWarning('reader_gets_new_volume', explainLeftData({ kind: 'empty', spec, mount, left }));
   });
 }

@@ -19,6 +19,7 @@ import { replacesPath } from '../route/redirects.js';
 import { hasRouteRules, isGuardedRoute, isPrivateRoute, getBackendPath } from '../route/rules.js';
 import { runsProxy } from '../route/settings.js';
 import type { ProposedChanges } from './proposal.js';
+import { createWarning } from './warning.js';
 
 export function listRuleBypassWarnings({ name, routes, endpoint_spec }: ServiceSpec): string[] {
   const published = (endpoint_spec?.ports ?? []).filter(isOpenToVisitors);
@@ -130,6 +131,9 @@ export async function listOldProxyWarnings(
     const old = nodes.filter(({ description }) => (description?.feature_level ?? 0) < level).map(getNodeName);
     if (old.length === 0) return [];
     const where = formatShortList(old.sort(compareNaturally));
-    return `${spec.name}: swarm-ts is too old for ${name} on ${where}, so ${result} there. Use "swarm upgrade"`;
+    return createWarning(
+      'proxy_too_old',
+      `${spec.name}: swarm-ts is too old for ${name} on ${where}, so ${result} there. Use "swarm upgrade"`,
+    );
   });
 }

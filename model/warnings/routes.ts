@@ -23,6 +23,7 @@ import { PROXY_LABEL, runsProxy } from '../route/settings.js';
 import { fetchForecastOrEmpty, type ForecastAccess } from '../service/forecast.js';
 import { groupListenerHosts } from '../network/listeners.js';
 import type { ProposedChanges } from './proposal.js';
+import { createWarning, prefixWarning, type Warning } from './warning.js';
 
 type ProposedChange = ProposedChanges['services'][number];
 
@@ -37,10 +38,15 @@ function listGainedRoutes({ spec, before }: ProposedChange): string[] {
 const gainsRoute = (change: ProposedChange): boolean => listGainedRoutes(change).length > 0;
 
 /** Warns about labels that look like a misspelling of the service label in which users can write routes. */
-export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
+export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): Warning[] =>
   Object.keys(labels)
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
-    .map((label) => `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`);
+    .map((label) =>
+      createWarning(
+        'misspelled_route_label',
+        `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`,
+      ),
+    );
 
 /**
  * Warns about the side effects of a service's first route. Proxies reach tasks through the ingress network (the routing
@@ -49,7 +55,7 @@ export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): string[] 
 export async function listRoutedNetworkWarnings(
   { services, networks: created = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listNetworks' | 'getCluster'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const changes = services.filter(becomesRouted);
   if (changes.length === 0) return [];
   const stored = await collectItems((await cluster.listNetworks({ filters: {} }, call)).networks);
@@ -64,29 +70,46 @@ export async function listRoutedNetworkWarnings(
     const isInternalOnly = serviceNetworks.length > 0 && serviceNetworks.every((network) => network.spec.internal);
     return [
       ...(before && joinsIngress
-        ? ['its first route restarts its tasks, since they must join the ingress network']
+        ? [
+            createWarning(
+              'first_route_restarts',
+              'its first route restarts its tasks, since they must join the ingress network',
+            ),
+          ]
         : []),
       ...(isInternalOnly && joinsIngress
-        ? ['its networks are internal, but a route gives its tasks outbound access']
+        ? [
+            createWarning(
+              'route_gives_outbound_access',
+              'its networks are internal, but a route gives its tasks outbound access',
+            ),
+          ]
         : []),
       ...(isIngressUnencrypted && serviceNetworks.some(isNetworkEncrypted) ? [PLAIN_TEXT_WARNING] : []),
-    ].map((text) => `${spec.name}: ${text}`);
+    ].map((warning) => prefixWarning(spec.name, warning));
   });
 }
 
-const PLAIN_TEXT_WARNING =
-  'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
+const PLAIN_TEXT_WARNING = createWarning(
+  'ingress_not_encrypted',
+  'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted',
+);
 
 export async function listIngressShortageWarnings(
   { services, forecast }: ProposedChanges,
   access: ForecastAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);
   const { ingressShortage: missing } = forecast ?? (await fetchForecastOrEmpty(specs, access));
   if (missing === 0) return [];
   const shortage = `${missing} ${pluralize(missing, 'address', 'addresses')}`;
   const advice = formatAddressShortageAdvice({ spec: { name: 'ingress', ingress: true } });
-  return [`the ingress network lacks ${shortage} for this change, so tasks will wait. ${advice}`];
+  return [
+    createWarning(
+      'ingress_addresses_lacking',
+      `the ingress network lacks ${shortage} for this change, so tasks will wait. ${advice}`,
+    ),
+  ];
 }
 
 /**
@@ -96,7 +119,7 @@ export async function listIngressShortageWarnings(
 export async function listSharedHostWarnings(
   { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const changed = services.flatMap(({ spec, before }) => {
     const previous = Map.groupBy(before?.routes ?? [], ({ host }) => host);
     return spec.routes.filter((route) => previous.get(route.host)?.some((old) => !isSameTls(old, route)));
@@ -106,7 +129,12 @@ export async function listSharedHostWarnings(
   const others = (await cluster.listRoutes({}, call)).routes.filter(({ service_name }) => !replaced.has(service_name));
   const texts = others.flatMap(({ route, service_name: name }) =>
     changed.some((changedRoute) => changedRoute.host === route.host && !isSameTls(changedRoute, route))
-      ? [`${route.host} has one certificate, and service ${name} still has ${formatTlsOption(route)}: change that too`]
+      ? [
+          createWarning(
+            'certificate_settings_differ',
+            `${route.host} has one certificate, and service ${name} still has ${formatTlsOption(route)}: change that too`,
+          ),
+        ]
       : [],
   );
   return [...new Set(texts)];
@@ -120,7 +148,7 @@ export async function listSharedHostWarnings(
 export async function listOverriddenRouteWarnings(
   { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const gaining = services.filter(gainsRoute);
   if (gaining.length === 0) return [];
   const replaced = new Set([...removed, ...services.map(({ spec }) => spec.name)]);
@@ -130,7 +158,10 @@ export async function listOverriddenRouteWarnings(
       .filter(({ stack }) => stack === '' || stack !== spec.labels[STACK_LABEL])
       .filter(({ route }) => overridesServiceRoute(route, spec) && !overridesServiceRoute(route, before))
       .map(({ route, service_name }) => `${getRouteKey(route)} (service ${service_name})`);
-    const text = `${spec.name}: services outside its stack keep a part of its requests: ${formatShortList(taken)}`;
+    const text = createWarning(
+      'route_overridden',
+      `${spec.name}: services outside its stack keep a part of its requests: ${formatShortList(taken)}`,
+    );
     return taken.length > 0 ? [text] : [];
   });
 }
@@ -142,7 +173,7 @@ export async function listOverriddenRouteWarnings(
 export async function listReservedRouteWarnings(
   { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const gaining = services.filter(gainsRoute);
   if (gaining.length === 0) return [];
   const { reserved } = await cluster.listRoutes({}, call);
@@ -150,9 +181,11 @@ export async function listReservedRouteWarnings(
     const { name, labels } = change.spec;
     const gained = listGainedRoutes(change);
     const taken = reserved.filter(({ route, stack }) => stack !== labels[STACK_LABEL] && gained.includes(route));
-    return [...Map.groupBy(taken, ({ stack }) => stack)].map(
-      ([stack, routes]) =>
+    return [...Map.groupBy(taken, ({ stack }) => stack)].map(([stack, routes]) =>
+      createWarning(
+        'reserved_route_taken',
         `${name}: it takes ${formatShortList([...new Set(routes.map(({ route }) => route))])} from the removed stack ${stack}, so "swarm stack rollback ${shellQuote(stack)}" is refused until it gives that up`,
+      ),
     );
   });
 }
@@ -172,7 +205,7 @@ const overridesServiceRoute = ({ host, path }: Route, spec: ServiceSpec | null):
 export async function listProxyPortWarnings(
   { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes' | 'listNodes' | 'findListeners'>,
-): Promise<string[]> {
+): Promise<Warning[]> {
   if (!services.some(({ spec, before }) => spec.routes.length > 0 && !before?.routes.length)) return [];
   try {
     const { proxies } = await cluster.listRoutes({}, call);
@@ -185,7 +218,10 @@ export async function listProxyPortWarnings(
     const remedy = `Stop it, or give the node the label ${PROXY_LABEL}=false`;
     return [...groupListenerHosts(listeners.filter(({ hostname }) => names.has(hostname)))].map(
       ([description, hosts]) =>
-        `${description} on ${formatShortList(hosts)}, so routes cannot be served there. ${remedy}`,
+        createWarning(
+          'proxy_port_taken',
+          `${description} on ${formatShortList(hosts)}, so routes cannot be served there. ${remedy}`,
+        ),
     );
   } catch (error) {
     if (error instanceof SwarmError) return [];
@@ -194,10 +230,13 @@ export async function listProxyPortWarnings(
 }
 
 /** A readiness check with a path speaks plain HTTP. */
-export function listHttpsCheckWarnings({ name, routes, task_template: { ready } }: ServiceSpec): string[] {
+export function listHttpsCheckWarnings({ name, routes, task_template: { ready } }: ServiceSpec): Warning[] {
   const route = routes.find(({ protocol, port }) => protocol === 'https' && [0, port].includes(ready?.port ?? 0));
   if (!route || !ready?.path) return [];
   return [
-    `${name}: x-ready asks port ${route.port} by HTTP, but its route says that it speaks HTTPS. Give x-ready a command, or another port`,
+    createWarning(
+      'ready_check_speaks_http',
+      `${name}: x-ready asks port ${route.port} by HTTP, but its route says that it speaks HTTPS. Give x-ready a command, or another port`,
+    ),
   ];
 }

@@ -45,6 +45,7 @@ import { listDroppedOptionWarnings, listVolumePolicyWarnings } from './volume-se
 import { listVolumeWarnings } from './volumes.js';
 import { listEndedArchiveWarnings } from './wal-archives.js';
 import { listWriteGapWarnings } from './write-gaps.js';
+import { createWarning } from './warning.js';
 
 type WarningTexts = string[] | Promise<string[]>;
 /** Most changes deserve no warning, so a rule should query the cluster only if the changes give it a reason. */
@@ -58,7 +59,8 @@ type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: Warnin
  */
 const RULES = {
   compose: listComposeWarnings,
-  following: ({ forecast }) => (forecast?.followWarning ? [forecast.followWarning] : []),
+  following: ({ forecast }) =>
+    forecast?.followWarning ? [createWarning('following_paused', forecast.followWarning)] : [],
   settings: applyToEachService([
     listHostPortWarnings,
     listMonitorWarnings,

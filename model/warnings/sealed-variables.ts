@@ -5,6 +5,7 @@ import {
   describeSealedVariables,
   findHidingVariables,
 } from '../variables/deciding-values.js';
+import { createWarning, type Warning } from './warning.js';
 
 /**
  * The cluster can store variables for a stack. A "sealed" one is secret: the specification has only a placeholder,
@@ -16,12 +17,15 @@ export function listSealedVariableWarnings({
   name,
   labels,
   task_template: { container_spec: container },
-}: ServiceSpec): string[] {
+}: ServiceSpec): Warning[] {
   const hasData = container.mounts.some(({ source, read_only }) => source !== '' && !read_only);
   const sealed = hasData && container.variables.length > 0 ? findHidingVariables(container) : [];
   if (sealed.length === 0) return [];
   return [
-    `${name}: ${describeSealedVariables(sealed)}, so the swarm cannot tell where the database has its data. ` +
-      `It may not keep a second server away from it, or choose the best backup method. ${formatSealedVariableAdvice(labels[STACK_LABEL] ?? 'STACK', sealed)}`,
+    createWarning(
+      'sealed_data_location',
+      `${name}: ${describeSealedVariables(sealed)}, so the swarm cannot tell where the database has its data. ` +
+        `It may not keep a second server away from it, or choose the best backup method. ${formatSealedVariableAdvice(labels[STACK_LABEL] ?? 'STACK', sealed)}`,
+    ),
   ];
 }

@@ -2,6 +2,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { isSameDirectory } from '../directories/directory.js';
 import { formatLocation, listTrackedMounts, type TrackedMount } from '../directories/write-records.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
+import { createWarning, type Warning } from './warning.js';
 
 const listVolumeMounts = (spec: ServiceSpec): TrackedMount[] =>
   listTrackedMounts(buildFirstSlotTask(spec))
@@ -13,7 +14,7 @@ const listVolumeMounts = (spec: ServiceSpec): TrackedMount[] =>
  * subpath, and no longer shares its files with the others. `kept` are the stack's services that the deploy does not
  * remove.
  */
-export function warnAboutSeparatedVolumes(kept: readonly ServiceSpec[], deployed: readonly ServiceSpec[]): string[] {
+export function warnAboutSeparatedVolumes(kept: readonly ServiceSpec[], deployed: readonly ServiceSpec[]): Warning[] {
   const leftOut = kept.filter((spec) => !deployed.some(({ name }) => name === spec.name));
   const mounts = leftOut.length > 0 ? deployed.flatMap(listVolumeMounts) : [];
   /** Services may use different subpaths on purpose, so only one that has shared the old subpath counts. */
@@ -30,7 +31,10 @@ export function warnAboutSeparatedVolumes(kept: readonly ServiceSpec[], deployed
       const next =
         mounts.find(({ volume, device }) => volume === old.volume && device !== old.device) ?? findNextSubpath(old);
       if (!next) return [];
-      return `${spec.name}: it is not in the file, so it keeps the ${formatLocation(old)}, while the other services get the ${formatLocation(next)}. Add it to the file, or remove it with --prune`;
+      return createWarning(
+        'orphan_keeps_volume',
+        `${spec.name}: it is not in the file, so it keeps the ${formatLocation(old)}, while the other services get the ${formatLocation(next)}. Add it to the file, or remove it with --prune`,
+      );
     }),
   );
 }

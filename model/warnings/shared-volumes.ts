@@ -23,6 +23,7 @@ import { buildFirstSlotTask } from '../volume/policy.js';
 import { chooseSharedRecord, type MountingService } from '../volume/sharing.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
 import { hasLocalData, listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
+import { createWarning, type Warning } from './warning.js';
 
 interface PlaceableService extends MountingService {
   /** The nodes that meet the service's constraints. */
@@ -32,12 +33,12 @@ interface PlaceableService extends MountingService {
 export async function listSharedVolumeWarnings(
   proposal: ProposedChanges,
   access: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const names = new Set(proposal.services.flatMap(({ spec, before }) => listNewlySharedVolumes(spec, before)));
   const context = names.size > 0 ? await fetchVolumeContext(access) : undefined;
   if (!context) return [];
   const specs = await fetchSpecsAfterChanges(proposal, access);
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   for (const name of names)
     warnings.push(...describeSharing(name, await fetchServicesUsingVolume(name, specs, context, access), context));
   return warnings;
@@ -77,7 +78,11 @@ async function fetchServicesUsingVolume(
   }));
 }
 
-function describeSharing(name: string, services: readonly PlaceableService[], context: VolumeWarningContext): string[] {
+function describeSharing(
+  name: string,
+  services: readonly PlaceableService[],
+  context: VolumeWarningContext,
+): Warning[] {
   const sharingServices = services.filter(({ shares }) => shares);
   const records = context.volumes.filter((volume) => volume.name === name);
   const getNode = ({ node_id }: Volume): Node | undefined => context.nodes.find(({ id }) => id === node_id);
@@ -108,19 +113,31 @@ function describeSharing(name: string, services: readonly PlaceableService[], co
   );
   return [
     ...(details.length > 0
-      ? [[`volume ${name}: all tasks will use the copy on ${getNodeName(dataNode)}`, ...details].join('. ')]
+      ? [
+          createWarning(
+            'shared_copy_chosen',
+            [`volume ${name}: all tasks will use the copy on ${getNodeName(dataNode)}`, ...details].join('. '),
+          ),
+        ]
       : []),
-    ...excludedServices.map(
-      (service) =>
+    ...excludedServices.map((service) =>
+      createWarning(
+        'constraints_exclude_shared_volume',
         `${service.name}: its constraints exclude ${getNodeName(dataNode)}, which has the shared volume ${name}. So its tasks wait`,
+      ),
     ),
   ];
 }
 
-function listDisjointConstraintWarnings(name: string, sharingServices: readonly PlaceableService[]): string[] {
+function listDisjointConstraintWarnings(name: string, sharingServices: readonly PlaceableService[]): Warning[] {
   const placeable = sharingServices.filter(({ nodes }) => nodes.length > 0);
   const [first] = placeable;
   if (!first || first.nodes.some((node) => placeable.every(({ nodes }) => nodes.includes(node)))) return [];
   const names = formatShortList(placeable.map((service) => service.name));
-  return [`volume ${name}: no node meets the constraints of all services that share it (${names}). So some tasks wait`];
+  return [
+    createWarning(
+      'sharers_have_no_node',
+      `volume ${name}: no node meets the constraints of all services that share it (${names}). So some tasks wait`,
+    ),
+  ];
 }

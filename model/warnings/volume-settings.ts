@@ -11,6 +11,7 @@ import { isJob } from '../service/mode.js';
 import { isBoundToVolume } from '../volume/binding.js';
 import { getBackupMethod } from '../volume/methods/table.js';
 import { buildFirstSlotTask, findUntrackedReason, listOnLossVolumes } from '../volume/policy.js';
+import { createWarning } from './warning.js';
 
 export function listVolumePolicyWarnings(spec: ServiceSpec): string[] {
   return spec.volumes.flatMap((policy) =>
@@ -20,7 +21,14 @@ export function listVolumePolicyWarnings(spec: ServiceSpec): string[] {
 
 function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: VolumePolicy): string[] {
   const reason = shared_by_tasks ? (findUntrackedReason(spec, source) ?? explainUnbound(spec, source)) : undefined;
-  return reason === undefined ? [] : [`${spec.name}: x-shared changes nothing for the volume ${source}: ${reason}`];
+  return reason === undefined
+    ? []
+    : [
+        createWarning(
+          'ineffective_sharing',
+          `${spec.name}: x-shared changes nothing for the volume ${source}: ${reason}`,
+        ),
+      ];
 }
 
 function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
@@ -32,7 +40,12 @@ function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy
   const reason = findUntrackedReason(spec, source) ?? explainUnbound(spec, source);
   return reason === undefined
     ? []
-    : [`${spec.name}: on-loss "${on_loss}" changes nothing for the volume ${source}: ${reason}`];
+    : [
+        createWarning(
+          'ineffective_on_loss',
+          `${spec.name}: on-loss "${on_loss}" changes nothing for the volume ${source}: ${reason}`,
+        ),
+      ];
 }
 
 function explainUnbound(spec: ServiceSpec, source: string): string | undefined {

@@ -25,6 +25,7 @@ import {
   fetchVolumeContext,
   type VolumeWarningContext,
 } from './volume-context.js';
+import { createWarning } from './warning.js';
 
 export async function listVolumeWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<string[]> {
   const services = proposal.services.filter(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
@@ -87,7 +88,12 @@ function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: Volu
   const cause = cluster.spec.exec_off ? '"swarm update --exec=off"' : `the label ${EXEC_LABEL}=off`;
   return volumes
     .filter(({ backup }) => backup && runsCommands(backup))
-    .map(({ source }) => `volume ${source}: its backups will fail, since ${cause} forbids the commands of x-backup`);
+    .map(({ source }) =>
+      createWarning(
+        'backup_needs_exec',
+        `volume ${source}: its backups will fail, since ${cause} forbids the commands of x-backup`,
+      ),
+    );
 }
 
 /**
@@ -124,7 +130,10 @@ function listSeparateDataWarnings(
     const others = [...existingUsers, ...proposedUsers];
     if (others.length === 0 || !others.every(({ ids }) => isDisjoint(ids))) return [];
     return [
-      `${spec.name}: its volume ${name} is a separate copy from that of ${formatShortList(others.map(({ user }) => user))}, since their constraints keep them on different nodes`,
+      createWarning(
+        'separate_volume_copy',
+        `${spec.name}: its volume ${name} is a separate copy from that of ${formatShortList(others.map(({ user }) => user))}, since their constraints keep them on different nodes`,
+      ),
     ];
   });
 }

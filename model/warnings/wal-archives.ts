@@ -7,11 +7,12 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';
 import { listArchivedVolumes, listNamedVolumeSources } from '../volume/policy.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
+import { createWarning, type Warning } from './warning.js';
 
 export async function listEndedArchiveWarnings(
   proposal: ProposedChanges,
   access: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const { services, removed = [] } = proposal;
   const currentSpecs = removed.length > 0 ? await fetchSpecsAfterChanges({ services: [] }, access) : [];
   const endedArchives = [
@@ -28,9 +29,11 @@ export async function listEndedArchiveWarnings(
   const specsAfterChange = await fetchSpecsAfterChanges(proposal, access);
   return endedArchives
     .filter(({ source }) => !specsAfterChange.some((spec) => listArchivedVolumes(spec).includes(source)))
-    .map(
-      ({ service, source }) =>
+    .map(({ service, source }) =>
+      createWarning(
+        'wal_archive_ends',
         `${service}: this ends the WAL archive of volume ${source}${describeConsequence(source, specsAfterChange)}`,
+      ),
     );
 }
 

@@ -6,6 +6,7 @@ import { DASHBOARD } from './dashboard.js';
 import { jsonSchema } from './json-schema.js';
 import { metricsPage } from './metrics.js';
 import { stackKeysPage, unsupportedKeysPage } from './stack-keys.js';
+import { warningsPage } from './warnings.js';
 
 /** Returns the text of each generated file of the docs, by its path. */
 export async function generatedDocs(): Promise<Map<string, string>> {
@@ -16,6 +17,7 @@ export async function generatedDocs(): Promise<Map<string, string>> {
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/stack-files.md', stackKeysPage(stackFileForm)],
     ['docs/reference/unsupported-keys.md', unsupportedKeysPage(stackFileForm)],
+    ['docs/reference/warnings.md', warningsPage()],
     ['docs/reference/stack.schema.json', `${JSON.stringify(jsonSchema(stackFileForm), null, 2)}\n`],
     ...(await commandPages()),
   ]);

@@ -4,6 +4,7 @@
  * `context.refused` has the YAML paths for which a problem has been reported already, so that none is reported twice.
  */
 import { suggestWord } from '../../lib/suggestion.js';
+import { prefixWarning, type Warning } from '../../model/warnings/warning.js';
 import { checkForManagers } from './managers.js';
 import { checkNetworks, suggestDefinition } from './networks.js';
 import { checkPods } from './pods.js';
@@ -65,7 +66,7 @@ export function checkProject(project: Project, context: CheckContext): void {
   }
   const isRefused = (path: string): boolean => context.refused.has(path);
   const locate = (path: string): SourcePosition => findPosition(project.source.positions, path);
-  const warn = (position: SourcePosition, message: string): void => warnAt(position, context, message);
+  const warn = (position: SourcePosition, message: Warning): void => warnAt(position, context, message);
   checkNetworks(project, {
     isRefused,
     locate,
@@ -76,7 +77,7 @@ export function checkProject(project: Project, context: CheckContext): void {
     isRefused,
     addProblem: (code: ProblemCode, path: string, message: string) =>
       context.problems.add(code, locate(path), `${path}: ${message}`),
-    warn: (path: string, message: string) => warn(locate(path), `${path}: ${message}`),
+    warn: (path: string, message: Warning) => warn(locate(path), prefixWarning(path, message)),
   };
   checkPods(project, reporter);
   checkFolders(project, reporter);

@@ -3,6 +3,7 @@
  * 0444. That breaks two kinds of files, which their content identifies.
  */
 import { formatShortList } from '../../lib/short-list.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { readObjectData } from '../convert/objects.js';
 import type { Project } from '../project.js';
 
@@ -11,7 +12,7 @@ const SENSITIVE_FILES = [
   { start: '-----BEGIN OPENSSH PRIVATE KEY', advice: 'which ssh refuses for a key. Write "mode: 0400"' },
 ];
 
-export function listFileModeWarnings(project: Project): string[] {
+export function listFileModeWarnings(project: Project): Warning[] {
   const files = (['secret', 'config'] as const).flatMap((kind) => {
     const grants = Object.values(project.services).flatMap((service) => service[`${kind}s`] ?? []);
     const keys = new Set(grants.filter(({ mode }) => mode === undefined).map(({ source = '' }) => source));
@@ -24,6 +25,9 @@ export function listFileModeWarnings(project: Project): string[] {
       .filter(({ data }) => data.toString('latin1', 0, start.length) === start)
       .map(({ path }) => path);
     if (paths.length === 0) return [];
-    return `${formatShortList(paths)}: unlike in Compose, such files get the mode 0444, ${advice} beside "source" in the service`;
+    return createWarning(
+      'default_file_mode',
+      `${formatShortList(paths)}: unlike in Compose, such files get the mode 0444, ${advice} beside "source" in the service`,
+    );
   });
 }

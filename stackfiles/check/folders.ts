@@ -1,10 +1,11 @@
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import { getSubpath, listMountedPaths, toProjectPath } from '../project-files/paths.js';
 
 interface ProblemReporter {
   addProblem: (code: ProblemCode, path: string, message: string) => void;
-  warn: (path: string, message: string) => void;
+  warn: (path: string, message: Warning) => void;
 }
 
 /**
@@ -24,6 +25,12 @@ export function checkFolders(project: Project, { addProblem, warn }: ProblemRepo
         ({ source }) => (getSubpath(folder, source) ?? getSubpath(source, folder)) !== undefined,
       )
     )
-      warn(path, `it has no effect, since no service mounts ${toProjectPath(project, folder)} by a relative path`);
+      warn(
+        path,
+        createWarning(
+          'unmounted_folder',
+          `it has no effect, since no service mounts ${toProjectPath(project, folder)} by a relative path`,
+        ),
+      );
   }
 }

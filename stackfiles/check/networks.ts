@@ -6,6 +6,7 @@
 import { blockContains, parseIpAddress, parseBlock } from '../../lib/ip.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { suggestWord } from '../../lib/suggestion.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { DEFAULT_NETWORK, findHostOrNoneNetwork, listNetworkKeys } from '../convert/networks.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import type { SourcePosition, ProblemCode } from '../problems.js';
@@ -17,7 +18,7 @@ interface NetworkCheckContext {
   isRefused: (path: string) => boolean;
   locate: (path: string) => SourcePosition;
   addProblem: (code: ProblemCode, position: SourcePosition, message: string) => void;
-  warn: (position: SourcePosition, message: string) => void;
+  warn: (position: SourcePosition, message: Warning) => void;
 }
 
 /** Returns a hint for an undefined name: a similar name that is defined, or else the advice to define it. */
@@ -45,7 +46,10 @@ export function checkNetworks(project: Project, { isRefused, locate, addProblem,
         hostOrNone === 'host'
           ? 'in the network "host", processes listen on the ports of their node'
           : 'nothing reaches a task in the network "none"';
-      warn(locate(`services.${name}.ports`), `services.${name}.ports has no effect: ${reason}`);
+      warn(
+        locate(`services.${name}.ports`),
+        createWarning('ports_without_network', `services.${name}.ports has no effect: ${reason}`),
+      );
     }
     for (const key of listNetworkKeys(service)) {
       used.add(key);
@@ -75,11 +79,8 @@ export function checkNetworks(project: Project, { isRefused, locate, addProblem,
   for (const [key, { driver = 'overlay', ipam, external }] of Object.entries(networks)) {
     if (external || !used.has(key)) continue;
     const path = `networks.${key}`;
-    const reason = 'networks of a stack span its nodes';
-    if (driver === 'bridge') {
-      warn(locate(`${path}.driver`), `${path}.driver: "bridge" is treated as "overlay": ${reason}`);
-    } else if (driver !== 'overlay') {
-      const message = `${path}.driver: "${driver}" is unsupported: ${reason}: only "overlay"`;
+    if (driver !== 'overlay' && driver !== 'bridge') {
+      const message = `${path}.driver: "${driver}" is unsupported: networks of a stack span its nodes: only "overlay"`;
       addProblem('UNSUPPORTED', locate(`${path}.driver`), message);
     }
     if (ipam?.driver !== undefined && ipam.driver !== 'default') {
@@ -97,7 +98,10 @@ export function checkNetworks(project: Project, { isRefused, locate, addProblem,
     if (servicesWithTaskDns.length > 0)
       warn(
         locate(`services.${servicesWithTaskDns[0]}.dns`),
-        `"dns" of ${formatShortList(servicesWithTaskDns)} has an address of the network ${key}, where no task has a fixed address. Lookups of outside names may fail: remove "dns", or name a server outside the stack`,
+        createWarning(
+          'dns_in_task_network',
+          `"dns" of ${formatShortList(servicesWithTaskDns)} has an address of the network ${key}, where no task has a fixed address. Lookups of outside names may fail: remove "dns", or name a server outside the stack`,
+        ),
       );
   }
 }

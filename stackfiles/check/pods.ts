@@ -4,6 +4,7 @@
  */
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { OPTIONS_FORBIDDEN_IN_PODS } from '../../model/task/pod.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { listVolumeKeys } from '../convert/volume-policies.js';
 import { explainMissingService } from '../dependencies.js';
 import type { ProblemCode } from '../problems.js';
@@ -15,7 +16,7 @@ import type { ServiceConfig } from '../schema/service.js';
 /** Reports at a YAML path, which also becomes the prefix of the message. */
 interface ProblemReporter {
   addProblem: (code: ProblemCode, path: string, message: string) => void;
-  warn: (path: string, message: string) => void;
+  warn: (path: string, message: Warning) => void;
 }
 
 /**
@@ -87,7 +88,8 @@ function checkMemberKeys(
   for (const option of FORBIDDEN_KEYS)
     if (isSet(member[option])) reporter.addProblem('VALUE', `${path}.${option}`, reason);
   for (const option of IGNORED_KEYS)
-    if (isSet(member[option])) reporter.warn(`${path}.${option}`, `it has no effect, since ${reason}`);
+    if (isSet(member[option]))
+      reporter.warn(`${path}.${option}`, createWarning('pod_member_option', `it has no effect, since ${reason}`));
   if (isSet(member.deploy?.['x-route']))
     reporter.addProblem('VALUE', getExtensionKeyPath(source.positions, key, 'x-route'), reason);
   if (isSet(member.deploy?.labels?.[ROUTE_LABEL]))

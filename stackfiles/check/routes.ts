@@ -12,6 +12,7 @@ import { hasOwnCertificate } from '../../model/route/secrets.js';
 import { findServiceRoutesProblem, findTlsMismatch } from '../../model/route/service-routes.js';
 import { normalizeRoute } from '../../model/route/syntax.js';
 import { parseHtpasswd } from '../../model/route/users.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { Route } from '../../proto/types.js';
 import { findHostOrNoneNetwork } from '../convert/networks.js';
 import { getClusterObjectName, readObjectData } from '../convert/objects.js';
@@ -28,7 +29,7 @@ interface RouteCheckContext {
   /** Returns the source position of the list item, or else of the YAML path. */
   locate: (path: string, item?: object) => SourcePosition;
   addProblem: (code: ProblemCode, position: SourcePosition, message: string) => void;
-  warn: (position: SourcePosition, message: string) => void;
+  warn: (position: SourcePosition, message: Warning) => void;
 }
 
 /** A route, with a way to report problems at its position in the stack file. */
@@ -126,7 +127,11 @@ function warnAboutContainerLabel(
   { locate, warn }: RouteCheckContext,
 ): void {
   const path = `services.${key}.labels.${ROUTE_LABEL}`;
-  if (ROUTE_LABEL in labels) warn(locate(path), `${path} has no effect on a container: write it under "deploy.labels"`);
+  if (ROUTE_LABEL in labels)
+    warn(
+      locate(path),
+      createWarning('route_label_on_container', `${path} has no effect on a container: write it under "deploy.labels"`),
+    );
 }
 
 /** Checks that the routes of one host name have different paths, and the same TLS settings. */

@@ -9,6 +9,7 @@ import { ADD_STACK_BACKUP_ADVICE } from '../../model/stack/backup.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { SHARED_NEVER_EMPTY } from '../../model/volume/policy.js';
 import { findUnmetStandbyRequirement } from '../../model/volume/standby-requirements.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { convertEntrypoint } from '../convert/container.js';
 import { hasOverlayNetwork, hasSingleReplica } from '../convert/postgres-volumes.js';
 import { fillPlainValues } from '../convert/variables.js';
@@ -27,10 +28,10 @@ interface ProblemReporter {
   /** Whether a problem has already been reported for this path. */
   isRefused: (path: string) => boolean;
   addProblem: (code: ProblemCode, path: string, message: string) => void;
-  warn: (path: string, message: string) => void;
+  warn: (path: string, message: Warning) => void;
 }
 
-const UNMOUNTED_WARNING = 'it has no effect, since no service mounts the volume';
+const UNMOUNTED_WARNING = createWarning('unmounted_volume', 'it has no effect, since no service mounts the volume');
 
 const isMounted = ({ services }: Project, key: string): boolean =>
   Object.values(services).some((service) => listVolumeKeys(service).includes(key));

@@ -1,4 +1,5 @@
 /** Combines a file with the files that it includes (Compose Specification, "Include"). */
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { mergeResources } from './merge.js';
 import type { MapEntry, MapNode } from '../yaml/parse.js';
 import { isEmptyScalar } from '../schema/read.js';
@@ -11,13 +12,13 @@ const RESOURCE_SECTIONS = ['services', 'volumes', 'networks', 'secrets', 'config
  */
 export class IncludeMerger {
   readonly tree: MapNode;
-  readonly #warnings: Set<string>;
+  readonly #warnings: Set<Warning>;
   /** The sections of the tree that have been copied already, and so can be modified. */
   readonly #copiedSections = new Map<string, Map<string, MapEntry>>();
   /** The first included definition of each service, by name. */
   readonly #firstDefinitions = new Map<string, MapEntry>();
 
-  constructor(tree: MapNode, warnings: Set<string>) {
+  constructor(tree: MapNode, warnings: Set<Warning>) {
     this.tree = { ...tree, entries: new Map(tree.entries) };
     this.#warnings = warnings;
   }
@@ -69,7 +70,10 @@ export class IncludeMerger {
     if (!existing || isSamePosition(earlier, service)) return;
     const [first, second] = [earlier, service].map(({ keyAt: { file, line } }) => `${file}:${line}`);
     this.#warnings.add(
-      `services.${name} is in ${first} and ${second}, and both are included: they become one service. To have two, rename one`,
+      createWarning(
+        'included_twice',
+        `services.${name} is in ${first} and ${second}, and both are included: they become one service. To have two, rename one`,
+      ),
     );
   }
 }

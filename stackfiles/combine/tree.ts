@@ -5,6 +5,7 @@
  */
 import { dirname, isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import { isStackPolicy } from '../schema/stack-backup.js';
 import { ExpansionBudget } from '../../model/variables/values.js';
 import { addEnvFiles, findRemoteFileProblem, toDisplayPath } from '../variables/env-files.js';
@@ -139,7 +140,10 @@ export class StackTreeReader {
         warnAt(
           backup.keyAt,
           this.#context,
-          '"x-backup" has no effect in an included file: only that of the main file backs up the stack',
+          createWarning(
+            'included_backup',
+            '"x-backup" has no effect in an included file: only that of the main file backs up the stack',
+          ),
         );
     }
     return merger.tree;

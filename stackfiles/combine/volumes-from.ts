@@ -3,6 +3,7 @@
  * only `volumes`. The rules are the engine's: a later source service overrides an earlier one, the service's own mounts
  * override both, and `rw` does not make a read-only mount writable.
  */
+import { createWarning } from '../../model/warnings/warning.js';
 import { explainMissingService, withDependency } from '../dependencies.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
@@ -73,7 +74,10 @@ class VolumesFromResolver {
     if (!volumes?.length && !volumes_from)
       return reject('VALUE', `${source} lists no volumes, and a VOLUME of its image cannot be shared: ${remedy}`);
     const shared = (this.services[source]?.volumes ?? []).map(getTarget).join(', ');
-    const message = `${path} shares ${shared} of ${source}. If its image has another VOLUME, ${remedy} to share it too`;
+    const message = createWarning(
+      'volumes_from_listed_only',
+      `${path} shares ${shared} of ${source}. If its image has another VOLUME, ${remedy} to share it too`,
+    );
     warnAt(position, this.#context, message);
     return true;
   }

@@ -8,6 +8,7 @@ import { isFrequentSchedule } from '../../model/volume/frequent-schedule.js';
 import { selectBackupCompanions } from '../../model/volume/companion-policies.js';
 import { describeFreezeForecast, getMaxFreeze, getSharedMaxFreeze } from '../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
 import type { DeployPlan } from './operations.js';
 
@@ -21,7 +22,7 @@ export function describeBackupCoverage(
   existing: readonly Service[],
   volumes: readonly Volume[],
   projectPaths?: readonly string[],
-): { notes: string[]; warnings: string[] } {
+): { notes: string[]; warnings: Warning[] } {
   if (restores !== undefined) return { notes: [], warnings: [] };
   const plannedSpecByName = new Map(
     operations.flatMap((item) => (item.kind === 'service' ? [[item.name, item.spec] as const] : [])),
@@ -50,7 +51,7 @@ export function describeBackupCoverage(
       ...momentNotes,
       ...describeFrequentBaseBackups(data, policy.schedule),
     ],
-    warnings: [...refusalWarnings, ...missingBackupLines],
+    warnings: [...refusalWarnings, ...missingBackupLines.map((line) => createWarning('data_outside_backup', line))],
   };
 }
 
@@ -61,7 +62,7 @@ const writesTo = ({ task_template }: ServiceSpec, { source }: StackDataLocation)
 function listFreezeRefusals(
   data: readonly StackDataLocation[],
   specs: readonly ServiceSpec[],
-): { location: StackDataLocation; warning: string }[] {
+): { location: StackDataLocation; warning: Warning }[] {
   return data.flatMap((location) => {
     const { policy, name } = location;
     if (!policy || !getBackupMethod(policy).freezesTasks) return [];
@@ -73,7 +74,13 @@ function listFreezeRefusals(
         const maxFreeze = Math.min(getMaxFreeze(policy), findQuorumGroup(spec) ? limits.freeze_member_ms : Infinity);
         const risk = explainFreezeRisk({ health: container_spec.healthcheck, ready }, maxFreeze);
         if (risk === undefined) return [];
-        return { location, warning: `${name} will get no backup, since ${spec.name} cannot be frozen: ${risk}` };
+        return {
+          location,
+          warning: createWarning(
+            'freeze_refused',
+            `${name} will get no backup, since ${spec.name} cannot be frozen: ${risk}`,
+          ),
+        };
       });
   });
 }

@@ -1,6 +1,7 @@
 /** What `docker compose up` would restart or run again, and a deploy leaves alone since it has not changed. */
 import { formatShortList } from '../../lib/short-list.js';
 import { isSameTaskTemplate } from '../../model/revision/version.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { PlanOperation, ServiceOperation } from './operations.js';
 
 const listReplacingUpdates = (operations: readonly PlanOperation[]): ServiceOperation[] =>
@@ -15,14 +16,17 @@ const listReplacingUpdates = (operations: readonly PlanOperation[]): ServiceOper
 export function listDependentRestartWarnings(
   operations: readonly ServiceOperation[],
   restartsWith: Readonly<Record<string, readonly string[]>> = {},
-): string[] {
+): Warning[] {
   const replaced = new Set(listReplacingUpdates(operations).map(({ name }) => name));
   const left = operations
     .filter(({ name, current }) => current && !current.stopped && !replaced.has(name))
     .flatMap(({ name }) => (restartsWith[name]?.some((dependency) => replaced.has(dependency)) ? name : []));
   if (left.length === 0) return [];
   return [
-    `${formatShortList(left)}: "restart: true" in depends_on has no effect. To restart a service after its dependency, use "swarm service update --force"`,
+    createWarning(
+      'dependent_not_restarted',
+      `${formatShortList(left)}: "restart: true" in depends_on has no effect. To restart a service after its dependency, use "swarm service update --force"`,
+    ),
   ];
 }
 

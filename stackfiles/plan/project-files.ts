@@ -10,6 +10,7 @@ import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isJob } from '../../model/service/mode.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -67,7 +68,7 @@ export function listConflictWarnings(
   mount: ProjectMount,
   before: ProjectMount | undefined,
   { conflicts, removed, unanswered_nodes }: PreviewFilesetResponse,
-): string[] {
+): Warning[] {
   const toLocalPath = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
   const longRunning = specs.filter((spec) => !isJob(spec));
   const warnings = [...Map.groupBy(conflicts, ({ cause }) => cause)].map(([cause, group]) => {
@@ -78,11 +79,14 @@ export function listConflictWarnings(
     const advice = command
       ? ` To use the project's version, deploy, then run "${command}", and restart the service`
       : '';
-    return `the project's change of ${formatShortList(group.map(toLocalPath), LISTED_PATHS_MAX)} is not applied, since ${CONFLICT_CAUSES[cause]}.${advice}`;
+    return createWarning(
+      'file_change_not_applied',
+      `the project's change of ${formatShortList(group.map(toLocalPath), LISTED_PATHS_MAX)} is not applied, since ${CONFLICT_CAUSES[cause]}.${advice}`,
+    );
   });
   if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;
   const uncertainty = `${formatShortList(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;
-  return [...warnings, `${uncertainty}. What tasks have written there stays`];
+  return [...warnings, createWarning('file_change_unchecked', `${uncertainty}. What tasks have written there stays`)];
 }
 
 /** Warns about deletions from a folder that tasks write to. A project file there may be the only copy of an upload. */
@@ -90,11 +94,14 @@ export function listDeletionWarnings(
   stack: string,
   { path }: ProjectMount,
   { deletions }: PreviewFilesetResponse,
-): string[] {
+): Warning[] {
   if (deletions.length === 0) return [];
   const undo = `"swarm stack rollback ${shellQuote(stack)}" undoes that`;
   return [
-    `this deletes ${formatShortList(deletions, LISTED_PATHS_MAX)} from ${path}, a folder that tasks write to. ${undo}`,
+    createWarning(
+      'files_deleted',
+      `this deletes ${formatShortList(deletions, LISTED_PATHS_MAX)} from ${path}, a folder that tasks write to. ${undo}`,
+    ),
   ];
 }
 

@@ -16,11 +16,12 @@ import {
 import { listMountedVolumes } from '../../model/stack/own-volumes.js';
 import { writesToVolume } from '../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../model/volume/policy.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 
 type RevisionHistory = readonly StackRevision[];
 
-export const listRollbackWarnings = (target: StackRevision, history: RevisionHistory): string[] => [
+export const listRollbackWarnings = (target: StackRevision, history: RevisionHistory): Warning[] => [
   ...[
     describeEarlierFailure(target) ?? describeUndoneRollback(target, history),
     describeSkippedDeploy(target, history),
@@ -29,7 +30,7 @@ export const listRollbackWarnings = (target: StackRevision, history: RevisionHis
 ];
 
 /** For a removed stack: explains that its last deploy is skipped because it had not succeeded. */
-function describeSkippedDeploy(target: StackRevision, history: RevisionHistory): string | undefined {
+function describeSkippedDeploy(target: StackRevision, history: RevisionHistory): Warning | undefined {
   const removalRevision = findRemovalAfter(history, target.number);
   const lastDeploy = removalRevision && history[history.indexOf(removalRevision) - 1];
   if (
@@ -39,19 +40,24 @@ function describeSkippedDeploy(target: StackRevision, history: RevisionHistory):
     lastDeploy === target
   )
     return undefined;
-  return `the last release before the removal, ${formatRevisionTitle(lastDeploy)}, had not succeeded. So the stack returns to ${formatRevisionTitle(target)}`;
+  return createWarning(
+    'rollback_skips_deploy',
+    `the last release before the removal, ${formatRevisionTitle(lastDeploy)}, had not succeeded. So the stack returns to ${formatRevisionTitle(target)}`,
+  );
 }
 
-function describeEarlierFailure(target: StackRevision): string | undefined {
+function describeEarlierFailure(target: StackRevision): Warning | undefined {
   const reason = target.fault?.text ?? (target.state === 'failed' ? target.message : undefined);
-  return reason === undefined ? undefined : `${formatRevisionTitle(target)} has failed before: ${reason}`;
+  return reason === undefined
+    ? undefined
+    : createWarning('rollback_to_failure', `${formatRevisionTitle(target)} has failed before: ${reason}`);
 }
 
 /**
  * Warns if the target was itself rolled back. A second rollback undoes the first, which is rarely what a worried user
  * wants.
  */
-export function describeUndoneRollback(target: StackRevision, history: RevisionHistory): string | undefined {
+export function describeUndoneRollback(target: StackRevision, history: RevisionHistory): Warning | undefined {
   const rollbackRevision = findUndoingRollback(target, history);
   if (!rollbackRevision) return undefined;
   const restoredRevision = history.find(({ number }) => number === rollbackRevision.restores);
@@ -62,7 +68,10 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
   const advice = earlierSuccessful
     ? `. To go further back, use "swarm stack rollback ${target.stack} ${earlierSuccessful.number}"`
     : '';
-  return `${formatRevisionTitle(target)} was rolled back by revision ${rollbackRevision.number}, and this brings it back${advice}`;
+  return createWarning(
+    'rollback_undone',
+    `${formatRevisionTitle(target)} was rolled back by revision ${rollbackRevision.number}, and this brings it back${advice}`,
+  );
 }
 
 /**
@@ -70,13 +79,15 @@ export function describeUndoneRollback(target: StackRevision, history: RevisionH
  * migrate the data in the volume. Or it may copy files from its image, and then it should run again. Only the user
  * knows which.
  */
-export function listStaleVolumeWarnings(skippedJob: ServiceSpec, { services }: StackRevision): string[] {
+export function listStaleVolumeWarnings(skippedJob: ServiceSpec, { services }: StackRevision): Warning[] {
   const { name } = skippedJob;
   const dependents = services.filter(({ depends_on }) => depends_on.some(({ service }) => service === name));
   return [...new Set(dependents.flatMap(listMountedVolumes).map(([volume]) => volume))]
     .filter((volume) => writesToVolume(buildFirstSlotTask(skippedJob), volume))
-    .map(
-      (volume) =>
+    .map((volume) =>
+      createWarning(
+        'job_not_run_again',
         `${name} does not run again, so volume ${volume} keeps what a later version wrote. If the service only copies files there, run "swarm service update --force ${name}" afterwards`,
+      ),
     );
 }

@@ -5,6 +5,7 @@
 import { listNetworkOptionWarnings } from '../../model/network/options.js';
 import { listSecretRefs } from '../../model/route/secrets.js';
 import { joinsStoppedStack, describeStoppedServices } from '../../model/service/stopped.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import type { NetworkOperation, PlanOperation, DeployPlan } from './operations.js';
@@ -25,7 +26,7 @@ export function listPlanWarnings(plan: DeployPlan, services: readonly Service[])
  * Warns that the deploy does not start services that a user has stopped. A new service counts as stopped if its stack
  * is.
  */
-function listStoppedWarnings({ stack, operations }: DeployPlan, services: readonly Service[]): string[] {
+function listStoppedWarnings({ stack, operations }: DeployPlan, services: readonly Service[]): Warning[] {
   const wanted = operations.flatMap((operation) => (operation.kind === 'service' && operation.spec ? [operation] : []));
   const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));
   if (stopped.length === 0) return [];
@@ -33,14 +34,14 @@ function listStoppedWarnings({ stack, operations }: DeployPlan, services: readon
     stopped.length === wanted.length
       ? `stack ${stack} is stopped. Use "swarm stack start ${stack}" to start it`
       : describeStoppedServices(stopped.map(({ name }) => name));
-  return [`${note}. A deploy only stores the changes`];
+  return [createWarning('services_stopped', `${note}. A deploy only stores the changes`)];
 }
 
 /**
  * Warns about services outside the stack that use an earlier version of a secret or config. Changed content becomes a
  * new version (`NAME.v2`), and this deploy does not update those services.
  */
-function listOldVersionWarnings(operation: PlanOperation, services: readonly Service[]): string[] {
+function listOldVersionWarnings(operation: PlanOperation, services: readonly Service[]): Warning[] {
   const { kind, name, current, spec } = operation;
   if ((kind !== 'secret' && kind !== 'config') || !spec) return [];
   if (current && getObjectVersion(current) === getObjectVersion({ spec })) return [];
@@ -57,18 +58,26 @@ function listOldVersionWarnings(operation: PlanOperation, services: readonly Ser
   return consumers.map(({ spec: { name: consumer, labels } }) => {
     const stack = labels[STACK_LABEL];
     const next = stack === undefined ? 'you update it' : `you deploy stack ${stack}`;
-    return `${consumer}: it keeps its version of ${kind} ${baseName} until ${next}`;
+    return createWarning(
+      'consumer_keeps_version',
+      `${consumer}: it keeps its version of ${kind} ${baseName} until ${next}`,
+    );
   });
 }
 
 const formatValue = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
 
 /** An existing network is never changed. `kept`: the fields in which it differs from the file. */
-function listNetworkOperationWarnings({ name, action, spec, kept }: NetworkOperation): string[] {
+function listNetworkOperationWarnings({ name, action, spec, kept }: NetworkOperation): Warning[] {
   if (action === 'create') return listNetworkOptionWarnings(name, { driver: spec.driver_config?.options ?? {} });
   if (kept.length === 0) return [];
   const fields = kept.map(
     ({ field, old, new: value }) => `${field} (${formatValue(old)}, in the file ${formatValue(value)})`,
   );
-  return [`network ${name} already exists with different ${fields.join(', ')}: it stays unchanged until you remove it`];
+  return [
+    createWarning(
+      'network_stays_unchanged',
+      `network ${name} already exists with different ${fields.join(', ')}: it stays unchanged until you remove it`,
+    ),
+  ];
 }

@@ -24,6 +24,7 @@ import {
   type ManifestEntry,
   type FilesetManifest,
 } from '../../model/project/manifest.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { MountContent, MountContentInput } from './content.js';
 import type { MountListing } from './reader.js';
 
@@ -138,7 +139,7 @@ function toIgnorePattern(folder: string, listing: MountListing, path: string): s
     .replace(/[*?[\\]/g, '\\$&')}`;
 }
 
-function listPrivateFileWarnings(folder: string, listing: MountListing, uploaded: readonly string[]): string[] {
+function listPrivateFileWarnings(folder: string, listing: MountListing, uploaded: readonly string[]): Warning[] {
   // Only a few paths are listed. Shallow paths come first, since they are more likely to be keys than build output.
   const paths = uploaded
     .filter((path) => listing.getTracking(path, false) === 'private')
@@ -147,17 +148,23 @@ function listPrivateFileWarnings(folder: string, listing: MountListing, uploaded
   if (first === undefined) return [];
   const pattern = toIgnorePattern(folder, listing, first);
   return [
-    `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
-      `If tasks do not need them, put a line like "${pattern}" into .swarmignore`,
+    createWarning(
+      'private_files_uploaded',
+      `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
+        `If tasks do not need them, put a line like "${pattern}" into .swarmignore`,
+    ),
   ];
 }
 
-function listKeptFileWarnings(folder: string, listing: MountListing, kept: readonly string[]): string[] {
+function listKeptFileWarnings(folder: string, listing: MountListing, kept: readonly string[]): Warning[] {
   const paths = kept.filter((path) => listing.getTracking(path, false) !== 'left out' || isEnvFile(path));
   const [first] = paths;
   if (first === undefined) return [];
   return [
-    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
-      `To delete them, deploy from a checkout without them, with a line like "!${toIgnorePattern(folder, listing, first)}" in .swarmignore`,
+    createWarning(
+      'deployed_files_kept',
+      `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${formatShortList(paths, LISTED_PATHS_MAX)}. ` +
+        `To delete them, deploy from a checkout without them, with a line like "!${toIgnorePattern(folder, listing, first)}" in .swarmignore`,
+    ),
   ];
 }

@@ -7,6 +7,7 @@
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import type { MountListing, LocalFileset, ProjectReader } from './reader.js';
@@ -25,7 +26,7 @@ export interface MountContentInput {
 export interface MountContent extends Pick<ProjectMount, 'digest' | 'file' | 'is_data'> {
   /** The files to upload. Undefined: nothing is uploaded. */
   fileset?: LocalFileset;
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /** Returns the content of a read-only mount. */
@@ -40,14 +41,14 @@ export function resolveReadOnlyContent({ path, listing, deployed }: MountContent
  * Warns about missing read-only paths. There is one warning for all, and only for new mounts, since projects have many
  * optional folders, such as for plugins.
  */
-export function listEmptyCopyWarnings(readOnlyMounts: readonly MountContentInput[]): string[] {
+export function listEmptyCopyWarnings(readOnlyMounts: readonly MountContentInput[]): Warning[] {
   const paths = readOnlyMounts.flatMap(({ path, listing, deployed }) =>
     listing === 'missing' && !deployed ? path : [],
   );
   if (paths.length === 0) return [];
   const outcome =
     paths.length === 1 ? 'does not exist, so tasks get an empty folder' : 'do not exist, so tasks get empty folders';
-  return [`${formatShortList(paths)} ${outcome}`];
+  return [createWarning('missing_folder_empty', `${formatShortList(paths)} ${outcome}`)];
 }
 
 /** Whether `resolveVolumeContent` needs to know what the volume on the nodes contains. */
@@ -74,7 +75,7 @@ export function resolveVolumeContent(
       ? withMissingWarning(path, deployedContent)
       : deployedContent;
   const { file, hasFiles, localData } = listing;
-  const toDataFolder = (warning: string): MountContent => ({
+  const toDataFolder = (warning: Warning): MountContent => ({
     ...deployedContent,
     file: deployed?.file ?? file,
     warnings: [warning],
@@ -82,7 +83,10 @@ export function resolveVolumeContent(
   if (needsVolumeState(input) && !volumeState?.is_seeded) {
     if (volumeState?.has_data)
       return toDataFolder(
-        `${path} is not sent, since its volume ${volume} holds data. List it in .swarmignore to end this warning`,
+        createWarning(
+          'volume_holds_data',
+          `${path} is not sent, since its volume ${volume} holds data. List it in .swarmignore to end this warning`,
+        ),
       );
     const [localDataItem] = localData;
     // The project's own folder is always uploaded, since it has the code, whatever else it contains.
@@ -91,15 +95,18 @@ export function resolveVolumeContent(
         ? ` To send the other files, list ${localDataItem.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
         : '';
       return toDataFolder(
-        `${path} is not sent, and its volume starts empty: ${localDataItem.path === path ? 'it' : localDataItem.path} is ${localDataItem.what}.${advice} ` +
-          `To start with this data, first run "${buildFillCommand(path, file, `NODE:${volume}`)}"`,
+        createWarning(
+          'local_data_folder',
+          `${path} is not sent, and its volume starts empty: ${localDataItem.path === path ? 'it' : localDataItem.path} is ${localDataItem.what}.${advice} ` +
+            `To start with this data, first run "${buildFillCommand(path, file, `NODE:${volume}`)}"`,
+        ),
       );
     }
   }
   if (!hasFiles && (deployed?.is_data || localData.length > 0) && deployed) return deployedContent;
   const content = readContent(path, listing);
-  const skippedWarnings = localData.map(
-    (localDataItem) => `${localDataItem.path} is not sent: it is ${localDataItem.what}`,
+  const skippedWarnings = localData.map((localDataItem) =>
+    createWarning('local_data_skipped', `${localDataItem.path} is not sent: it is ${localDataItem.what}`),
   );
   return {
     ...content,
@@ -118,7 +125,14 @@ function readContent(path: string, listing: MountListing): Omit<MountContent, 'i
   const fileset = listing.read();
   const { file, special } = listing;
   const warnings =
-    special.length > 0 ? [`${path}: sockets, pipes and devices are not sent: ${formatShortList(special)}`] : [];
+    special.length > 0
+      ? [
+          createWarning(
+            'special_files_skipped',
+            `${path}: sockets, pipes and devices are not sent: ${formatShortList(special)}`,
+          ),
+        ]
+      : [];
   return { digest: fileset.digest, file, fileset, warnings };
 }
 
@@ -135,5 +149,10 @@ const keepDeployedContent = (deployed: ProjectMount | undefined): MountContent =
  */
 const withMissingWarning = (path: string, deployedContent: MountContent): MountContent => ({
   ...deployedContent,
-  warnings: [`${path} does not exist on this machine, so tasks keep the files of the last deploy`],
+  warnings: [
+    createWarning(
+      'missing_path_kept',
+      `${path} does not exist on this machine, so tasks keep the files of the last deploy`,
+    ),
+  ],
 });

@@ -14,6 +14,7 @@ import { formatBytes } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
 import { getNodeName } from '../../model/node/name.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { HostFolder } from '../../proto/gen/swarm/v1/HostFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { Node } from '../../proto/types.js';
@@ -42,7 +43,7 @@ export interface FolderConversionPlan {
   layout: MountLayout;
   /** The host folder that fills each new volume, by volume name. */
   origins: ReadonlyMap<string, ConversionSource>;
-  warnings: string[];
+  warnings: Warning[];
 }
 
 interface ConversionContext {
@@ -107,10 +108,16 @@ export async function planConversion(
   }
   const warnings = [...obstacles].map(([source, reason]) => {
     const [path, top] = [toProjectPath(project, source), toProjectPath(project, findTopmost(source))];
-    return `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${reason}`;
+    return createWarning(
+      'folder_not_converted',
+      `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${reason}`,
+    );
   });
   const uploaded = sources.filter((item) => !layout.onHosts.has(item) && !findInnermost(layout.roots, item));
-  const uploadWarning = `only deploys will change ${formatShortList(uploaded.map((item) => toProjectPath(project, item)))} from now on. If another program writes there, as for certificates, mount that by its absolute path`;
+  const uploadWarning = createWarning(
+    'folder_becomes_upload',
+    `only deploys will change ${formatShortList(uploaded.map((item) => toProjectPath(project, item)))} from now on. If another program writes there, as for certificates, mount that by its absolute path`,
+  );
   return { layout, origins, warnings: uploaded.length > 0 ? [...warnings, uploadWarning] : warnings };
 }
 
@@ -230,7 +237,7 @@ export function listConversionWarnings(
   { origins }: FolderConversionPlan,
   mounts: ReadonlyMap<string, ProjectMount>,
   nodes: readonly Node[],
-): string[] {
+): Warning[] {
   const converted = [...origins].flatMap(([volume, origin]) => {
     const mount = mounts.get(volume);
     return mount ? { ...origin, ...mount } : [];
@@ -238,17 +245,26 @@ export function listConversionWarnings(
   const warnings = [...Map.groupBy(converted, ({ node_id }) => node_id)].map(([id, folders]) => {
     const [node = id] = nodes.filter((item) => item.id === id).map(getNodeName);
     const paths = folders.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
-    return `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`;
+    return createWarning(
+      'folders_converted',
+      `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`,
+    );
   });
   const editablePaths = converted.flatMap(({ is_data, path }) => (is_data ? [] : path));
   if (editablePaths.length > 0)
     warnings.push(
-      `the files in ${editablePaths.join(', ')} count as the project's. Commit what tasks have written there, or another checkout replaces it`,
+      createWarning(
+        'converted_project_files',
+        `the files in ${editablePaths.join(', ')} count as the project's. Commit what tasks have written there, or another checkout replaces it`,
+      ),
     );
   const dataPaths = converted.flatMap(({ is_data, path }) => (is_data ? path : []));
   if (dataPaths.length === 0) return warnings;
   return [
     ...warnings,
-    `deploys will send nothing to the data in ${dataPaths.join(', ')}. If you edit code or settings there, add "--editable PATH"`,
+    createWarning(
+      'converted_data',
+      `deploys will send nothing to the data in ${dataPaths.join(', ')}. If you edit code or settings there, add "--editable PATH"`,
+    ),
   ];
 }

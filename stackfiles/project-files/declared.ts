@@ -5,6 +5,7 @@
  * name. Such a volume must not hide data that is stored elsewhere, or promise backups that leave that data out. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { Project } from '../project.js';
 import { listDeployedMounts, type DeployedStack, type MountLayout, type VolumeRoot } from './layout.js';
 import { getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
@@ -58,7 +59,7 @@ export function checkNoDataShadowed(
  * Warns about data at or within an `x-folder` path that is not stored in that volume: it is in a nested volume, or
  * under a path that stays a bind mount (`layout.onHosts`).
  */
-export function listUncoveredDataWarnings(composeProject: Project, layout: MountLayout): string[] {
+export function listUncoveredDataWarnings(composeProject: Project, layout: MountLayout): Warning[] {
   const mounted = listMountedPaths(composeProject);
   const isMounted = ({ source }: VolumeRoot): boolean =>
     mounted.some((mountedPath) => getSubpath(source, mountedPath.source) !== undefined);
@@ -68,11 +69,17 @@ export function listUncoveredDataWarnings(composeProject: Project, layout: Mount
     if (root.key === undefined) {
       const key = findOuterRoot(layout, root)?.key;
       if (key === undefined || !isMounted(root)) return [];
-      return `${path} stays the volume ${root.volume}, so the keys of volumes.${key} do not apply to it. Give it an "x-folder" of its own`;
+      return createWarning(
+        'nested_volume',
+        `${path} stays the volume ${root.volume}, so the keys of volumes.${key} do not apply to it. Give it an "x-folder" of its own`,
+      );
     }
     const outer = findInnermost(onHosts, root.source);
     if (!outer) return [];
     const parent = toProjectPath(composeProject, outer.source);
-    return `tasks that mount ${parent} keep using the host's ${path}, to which the keys of volumes.${root.key} do not apply. Name ${parent} in "x-folder" instead`;
+    return createWarning(
+      'parent_stays_on_host',
+      `tasks that mount ${parent} keep using the host's ${path}, to which the keys of volumes.${root.key} do not apply. Name ${parent} in "x-folder" instead`,
+    );
   });
 }

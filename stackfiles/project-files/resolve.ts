@@ -17,6 +17,7 @@ import { CONVERSION_LEVEL, PROJECT_FILES_LEVEL } from '../../model/features/leve
 import { STACK_LABEL } from '../../model/labels.js';
 import { getNodeName } from '../../model/node/name.js';
 import { withFolderVersions } from '../../model/project/mounts.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
@@ -91,7 +92,7 @@ export interface ProjectFiles {
   onHosts: ReadonlyMap<string, HostMount>;
   /** The host folders that nodes copy into volumes before the first service changes. */
   converted: readonly ConvertedFolder[];
-  warnings: readonly string[];
+  warnings: readonly Warning[];
 }
 
 interface ProjectFilesInput {
@@ -431,12 +432,15 @@ function listOtherCheckoutWarnings(
   { project, isRemote }: ProjectFilesInput,
   before: MountLayout,
   mounts: readonly ProjectMount[],
-): string[] {
+): Warning[] {
   return mounts.flatMap(({ path, volume, is_data }) => {
     const source = resolveProjectPath(project, path);
     const hostPath = before.onHosts.get(source);
     if (is_data || hostPath === undefined || (hostPath === source && !isRemote)) return [];
-    return `where this machine's ${path} differs from ${hostPath}, tasks get the version of ${volume === '' ? 'this machine' : 'the host'}`;
+    return createWarning(
+      'other_checkout',
+      `where this machine's ${path} differs from ${hostPath}, tasks get the version of ${volume === '' ? 'this machine' : 'the host'}`,
+    );
   });
 }
 
@@ -445,18 +449,24 @@ function listHostMountWarnings(
   { project, isRemote }: ProjectFilesInput,
   { onHosts }: MountLayout,
   hosts: HostPathInfo,
-): string[] {
+): Warning[] {
   return [...onHosts].flatMap(([source, hostPath]) => {
     if (hostPath === source && !isRemote) return [];
     const where = `${hostPath} on ${formatShortList(listNodesWithPath(hosts, hostPath)) || 'the hosts'}`;
-    return `${toProjectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders", first with --dry-run`;
+    return createWarning(
+      'folder_stays_on_host',
+      `${toProjectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders", first with --dry-run`,
+    );
   });
 }
 
-function listOldClusterWarnings({ project, isRemote }: ProjectFilesInput): string[] {
+function listOldClusterWarnings({ project, isRemote }: ProjectFilesInput): Warning[] {
   const paths = listMountedPaths(project).map(({ source }) => toProjectPath(project, source));
   if (!isRemote && getDeclaredFolders(project).size === 0) return [];
   return [
-    `${formatShortList(paths)} cannot be sent until all managers are upgraded ("swarm upgrade"). The nodes mount their own paths`,
+    createWarning(
+      'managers_too_old_for_files',
+      `${formatShortList(paths)} cannot be sent until all managers are upgraded ("swarm upgrade"). The nodes mount their own paths`,
+    ),
   ];
 }

@@ -4,6 +4,7 @@
  * accepts. The forms and the fields' descriptions go into the documentation and the JSON schema.
  */
 import { resolve } from 'node:path';
+import { createWarning } from '../../model/warnings/warning.js';
 import { toPlainValue, type StackNode } from '../yaml/parse.js';
 import { extraHosts, platform, sizeText, ulimits } from './container.js';
 import { getInheritedValue } from './environment.js';
@@ -77,7 +78,7 @@ const contexts = pairsResolvedBy((name, raw, node, context) => {
 
 function ignoredWithWarning(reason: string): FieldReader<never> {
   const warningReader = defineReader<never>(anything, (node, context) => {
-    warnAt(node.at, context, `${node.path} has no effect. ${reason}`);
+    warnAt(node.at, context, createWarning('ignored_build_key', `${node.path} has no effect. ${reason}`));
     return undefined;
   });
   return ignored(warningReader, reason);

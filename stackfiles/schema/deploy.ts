@@ -27,7 +27,6 @@ import {
   unsupported,
   wholeNumber,
   withZero,
-  warnAt,
 } from './read.js';
 import type { ValueReader } from './read.js';
 import { deviceRequest } from './devices.js';
@@ -150,7 +149,6 @@ const conditionForm = { ...keywords(...CONDITIONS, ...CONDITION_ALIASES.keys()),
 const condition: ValueReader<'any' | 'none' | 'on-failure'> = defineReader(conditionForm, (node, context) => {
   const equivalent = node.kind === 'scalar' ? CONDITION_ALIASES.get(String(node.value)) : undefined;
   if (node.kind !== 'scalar' || equivalent === undefined) return oneOf(...CONDITIONS)(node, context);
-  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is treated as "${equivalent}"`);
   return oneOf('any', 'none')({ ...node, value: equivalent }, context);
 });
 

@@ -5,6 +5,7 @@
  * turns a YAML node (`StackNode`) into a value, and its `form` describes the accepted syntax.
  */
 import { listPlaceholderNames } from '../../model/variables/placeholders.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile, type EnvFile, type EnvFileUse } from '../variables/env-file.js';
 import { createVariableLookup, type Environment } from '../origin.js';
@@ -174,7 +175,12 @@ function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContex
   const localValues = isMissing || stored.isImported(absolutePath) ? new Map<string, string>() : read();
   for (const [name, value] of [...localValues, ...storedValues]) scope.earlier.set(name, value);
   if (isMissing && required)
-    context.warnings.add(`${file} is missing and was never imported, so services get only its stored variables.`);
+    context.warnings.add(
+      createWarning(
+        'env_file_missing',
+        `${file} is missing and was never imported, so services get only its stored variables.`,
+      ),
+    );
   const gap =
     stored.isImported(absolutePath) || (isMissing && required) ? 'file' : isMissing ? 'optional file' : undefined;
   return { file, gap, unset, localKeys: [...localValues.keys()].filter((key) => !storedValues.has(key)) };
@@ -196,7 +202,10 @@ function readShortEnvFile(
     const isComposeDialect = context.envFileDialect === 'compose';
     if (dockerError && isComposeDialect) return asCompose;
     if (dockerError && asCompose.errors.length === 0) {
-      const reason = `${dockerError.message}, which Docker refuses: the file is read as Compose does`;
+      const reason = createWarning(
+        'env_file_read_as_compose',
+        `${dockerError.message}, which Docker refuses: the file is read as Compose does`,
+      );
       warnAt({ file: path, line: dockerError.line }, context, reason);
       return asCompose;
     }
@@ -228,7 +237,8 @@ function readVariables(
   }
   const { variables, errors, warnings } = parse(content, { ...own, ...node.origin.env }, earlier);
   for (const { line, message } of errors) context.problems.add('ENV_FILE', { file: path, line, column: 1 }, message);
-  for (const { line, message } of warnings) warnAt({ file: path, line }, context, message);
+  for (const { line, message } of warnings)
+    warnAt({ file: path, line }, context, createWarning('env_file_variable_unset', message));
   for (const name of [...variables.values()].flatMap(listPlaceholderNames)) node.origin.used?.add(name);
   for (const warning of warnings) unset.set(warning.name, warning.unset.join(' or '));
   return variables;

@@ -5,6 +5,7 @@
  * wrapped in `withZero`.
  */
 import { isAbsolute, resolve } from 'node:path';
+import { createWarning } from '../../model/warnings/warning.js';
 import { bytes } from './deploy.js';
 import { fileMode } from './objects.js';
 import { getVariable } from '../origin.js';
@@ -34,7 +35,10 @@ import { parseTmpfs, parseVolume, propagations, findWindowsPathProblem } from '.
 
 function warnAboutSelinux(context: ReadContext): undefined {
   context.warnings.add(
-    'The options "z" and "Z" of volumes have no effect in a stack: folders of the nodes keep their SELinux labels.',
+    createWarning(
+      'selinux_label',
+      'The options "z" and "Z" of volumes have no effect in a stack: folders of the nodes keep their SELinux labels.',
+    ),
   );
 }
 const selinux = defineReader<never>(keywords('z', 'Z'), (node, context) =>

@@ -4,6 +4,7 @@
  * YAML node into a value, or reports a problem and returns undefined. Its `form` describes the accepted syntax, and
  * each `field` has its text for the documentation.
  */
+import { createWarning } from '../../model/warnings/warning.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import { externalOption } from './external.js';
 import { either, empty, scalar, keywords } from './form.js';
@@ -42,7 +43,7 @@ const alwaysIpv4 = defineReader<true>(flag.form, (node, context) => {
 
 const networkKeys = record({
   name: field(text, 'The name in the cluster. Default: `STACK_KEY`, or the key alone if the network is external.'),
-  driver: field(text, '`overlay`, which is the default. `bridge` is treated as `overlay`, with a warning.'),
+  driver: field(text, '`overlay`, which is the default. `bridge` is treated as `overlay`.'),
   driver_opts: field(mapOf(textOrNumber), 'Options of the driver, such as `com.docker.network.driver.mtu`.'),
   ipam: field(
     record({
@@ -79,7 +80,11 @@ export const network: ValueReader<NetworkConfig> = defineReader(either(networkKe
   }
   for (const key of CONFIGURING_KEYS.filter((key) => settings[key] !== undefined)) {
     const position = (node.kind === 'map' && node.entries.get(key)?.keyAt) || node.at;
-    warnAt(position, context, `${node.path}.${key} has no effect: the network is external`);
+    warnAt(
+      position,
+      context,
+      createWarning('external_network_key', `${node.path}.${key} has no effect: the network is external`),
+    );
   }
   const key = node.path.slice('networks.'.length);
   return { name: name ?? externalInfo.name ?? key, external: true, ...settings };
@@ -91,7 +96,7 @@ export const network: ValueReader<NetworkConfig> = defineReader(either(networkKe
  */
 function ignoredWithWarning<T>(reason: string, reader: ValueReader<T>): FieldReader<T> {
   const warningReader = defineReader(reader.form, (node, context) => {
-    warnAt(node.at, context, `${node.path} has no effect in a stack: ${reason}`);
+    warnAt(node.at, context, createWarning('ignored_network_key', `${node.path} has no effect in a stack: ${reason}`));
     return reader(node, context);
   });
   return ignored(warningReader, reason);

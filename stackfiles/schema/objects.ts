@@ -6,6 +6,7 @@
  */
 import { isAbsolute } from 'node:path';
 import { suggestWord } from '../../lib/suggestion.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import { createVariableLookup } from '../origin.js';
 import type { StackNode } from '../yaml/parse.js';
 import { either, empty, numeric, scalar, type ValueForm } from './form.js';
@@ -74,7 +75,10 @@ export function fileMode(): ValueReader<number> {
       warnAt(
         node.at,
         context,
-        `${node.path}: the number ${value} means ${actualOctal}. For ${value} in octal, write 0${value}`,
+        createWarning(
+          'decimal_file_mode',
+          `${node.path}: the number ${value} means ${actualOctal}. For ${value} in octal, write 0${value}`,
+        ),
       );
     }
     return value;

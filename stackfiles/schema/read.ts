@@ -6,6 +6,7 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { findNearestWords, suggestWord } from '../../lib/suggestion.js';
+import { createWarning, prefixWarning, type Warning } from '../../model/warnings/warning.js';
 import type { EnvFileDialect, EnvFileUse } from '../variables/env-file.js';
 import type { StoredVariables } from '../variables/stored.js';
 import { either, empty, toCaseInsensitivePattern, listOf, numeric, scalar, keywords } from './form.js';
@@ -47,7 +48,7 @@ export interface ReadContext {
   /** Seccomp profiles, by absolute path. */
   seccompProfiles: Map<string, string>;
   /** Warnings for the user. */
-  warnings: Set<string>;
+  warnings: Set<Warning>;
   /** The position and the bare message of each warning that has a position, by the warning's full text. */
   warningPositions: Map<string, SourcePosition & { message: string }>;
   /**
@@ -61,10 +62,10 @@ export interface ReadContext {
 export function warnAt(
   at: Omit<SourcePosition, 'column'> & Partial<SourcePosition>,
   context: ReadContext,
-  message: string,
+  message: Warning,
 ): void {
   const { file, line, column } = at;
-  const warning = `${file}:${line}${column === undefined ? '' : `:${column}`}: ${message}`;
+  const warning = prefixWarning(`${file}:${line}${column === undefined ? '' : `:${column}`}`, message);
   context.warnings.add(warning);
   context.warningPositions.set(warning, { file, line, column: column ?? 1, message });
 }
@@ -93,7 +94,10 @@ export function toMountPath(
     warnAt(
       node.at,
       context,
-      `"${path}" is on this machine, and is not copied. The nodes mount their own ${resolved}: ${advice}`,
+      createWarning(
+        'path_not_copied',
+        `"${path}" is on this machine, and is not copied. The nodes mount their own ${resolved}: ${advice}`,
+      ),
     );
   if (!context.isUploaded || isAbsolute(start ?? '')) return resolved;
   return reportInvalid(
@@ -432,7 +436,8 @@ export function record<F extends Fields>(fields: F): RecordReader<RecordValue<F>
       const prefix = node.path === '' ? '' : `${node.path}: `;
       if (key.startsWith('x-')) {
         const similar = suggestWord(key, extensionKeys);
-        if (similar !== '') warnAt(keyAt, context, `${prefix}"${key}" has no effect${similar}`);
+        if (similar !== '')
+          warnAt(keyAt, context, createWarning('misspelled_extension', `${prefix}"${key}" has no effect${similar}`));
         continue;
       }
       const names = Object.keys(fields);

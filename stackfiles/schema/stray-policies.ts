@@ -6,6 +6,7 @@
  * Files may use these names for their own purposes too, so only values that look like a policy count.
  */
 import { findNearestWords } from '../../lib/suggestion.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
 import { findChild, isYes, type ReadContext, warnAt } from './read.js';
 import { isAnchored, isStackPolicy, explainNotStackPolicy } from './stack-backup.js';
@@ -29,7 +30,7 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   const servicePolicies = serviceNodes.flatMap(findPolicyEntries);
   const misplacedInServices = servicePolicies.filter(({ meant: intendedKey }) => !BOOLEAN_KEYS.includes(intendedKey));
   for (const { keyAt, value } of servicePolicies.filter(({ meant: intendedKey }) => intendedKey === 'x-standby'))
-    warnAt(keyAt, context, `${value.path} has no effect here: ${VOLUME_HINT}`);
+    warnAt(keyAt, context, createWarning('standby_on_service', `${value.path} has no effect here: ${VOLUME_HINT}`));
   for (const { keyAt, value } of [...misplacedInServices, ...volumeRelatedNodes.flatMap(findPolicyEntries)])
     problems.add(
       'UNKNOWN_KEY',
@@ -42,7 +43,12 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   const keysUsedByVolumes = new Set(volumePolicies.map(({ meant: intendedKey }) => intendedKey));
   for (const mapEntry of root.kind === 'map' ? root.entries.values() : []) {
     const reason = explainIgnoredTopLevelKey(mapEntry, keysUsedByVolumes);
-    if (reason !== undefined) warnAt(mapEntry.keyAt, context, `"${mapEntry.key}" has no effect here: ${reason}`);
+    if (reason !== undefined)
+      warnAt(
+        mapEntry.keyAt,
+        context,
+        createWarning('top_level_extension', `"${mapEntry.key}" has no effect here: ${reason}`),
+      );
   }
 }
 

@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { pluralize } from '../../lib/format.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { parseDotenv } from './dotenv.js';
 import type { VariableDiagnostic, VariableScope } from '../origin.js';
 import type { StackFile } from '../problems.js';
@@ -15,7 +16,7 @@ const LINES_LISTED_MAX = 5;
  * stack file refers to that variable. Returns `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file
  * that cannot be read to its end.
  */
-export function addEnvFiles(base: VariableScope, files: readonly StackFile[], warnings: Set<string>): VariableScope {
+export function addEnvFiles(base: VariableScope, files: readonly StackFile[], warnings: Set<Warning>): VariableScope {
   const values = new Map<string, string>();
   const diagnostics = new Map<string, VariableDiagnostic>();
   for (const { name: path, text } of files) {
@@ -34,10 +35,13 @@ export function addEnvFiles(base: VariableScope, files: readonly StackFile[], wa
       if (name === undefined || variables.has(name)) continue;
       values.delete(name);
       diagnostics.set(name, { message: `${path}:${line}: ${message}`, unreadable: true });
-      warnings.add(`${path}:${line}: ${message}: ${name} is left out`);
+      warnings.add(createWarning('env_line_left_out', `${path}:${line}: ${message}: ${name} is left out`));
     }
     const lines = errors.filter(({ name }) => name === undefined).map(({ line }) => line);
-    if (lines.length > 0) warnings.add(`${path}: left out what is not NAME=value: ${formatLineNumbers(lines)}`);
+    if (lines.length > 0)
+      warnings.add(
+        createWarning('env_lines_unreadable', `${path}: left out what is not NAME=value: ${formatLineNumbers(lines)}`),
+      );
   }
   for (const map of [values, diagnostics]) {
     for (const name of map.keys()) if (Object.hasOwn(base.env, name)) map.delete(name);

@@ -6,6 +6,7 @@
  */
 import { limits } from '../../lib/limits.js';
 import { EXPANSION_EXCEEDED_MESSAGE, ExpansionBudget } from '../../model/variables/values.js';
+import type { Warning } from '../../model/warnings/warning.js';
 import { createVariableLookup, type VariableLookup } from '../origin.js';
 import { mapChildren, type ScalarNode, type StackNode } from '../yaml/parse.js';
 import type { SourcePosition, ProblemCollector } from '../problems.js';
@@ -177,7 +178,7 @@ class TemplateExpander {
 
 export interface InterpolationContext {
   problems: ProblemCollector;
-  warnings: Set<string>;
+  warnings: Set<Warning>;
   /** Names without a value or a default, each with the position of its first use. */
   unset: Map<string, SourcePosition>;
   /**

@@ -5,6 +5,7 @@ import { getHostPathState, mayReachSameData, pathExists } from '../../../model/h
 import { getNodeName } from '../../../model/node/name.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes, listRequiredVolumes } from '../../../model/warnings/volume-context.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import { makeService } from '../../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../../proto/types.js';
@@ -39,7 +40,10 @@ export function listAutoRestoreWarnings(view: StoreView, specs: readonly Service
     const host = requiredNode && dataNode && requiredNode.id !== dataNode.id ? getNodeName(requiredNode) : 'its host';
     // A new folder ties the task to no node yet, so a loss before its first start does begin a restore.
     const condition = obstacle.folder && !requiredNode ? ` after its first start with ${obstacle.folder}` : '';
-    const text = `${spec.name}: if ${host} is lost${condition}, it waits for that host, and no backup of ${names} is restored: ${obstacle.text}`;
+    const text = createWarning(
+      'restore_has_no_node',
+      `${spec.name}: if ${host} is lost${condition}, it waits for that host, and no backup of ${names} is restored: ${obstacle.text}`,
+    );
     return [{ kind: 'warning', text }];
   });
 }

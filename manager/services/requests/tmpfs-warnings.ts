@@ -1,6 +1,7 @@
 /** Warns in a plan if the users of a tmpfs volume cannot run on one node. */
 import { formatShortList } from '../../../lib/short-list.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import { makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -32,5 +33,8 @@ function describeSeparation({ members }: TmpfsGroup): string {
   const mounts = members.flatMap(({ next }) => [...new Set(listTmpfsVolumes(next))]);
   const shared = [...Map.groupBy(mounts, (name) => name)].flatMap(([name, users]) => (users.length > 1 ? name : []));
   const services = formatShortList(members.map(({ service }) => service.spec.name));
-  return `${services} share the tmpfs volume ${formatShortList(shared)}, but no node suits them all. They run on different nodes, and do not see each other's files. Change their constraints, reservations or host ports, or bring their data together with "swarm volume move"`;
+  return createWarning(
+    'tmpfs_users_apart',
+    `${services} share the tmpfs volume ${formatShortList(shared)}, but no node suits them all. They run on different nodes, and do not see each other's files. Change their constraints, reservations or host ports, or bring their data together with "swarm volume move"`,
+  );
 }

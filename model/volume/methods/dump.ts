@@ -6,6 +6,7 @@
  * etcd.
  */
 import { looksClustered } from '../../disruption/members.js';
+import { createWarning, type Warning } from '../../warnings/warning.js';
 import type { BackupMethod } from './method.js';
 
 export const dumpMethod: BackupMethod = {
@@ -25,18 +26,27 @@ export const dumpMethod: BackupMethod = {
   },
 
   listWarnings(spec, source, { dump: [, shellOption, shellScript = ''], ready, same_dump, load_offline }) {
-    const warnings: string[] = [];
+    const warnings: Warning[] = [];
     if (!load_offline && ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
       warnings.push(
-        `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
+        createWarning(
+          'dump_without_ready_check',
+          `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
+        ),
       );
     if (shellOption === '-c' && /[^|]\|[^|]/.test(shellScript) && !shellScript.includes('pipefail'))
       warnings.push(
-        `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
+        createWarning(
+          'dump_has_pipe',
+          `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
+        ),
       );
     if (!same_dump && looksClustered(spec))
       warnings.push(
-        `${spec.name}: each member is restored from its own dump of the volume ${source}, so they may disagree. If one dump has all data, add "same_dump: true" to x-backup. If the members are independent, set "x-quorum: false"`,
+        createWarning(
+          'members_dumped_apart',
+          `${spec.name}: each member is restored from its own dump of the volume ${source}, so they may disagree. If one dump has all data, add "same_dump: true" to x-backup. If the members are independent, set "x-quorum: false"`,
+        ),
       );
     return warnings;
   },
