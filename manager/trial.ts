@@ -93,7 +93,7 @@ export async function startTrialManager({
     networkDiagnostics: {
       verifyNetworks: throwUnavailable,
       testPaths: throwUnavailable,
-      findListeners: throwUnavailable,
+      findListeners: () => Promise.resolve({ listeners: [] }),
     },
   });
   return { control: createControlHandlers(api), stop: () => allocator.stop() };

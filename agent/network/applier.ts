@@ -44,6 +44,7 @@ import {
 import { computeMssClampEntries, findUnderlay } from './mtu.js';
 import { ConnectionResetter } from './resets/connection-resetter.js';
 import type { SendSyn } from './resets/syn.js';
+import { findSshPortEntries } from './ssh-ports.js';
 import type { TunnelController } from './tunnels/tunnel-controller.js';
 
 export interface NetworkApplierOptions {
@@ -224,6 +225,11 @@ export class NetworkApplier {
       devices?.networks ?? [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'network');
     if (this.#engineNetworks && hasChanged)
       this.#desiredEntries.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), changedKeys);
+    if (isFullCheck || [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'port'))
+      await collectError(errors, async () => {
+        const entries = await findSshPortEntries(this.#options.commands, records.ports.values());
+        this.#desiredEntries.claim('ssh', entries, changedKeys);
+      });
     const { kernel } = this.#options;
     if (records.networks.size > 0) {
       await collectError(errors, () => this.#writeEntries(changedKeys, { devices, isFullCheck }));

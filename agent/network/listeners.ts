@@ -12,20 +12,38 @@ export async function findPortListeners(commands: CommandRunner, ports: readonly
   );
 }
 
-/**
- * Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. Omits this daemon
- * and the host's local DNS resolver, because they still get their traffic when a service publishes their port.
- */
+export interface ListeningSocket {
+  protocol: string;
+  /** "" stands for all addresses. */
+  address: string;
+  port: number;
+  programs: { name: string; pid: number }[];
+}
+
+/** Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. */
+export function parseSockets(text: string): ListeningSocket[] {
+  return text.split('\n').map((line) => {
+    const [protocol = '', , , , local = '', , ...users] = line.split(/\s+/);
+    const colon = local.lastIndexOf(':');
+    const address = local.slice(0, colon).replace(/[[\]]|%.*/g, '');
+    const programs = users.join(' ').matchAll(/\("([^"]*)",pid=(\d+)/g);
+    return {
+      protocol,
+      address: ['*', '0.0.0.0', '::'].includes(address) ? '' : address,
+      port: Number(local.slice(colon + 1)),
+      programs: Array.from(programs, ([, name = '', pid]) => ({ name, pid: Number(pid) })),
+    };
+  });
+}
+
+/** Omits this daemon and the host's local DNS resolver, which still get their traffic when a service publishes their port. */
 export function parsePortListeners(text: string, ports: readonly string[], ownPid: number): PortListener[] {
   const listeners = new Map<string, PortListener>();
-  for (const line of text.split('\n')) {
-    const [protocol = '', , , , local = '', , ...users] = line.split(/\s+/);
-    const portNumber = local.slice(local.lastIndexOf(':') + 1);
-    const port = `${protocol}/${portNumber}`;
-    if (!ports.includes(port) || isLocalResolver(local.replace(/[%:].*/, ''), Number(portNumber))) continue;
-    const programs = [...users.join(' ').matchAll(/\("([^"]*)",pid=(\d+)/g)];
-    if (programs.some(([, , pid]) => Number(pid) === ownPid)) continue;
-    const program = programs[0]?.[1] ?? '';
+  for (const { protocol, address, port: number, programs } of parseSockets(text)) {
+    const port = `${protocol}/${number}`;
+    if (!ports.includes(port) || isLocalResolver(address, number) || programs.some(({ pid }) => pid === ownPid))
+      continue;
+    const program = programs[0]?.name ?? '';
     listeners.set(`${port} ${program}`, { port, program });
   }
   return [...listeners.values()];

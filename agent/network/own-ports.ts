@@ -26,7 +26,7 @@ export function computeOwnPortEntries(
  * Returns the listener's element in one of three nftables sets: `own_ports` has ports on all addresses, and
  * `own_ports_at` and `own_ports_at6` have pairs of an IPv4 or IPv6 address and a port.
  */
-function getListenerEntryKey({ address, port }: OwnListener): string {
+export function getListenerEntryKey({ address, port }: Pick<OwnListener, 'address' | 'port'>): string {
   if (address === '') return entryKey.element('own_ports', port);
   return entryKey.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, port);
 }

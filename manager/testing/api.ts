@@ -14,6 +14,7 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     leaderAddr: () => undefined,
     samples: NO_SAMPLES,
     callNode: (node: string) => Promise.reject(swarmError('NODE_CALL_BROKEN', { node, detail: 'it has no agent' })),
+    networkDiagnostics: { findListeners: () => Promise.resolve({ listeners: [] }) },
     group: { status: () => ({ leader: undefined }) },
   };
   return createClusterApi({ ...usual, ...given } as unknown as Options);

@@ -1,15 +1,16 @@
 /** The programs of hosts that listen on the ports which services publish. */
 import type { NodeListener } from '../../proto/gen/swarm/v1/NodeListener.js';
-import type { PortConfig, ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 
-/** Returns the form in which nodes name a port: "tcp/8080". */
-export const formatListenerPort = ({ protocol, published_port }: PortConfig): string => `${protocol}/${published_port}`;
-
-/** Returns the ports that every node publishes for this service. */
+/** Returns the ports ("tcp/8080") that every node publishes for this service. */
 export const listIngressPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
   (endpoint_spec?.ports ?? [])
     .filter((port) => port.publish_mode === 'ingress' && port.published_port > 0)
-    .map(formatListenerPort);
+    .map(({ protocol, published_port }) => `${protocol}/${published_port}`);
+
+/** With socket activation, the listener on port 22 is systemd. */
+export const isSshServer = ({ port, program }: Pick<NodeListener, 'port' | 'program'>): boolean =>
+  port === 'tcp/22' || (port.startsWith('tcp/') && /^(sshd|dropbear)/.test(program));
 
 /** Returns the sorted host names, grouped by descriptions such as "port 80/tcp is in use by nginx". */
 export function groupListenerHosts(listeners: readonly NodeListener[]): Map<string, string[]> {
