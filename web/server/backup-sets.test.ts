@@ -202,7 +202,10 @@ test('backup sets: a restore onto older data outside the set begins with that lo
   const loss = 'shop_db would get older data from the folder /srv/db';
   const { tab, begun } = await withSet(t, () => true, [loss]);
   const { losses, warnings, command } = await act(tab, RESTORE);
-  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accepted?.values], [loss, false, true]);
+  assert.deepEqual(
+    [losses[0], warnings.includes(loss), begun[0]?.accepted?.values],
+    [loss, false, ['OLDER_DATA=shop_db']],
+  );
   assert.match(command, / --accept-older-data$/);
 });
 
@@ -210,6 +213,9 @@ test('backup sets: a restore that leaves data behind begins with that loss, and 
   const loss = 'shop_db: it would run without its data at /data/uploads';
   const { tab, begun } = await withSet(t, () => true, [], SET, [loss]);
   const { losses, warnings, command } = await act(tab, RESTORE);
-  assert.deepEqual([losses[0], warnings.includes(loss), begun[0]?.accepted?.values], [loss, false, true]);
+  assert.deepEqual(
+    [losses[0], warnings.includes(loss), begun[0]?.accepted?.values],
+    [loss, false, ['EMPTY_DATA=shop_db']],
+  );
   assert.match(command, / --accept-empty-data$/);
 });

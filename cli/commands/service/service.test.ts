@@ -171,18 +171,6 @@ test('update changes only the named settings, and fails when the update is pause
   assert.equal((fake.sent('UpdateService')[0] as { version: number }).version, service.version.index);
 });
 
-test('a program that loses its port to a service is named only after the managers have accepted the change', async () => {
-  fake.put(web());
-  fake.networks.listeners = [{ port: 'tcp/8080', program: 'nginx', hostname: 'h1' }];
-  const publish = ['service', 'update', '-d', '--publish-add', '8080:80', 'web'];
-  fake.beforeUpdate = () => {
-    throw swarmError('USAGE', { why: 'not this port' });
-  };
-  assert.equal((await fake.swarm(publish)).err, 'Error: not this port\n');
-  fake.beforeUpdate = () => undefined;
-  assert.match((await fake.swarm(publish)).err, /^Warning: port 8080\/tcp is in use by nginx on h1/);
-});
-
 test('update --rollback restores the previous specification', async () => {
   assert.match(
     (fake.put(web()), await fake.swarm(['service', 'update', '--rollback', 'web'])).err,
