@@ -7,6 +7,7 @@ import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
 import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../lib/data-at-risk-text.js';
 import { formatCount, formatSpan } from '../../lib/format.js';
+import { formatHealthHeadline } from '../../lib/health-headline.js';
 import { describeSilenceScope } from '../../model/health/muting.js';
 import { formatErrorRate, formatLatency } from '../../lib/response-stats.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
@@ -72,11 +73,15 @@ export function renderStatus(health: Health, shouldTruncate: boolean): string {
       ...renderAdvice(advice),
     ];
   };
-  const headline = problemGroups.length > 0 ? `${formatCount(problemGroups.length, 'problem')}.` : 'All is well.';
+  const headline = `${formatHealthHeadline(health)}.`;
   return joinLines([
     counts ? `${headline} ${formatCounts(counts)}` : problemGroups.length > 0 ? headline : 'This node is well.',
     ...(mayBeOutdated ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
     ...renderTruncated(problemGroups, PROBLEM_GROUPS_MAX, renderProblemGroup),
+    ...renderSection(
+      'Risks:',
+      health.risks.map((risk) => `${capitalize(risk)}.`),
+    ),
     ...renderSection('Under way:', under_way),
     ...renderTruncated(canaryStatistics, LINES_MAX, renderCanaryStatistics),
     ...renderSection(

@@ -1,5 +1,5 @@
 /**
- * Returns notes for `swarm status` about services that write data to an anonymous volume. This is not an alert: nothing
+ * Describes for `swarm status` the services that write data to an anonymous volume. This is not an alert: nothing
  * has failed, and it is not urgent, since the volume outlives its task. `view` is the stored cluster state, and
  * `samples` has what nodes report.
  */
@@ -10,7 +10,7 @@ import { formatRoundedBytes } from '../usage/disks.js';
 import { formatCacheAdvice, isCacheVolume } from '../volume/anonymous.js';
 import type { HealthContext } from './problem.js';
 
-export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext, 'view' | 'samples'>): string[] {
+export function describeAnonymousData({ view, samples }: Pick<HealthContext, 'view' | 'samples'>): string[] {
   const writtenVolumes = [...view.nodes.values()]
     .filter(({ status }) => status.state !== 'down')
     .flatMap((node) =>
@@ -29,10 +29,11 @@ export function buildAnonymousVolumeNotes({ view, samples }: Pick<HealthContext,
     }))
     .sort((a, b) => b.bytes - a.bytes)
     .map(({ place, bytes, nodes }) => `${place} (${formatRoundedBytes(bytes)} on ${formatShortList(nodes)})`);
-  return [
+  const sentences = [
     `Tasks write to anonymous volumes, and their successors will start without that data: ${formatShortList(mounts, LISTED_MOUNTS_MAX)}`,
     'To keep it, stop the service, find the volume with "swarm volume ls", copy it into a named one with "swarm volume cp", and mount that',
     formatCacheAdvice(['PATH']),
   ];
+  return [sentences.join('. ')];
 }
 const LISTED_MOUNTS_MAX = 10;

@@ -12,10 +12,7 @@ import type { Trouble as TroubleMessage } from '../../proto/gen/swarm/v1/Trouble
 import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/levels.js';
 import { STACK_LABEL } from '../labels.js';
-import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { isJob } from '../service/mode.js';
-import { listStackData, describeMissingBackups } from '../stack/backup-coverage.js';
-import { buildAnonymousVolumeNotes } from './anonymous-volumes.js';
 import { listDataAtRisk } from './data-at-risk.js';
 import { buildDegradationNotes } from './host-faults.js';
 import { buildLostImageNotes } from './images.js';
@@ -27,6 +24,7 @@ import { listActiveSilences, isSilenced, areAlertsDisabled } from './muting.js';
 import { buildRecentOutageNotes } from './outage.js';
 import type { HealthContext, HealthSubject } from './problem.js';
 import { describeRestrictedProxies } from './proxies.js';
+import { listRisks } from './risks.js';
 import { runHealthRules, type HealthScan } from './rules.js';
 import { findSummaryStart, findProblemsEnd, buildSubjectLabels, summarizeProblems } from './summary.js';
 import { buildSystemImageNotes } from './system-images.js';
@@ -47,6 +45,7 @@ export function* buildHealthReport(
   const services = [...scan.services.values()].map(({ service }) => service);
   const specs = services.map(({ spec }) => spec);
   const traffic = yield* mapInSteps(services, (service) => summarizeTraffic(service, context));
+  const dataAtRisk = listDataAtRisk(context);
   const rank = ({ is_muted, severity }: TroubleMessage): number =>
     (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
   return {
@@ -62,7 +61,8 @@ export function* buildHealthReport(
     under_way: describeWorkInProgress(scan, context),
     traffic: traffic.filter((entry) => entry !== undefined),
     trials: services.flatMap((service) => summarizeCanaryTrial(service, context) ?? []),
-    data_at_risk: listDataAtRisk(context),
+    data_at_risk: dataAtRisk,
+    risks: quorumLossReason === undefined ? listRisks(context, specs, dataAtRisk) : [],
     silences,
     is_own_copy: quorumLossReason !== undefined,
     notes:
@@ -70,12 +70,6 @@ export function* buildHealthReport(
         ? [
             ...buildRecentOutageNotes(context),
             ...buildQuorumNotes(context),
-            ...buildAnonymousVolumeNotes(context),
-            ...describeMissingBackups(listStackData(specs, view.volumes.values())),
-            ...describeNameConflicts(specs, {
-              getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,
-              readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
-            }),
             ...buildLostImageNotes(context),
             ...buildSystemImageNotes(view),
             ...buildEncryptionNotes(view.cluster(), [...view.nodes.values()]),

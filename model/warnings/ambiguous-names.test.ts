@@ -31,7 +31,7 @@ async function storeServices(specs: readonly ServiceSpec[]) {
   const { view } = store;
   const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples: NO_SAMPLES };
   const health = await runInSlices(buildHealthReport(facts), clock);
-  return { ask, asAdmin, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
+  return { ask, asAdmin, warn, store, health, notes: health.risks.filter((note) => note.includes('ambiguous')) };
 }
 
 test('ambiguous names: production and its previews alone are quiet, also with the receiver of a WAL', async () => {

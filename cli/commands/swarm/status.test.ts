@@ -19,6 +19,13 @@ test('status: says that all is well, also to scripts', async (t) => {
   assert.match((await fake.swarm(['status', '--format', 'json'])).out, /"Troubles":\[\].*"IsWell":true/);
 });
 
+test('status: never says that all is well above a risk, and still exits with 0', async (t) => {
+  const fake = await answering(t, { risks: ['1 volume has no backup'] });
+  const out =
+    'No problems, but 1 risk. 3 nodes, 1 manager, 2 services with 4 tasks.\n\nRisks:\n  1 volume has no backup.\n';
+  assert.deepEqual(await fake.swarm(['status']), { code: 0, out, err: '' });
+});
+
 test('status: counts jobs beside the services', async (t) => {
   const fake = await answering(t, { counts: { ...counts, jobs: 2 } });
   assert.match((await fake.swarm(['status'])).out, /, 2 services with 4 tasks, 2 jobs\.$/m);

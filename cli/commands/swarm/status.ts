@@ -26,6 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 It shows what is wrong, since when, and what to do. Deploys, drains and holds are not problems.
+It names risks, such as data without a backup, which do not change the exit code.
 For each volume, it shows what the loss of its host would cost now.
 The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only about itself.`,
     )
@@ -59,6 +60,7 @@ export async function fetchHealth(app: App): Promise<Health> {
     traffic: [],
     trials: [],
     data_at_risk: [],
+    risks: [],
     silences: [],
     is_own_copy: false,
     notes: [note],

@@ -59,7 +59,7 @@ test('data in an anonymous volume is announced, named by status, and kept after 
       await until('status names the volume', async () =>
         (status = await cluster.swarm('status')).includes('anonymous'),
       );
-      assert.match(status, /without that data: notes_app at \/data \(9 ?B on h1\)\.\n/);
+      assert.match(status, /^No problems, but .*Risks:.*without that data: notes_app at \/data \(9 ?B on h1\)\./s);
     },
   );
 

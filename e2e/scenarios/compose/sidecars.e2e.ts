@@ -85,7 +85,7 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
     await cluster.swarm('node', 'update', '--availability', 'drain', '--move-volumes', '--wait', before);
     await works(4);
     assert.equal(hostOf('vpn'), before === 'h2' ? 'h3' : 'h2');
-    assert.match(await cluster.swarm('status'), /All is well/);
+    assert.match(await cluster.swarm('status'), /^No problems, but \d risks?\./);
   });
 
   await chapter('in an internal network, both find services, and leave no files behind', async () => {

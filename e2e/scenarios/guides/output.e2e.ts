@@ -73,7 +73,7 @@ test('guides: the output that they show is what their commands print', async (t)
     await until(`${command} prints ${pattern}`, matches, { everyMs: 2000 });
     return output;
   };
-  const untilWell = (): Promise<string> => untilPrints('swarm status', /All is well/);
+  const untilWell = (): Promise<string> => untilPrints('swarm status', /^(All is well|No problems)/);
 
   await chapter('a new swarm', async () => {
     await cluster.agreed(NODES);

@@ -37,7 +37,7 @@ const tour: Tour = async (stage) => {
     await tab.sees('swarm service rollback --to 1 api', dialog);
     await tab.check();
     await confirm(tab, 'Roll back to revision 1', 'api is being rolled back');
-    await tab.sees('All is well');
+    await tab.sees(/^No problems/);
     const history = await cluster.swarm('service', 'history', '--format', '{{.Cause}} by {{.Author}}', 'api');
     assert.ok(history.includes(`rollback to 1 by ${AUTHOR}`), history);
   });
@@ -52,7 +52,7 @@ const tour: Tour = async (stage) => {
     await page.getByRole('button', { name: 'Roll back stack blog' }).click();
     await tab.sees('swarm stack rollback blog 1', dialog);
     await confirm(tab, 'Roll back', 'blog is being rolled back to revision 1');
-    await tab.sees('All is well');
+    await tab.sees(/^No problems/);
   });
 
   await stage.step('a restart by a double click happens once', async () => {

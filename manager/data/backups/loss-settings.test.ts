@@ -124,4 +124,7 @@ test('status: says what the loss of its host would cost each volume, the worst f
     'under a minute of writes (WAL archive): wal',
     'nothing (synchronous standby): paired',
   ]);
+  const { risks } = fetchHealth(world);
+  assert.match(risks.join('\n'), /^1 volume has no backup[^\n]*$/);
+  assert.doesNotMatch(risks.join(), /bare/, 'it is listed once');
 });

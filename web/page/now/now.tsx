@@ -7,6 +7,7 @@
 import './now.css';
 import { Lightbulb, Rocket } from 'lucide-preact';
 import { DATA_AT_RISK_TITLE, describeDataAtRisk } from '../../../lib/data-at-risk-text.js';
+import { formatHealthHeadline } from '../../../lib/health-headline.js';
 import { capitalize, compareNaturally } from '../../../lib/human.js';
 import type { ClusterSummaryUpdate, ServiceSummary } from '../../protocol/picture.js';
 import { now } from '../link/time.js';
@@ -49,7 +50,8 @@ export function NowView() {
       {clusterHealth ? <ProblemCards groups={clusterHealth.troubles} /> : <Loading />}
       {clusterHealth && clusterHealth.under_way.length > 0 && <InProgressCard sentences={clusterHealth.under_way} />}
       <CanaryCards />
-      {clusterHealth && clusterHealth.notes.length > 0 && <AdviceCard notes={clusterHealth.notes} />}
+      {clusterHealth && clusterHealth.risks.length > 0 && <AdviceCard title="Risks" notes={clusterHealth.risks} />}
+      {clusterHealth && clusterHealth.notes.length > 0 && <AdviceCard title="Advice" notes={clusterHealth.notes} />}
       <div class="columns">
         <ServicesCard />
         <RecentEventsCard title="Last changes" kind="edits" maxEvents={8} />
@@ -62,8 +64,10 @@ export function NowView() {
 function getOverallStatus(clusterHealth: Health | undefined): DisplayStatus {
   if (!clusterHealth) return { tone: 'idle', word: 'Loading the cluster status' };
   const [worst] = clusterHealth.troubles;
-  if (worst) return { tone: getProblemTone(worst), word: formatCount(clusterHealth.troubles.length, 'problem') };
-  return isDataStale.value ? { tone: 'idle', word: 'All was well' } : { tone: 'good', word: 'All is well' };
+  const word = formatHealthHeadline(clusterHealth);
+  if (worst) return { tone: getProblemTone(worst), word };
+  if (clusterHealth.risks.length > 0) return { tone: 'warn', word };
+  return isDataStale.value ? { tone: 'idle', word: 'All was well' } : { tone: 'good', word };
 }
 
 function Counts({ counts }: { counts: NonNullable<Health['counts']> }) {
@@ -128,8 +132,8 @@ function DataAtRiskCard({ risks }: { risks: Health['data_at_risk'] }) {
 }
 
 /** What is not wrong now, but will hurt later, such as data without a backup. */
-const AdviceCard = ({ notes }: { notes: readonly string[] }) => (
-  <Card title="Advice">
+const AdviceCard = ({ title, notes }: { title: string; notes: readonly string[] }) => (
+  <Card title={title}>
     <ul class="under-way">
       {notes.map((text) => (
         <li key={text}>

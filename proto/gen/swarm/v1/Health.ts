@@ -40,6 +40,7 @@ export interface HealthInput {
   'traffic'?: (_swarm_v1_TrafficInput)[];
   'trials'?: (_swarm_v1_TrialInput)[];
   'data_at_risk'?: (_swarm_v1_DataAtRiskInput)[];
+  'risks'?: (string)[];
 }
 
 export interface Health {
@@ -54,4 +55,5 @@ export interface Health {
   'traffic': (_swarm_v1_Traffic)[];
   'trials': (_swarm_v1_Trial)[];
   'data_at_risk': (_swarm_v1_DataAtRisk)[];
+  'risks': (string)[];
 }
