@@ -147,17 +147,7 @@ test('an env file that is not committed gets advice, and the log has no line of 
   assert.equal((await deploy(web('env_file: [{path: .env, required: false}]'))).code, 0);
 });
 
-test('a commit that upgrades an app is not rolled back by itself', async (t) => {
-  const { deploy, world } = await createCheckout(t);
-  const compose = `${web('volumes: ["data:/data"]')}volumes: {data: {}}`;
-  for (const text of [compose, compose.replace('sha256:1', 'sha256:2')]) assert.equal((await deploy(text)).code, 0);
-  assert.deepEqual(
-    world.revisions.map(({ rollback_on_failure }) => rollback_on_failure),
-    [true, false],
-  );
-});
-
-test('the commit after a failed upgrade is not rolled back to the older image either', async (t) => {
+test('a failed upgrade is not rolled back to the older image, nor is a later commit until one has succeeded', async (t) => {
   const { deploy, world } = await createCheckout(t);
   const deployVersion = (digit: number, mode: string) =>
     deploy(
@@ -171,14 +161,15 @@ test('the commit after a failed upgrade is not rolled back to the older image ei
   for (const [digit, mode] of [
     [1, 'old'],
     [2, 'broken'],
-    [2, 'fixed'],
-    [2, 'tuned'],
+    [3, 'broken'],
+    [3, 'fixed'],
+    [3, 'broken'],
   ] as const)
     codes.push((await deployVersion(digit, mode)).code);
-  assert.deepEqual(codes, [0, 1, 0, 0]);
+  assert.deepEqual(codes, [0, 1, 1, 0, 1]);
   assert.deepEqual(
-    world.revisions.map(({ rollback_on_failure }) => rollback_on_failure),
-    [true, false, false, true],
+    world.revisions.map(({ restores }) => restores),
+    [0, 0, 0, 0, 0, 4],
   );
 });
 

@@ -65,7 +65,6 @@ export async function predictPlanImpact(
     ...(plan.inactive && { inactive_services: { values: plan.inactive } }),
     ...encodeSkipBackup(options),
     ...(options.rehearse && { rehearse: true }),
-    ...((options.rollbackOnFailure || options.rollbackWithin) && { rollback_on_failure: true }),
   };
   const fetched = await fetchForecast(request, access).catch((error: unknown) => {
     throw hasCode(error, 'PORT_IN_USE') ? withPruneAdvice(error, specs, plan, existing) : error;

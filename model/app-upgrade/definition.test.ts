@@ -4,7 +4,7 @@ import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../labels.js';
-import { isSameImage, listAppUpgrades } from './definition.js';
+import { isAppUpgrade, isSameImage } from './definition.js';
 
 interface Settings {
   mounts?: MountInput[];
@@ -39,7 +39,7 @@ const NEIGHBORS = [
 
 function isUpgrade(settings: Settings, image = 'app:2'): boolean {
   const [before, after] = [createSpec('app', 'app:1', settings), createSpec('app', image, settings)];
-  return listAppUpgrades([...NEIGHBORS, before], [after]).length > 0;
+  return isAppUpgrade(before, after, NEIGHBORS);
 }
 
 test('app upgrades: a new image is one if the service writes data, or uses a database', () => {
@@ -67,12 +67,11 @@ test('app upgrades: a service without data of its own has none', () => {
   for (const [name, settings] of Object.entries(cases)) assert.ok(!isUpgrade(settings), name);
 });
 
-test('app upgrades: built images, exempt services and new services are none', () => {
+test('app upgrades: built images and exempt services are none', () => {
   const mounts = volume('/data');
   assert.ok(!isUpgrade({ mounts }, 'app:1'));
   assert.ok(!isUpgrade({ mounts }, 'swarm.internal/shop/app:0123456789abcdef'));
   assert.ok(!isUpgrade({ mounts, labels: { [CONVERTS_DATA_LABEL]: 'False' } }));
-  assert.deepEqual(listAppUpgrades(NEIGHBORS, [createSpec('app', 'app:2', { mounts })]), []);
 });
 
 test('app upgrades: digests tell images apart, and names only where a digest is missing', () => {

@@ -1,6 +1,6 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
-import { isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
+import { areOverlapping, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
 import { holdsData } from '../directories/state.js';
@@ -20,13 +20,6 @@ export const guardsAppUpgrades = (cluster: Pick<Cluster, 'feature_level'> | unde
 export const isAppUpgrade = (before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean =>
   !isSameImage(getServiceImage(before), getServiceImage(after)) && mayConvertData(after, neighbors);
 
-/** Returns those of `proposed` that are app upgrades. `existing` are the swarm's services, or those of their stack. */
-export function listAppUpgrades(existing: readonly ServiceSpec[], proposed: readonly ServiceSpec[]): ServiceSpec[] {
-  const byName = new Map(existing.map((spec) => [spec.name, spec]));
-  const neighbors = [...new Map([...byName, ...proposed.map((spec) => [spec.name, spec] as const)]).values()];
-  return proposed.filter((spec) => isAppUpgrade(byName.get(spec.name) ?? spec, spec, neighbors));
-}
-
 export const getServiceImage = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
   task_template.container_spec.image;
 
@@ -38,10 +31,23 @@ export function isSameImage(a: string, b: string): boolean {
   return toFullImageName(withoutDigest(a)) === toFullImageName(withoutDigest(b));
 }
 
+export const includesImage = (images: readonly string[], image: string): boolean =>
+  images.some((each) => isSameImage(each, image));
+
+/** Returns what a user has declared with `x-converts-data`, if anything. */
+export function readConvertsData({ labels }: ServiceSpec): boolean | undefined {
+  const setting = labels[CONVERTS_DATA_LABEL]?.trim().toLowerCase();
+  return setting === 'true' || setting === 'false' ? setting === 'true' : undefined;
+}
+
+/** Whether the service has data only in databases, and no user has declared that its images convert that. */
+export const isStatelessClient = (spec: ServiceSpec): boolean =>
+  readConvertsData(spec) !== true && listDataMounts(spec).length === 0;
+
 function mayConvertData(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
   const { labels, task_template: task } = spec;
-  const setting = labels[CONVERTS_DATA_LABEL]?.trim().toLowerCase();
-  if (setting === 'true' || setting === 'false') return setting === 'true';
+  const declared = readConvertsData(spec);
+  if (declared !== undefined) return declared;
   // The leader's own services follow the image of their database.
   if (hasBuiltImage(task.container_spec) || ARCHIVE_LABEL in labels || STANDBY_LABEL in labels) return false;
   return listConvertibleData(spec, neighbors).length > 0;
@@ -58,6 +64,14 @@ export const listConvertibleData = (spec: ServiceSpec, neighbors: readonly Servi
   [spec, ...listDatabases(spec, neighbors)].flatMap((owner) =>
     listDataMounts(owner).map((mount) => ({ owner, mount })),
   );
+
+/** Whether the images of both services may convert the same volume or folder. */
+export function sharesConvertibleData(a: ServiceSpec, b: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
+  const others = listConvertibleData(b, neighbors);
+  return listConvertibleData(a, neighbors).some(({ mount }) =>
+    others.some((other) => areOverlapping(mount.directory, other.mount.directory)),
+  );
+}
 
 /** Uploaded project files count as a host folder does, since both mostly have settings or pages. */
 function listDataMounts(spec: ServiceSpec): DirectoryMount[] {

@@ -7,9 +7,9 @@ import type {
   ServiceSpec,
   StackRevision,
 } from '../../proto/types.js';
-import { EXPLICIT_ROLLBACK_LABEL, STACK_LABEL } from '../labels.js';
+import { EXPLICIT_ROLLBACK_LABEL } from '../labels.js';
 import { keepsStableVersion } from '../service/canary.js';
-import { getServiceImage, isSameImage } from './definition.js';
+import { getServiceImage, includesImage, isSameImage } from './definition.js';
 
 type UpgradedService = Pick<Service, 'spec' | 'app_upgrade'>;
 
@@ -44,8 +44,9 @@ export function wouldRollBackUpgrade(
   service: UpgradedService & Pick<Service, 'previous_spec' | 'update_status'>,
 ): boolean {
   const { spec, previous_spec: previous } = service;
-  if (!previous || !findCurrentAppUpgrade(service)?.has_started || keepsStableVersion(service)) return false;
-  return !isSameImage(getServiceImage(previous), getServiceImage(spec));
+  const upgrade = findCurrentAppUpgrade(service);
+  if (!previous || !upgrade?.has_started || keepsStableVersion(service)) return false;
+  return !includesImage([getServiceImage(spec), ...upgrade.concurrent_images], getServiceImage(previous));
 }
 
 /** Returns the upgrade that has brought the service's present image. */
@@ -55,12 +56,3 @@ export const findCurrentAppUpgrade = ({ spec, app_upgrade: upgrade }: UpgradedSe
 /** Whether a user has written the failure action `rollback`. For automatic updates, that is also the default. */
 export const hasExplicitRollback = ({ update_config, auto_update, labels }: ServiceSpec): boolean =>
   update_config?.failure_action === 'rollback' && (auto_update === '' || EXPLICIT_ROLLBACK_LABEL in labels);
-
-/** Whether a user has asked that a failure of the service's present version brings back the version before. */
-export function isRollbackRequested(
-  { spec, stack_revision }: Pick<Service, 'spec' | 'stack_revision'>,
-  revisions: { byStack(stack: string): readonly StackRevision[] },
-): boolean {
-  const deploy = revisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
-  return hasExplicitRollback(spec) || (deploy?.number === stack_revision && deploy.rollback_on_failure);
-}

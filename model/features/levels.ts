@@ -190,3 +190,5 @@ export const LOG_SIZES_LEVEL = 23;
 export const DATABASE_MOUNTS_LEVEL = 23;
 /** From this level on, all managers ask questions, and a commit's attempt records the consents that it lacks. */
 export const QUESTIONS_LEVEL = 24;
+/** From this level on, an app upgrade records which earlier images have run beside its own. */
+export const CONCURRENT_IMAGES_LEVEL = 24;

@@ -299,6 +299,7 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['DeployStackRequest.rehearse', 'StackOperation.rehearsal'],
   },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
+  { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },
 ];
 
 /**

@@ -4,6 +4,7 @@ import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
 import { findUpgradeSet } from '../app-upgrade/sets.js';
+import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { formatUpgradeRestore } from '../app-upgrade/text.js';
 import { STACK_LABEL } from '../labels.js';
 import { findLastTaskChange } from '../revision/service-history.js';
@@ -34,6 +35,8 @@ export function findUpgradeRestore(
 function offerRestore(service: Service, context: HealthContext): UpgradeRestoreOffer | undefined {
   const { view, now } = context;
   if (!service.app_upgrade?.has_started || keepsStableVersion(service)) return undefined;
+  // A rollback is the way back then, and gives up no writes.
+  if (findCurrentAppUpgrade(service)?.concurrent_images.length) return undefined;
   const stack = service.spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet(service, view.stackBackups.get(stack), now);
   if (!set || !failsSinceImageChange(service, context)) return undefined;

@@ -28,7 +28,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NodeStatus": () => ({ state: "unknown", message: "", addr: "", down_since: "", has_left: false, reason_code: "", host_reachable: false }),
   "ManagerStatus": () => ({ leader: false, reachability: "unknown", addr: "" }),
   "NodeCertificate": () => ({ role: "worker", certificate: Buffer.alloc(0), not_after: "" }),
-  "AppUpgrade": () => ({ image: "", former_image: "", former_revision: 0, gate: null, has_started: false, backup_set: "" }),
+  "AppUpgrade": () => ({ concurrent_images: [], image: "", former_image: "", former_revision: 0, gate: null, has_started: false, backup_set: "" }),
   "AppUpgradeGate": () => ({ replaced_variables: [], phase: "backing_up", backup_id: "", rehearses: false, rehearsal_id: "", rehearsal_result: "", expected_downtime: 0 }),
   "ReplacedVariable": () => ({ name: "", secret_id: "", former_secret_id: "" }),
   "AppUpgradeRehearsal": () => ({ revision: 0, down_since: "", failed_task: "", downtime: 0, failed_service: "" }),

@@ -2,14 +2,12 @@
 import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
-import { listAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
 import { listConsents } from '../../../model/questions/consent.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
 import { formatCommit, formatReleaseName } from '../../../model/revision/commit.js';
 import { normalizeRemote } from '../../../model/revision/repository.js';
 import { describeRepositoryChange } from '../../../model/revision/sources.js';
-import { findLastGoodStackRevision, listRevisionsSinceRemoval } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { hasChanges } from '../../../stackfiles/plan/operations.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
@@ -88,20 +86,9 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     accept: consents,
     commit,
     message: formatReleaseName(commit),
-    rollbackOnFailure: isSafeToRollBack(planned, specs),
+    rollbackOnFailure: true,
   };
   return executePlan(app, planned, options);
-}
-
-/**
- * The older image of an upgraded app may be unable to read the data that the newer one has converted. After an upgrade
- * that has failed, the last good revision still has that image, also if this commit changes none.
- */
-function isSafeToRollBack({ services, history }: PlannedDeploy, specs: readonly ServiceSpec[]): boolean {
-  const lastGood = findLastGoodStackRevision(listRevisionsSinceRemoval(history.revisions));
-  return [services.map(({ spec }) => spec), lastGood?.services ?? []].every(
-    (earlier) => listAppUpgrades(earlier, specs).length === 0,
-  );
 }
 
 /** With the role admin, `${PWD}` could get there, such as in the options of a volume's driver. */

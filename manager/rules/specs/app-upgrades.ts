@@ -21,7 +21,7 @@ import { ADD_STACK_BACKUP_ADVICE, findStackBackupPolicy } from '../../../model/s
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
-import { isLaterImage, listPredecessors } from './earlier-images.js';
+import { isEarlierImage, listPredecessors } from './earlier-images.js';
 import { computeFinalOutcome } from './outcome.js';
 
 export interface AppUpgradeOrigin {
@@ -102,7 +102,7 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
   if (!stored || isSameImage(getServiceImage(stored.spec), image)) return false;
   const { image: present, upgrade } = findVersionOnData(view, stored);
   if (upgrade && [upgrade.image, upgrade.former_image].some((each) => isSameImage(each, image))) return false;
-  return isLaterImage(view, stored, image, present);
+  return isEarlierImage(view, stored.spec, present, image);
 }
 
 /** Whether the service has the image of an upgrade that has started, and `spec` has the image from before it. */
@@ -184,6 +184,7 @@ export function withAppUpgrade(
     former_revision: former.revision,
     gate: passedGate === undefined && !skipsBackup ? planUpgradeGate(view, [next.spec]) : (passedGate ?? null),
     has_started: false,
+    concurrent_images: [],
     backup_set: unfinished?.backup_set || (passedGate?.backup_id ?? ''),
   };
   return { ...next, app_upgrade, former_app_upgrade: former.upgrade };
@@ -194,5 +195,6 @@ function withInheritedUpgrade(view: StoreView, created: Service, gate: AppUpgrad
   const former_image = guardsAppUpgrades(view.cluster()) ? findInheritedImage(view, spec, [spec]) : undefined;
   if (former_image === undefined) return created;
   const [image, backup_set] = [getServiceImage(spec), gate?.backup_id ?? ''];
-  return { ...created, app_upgrade: { image, former_image, former_revision: 0, gate, has_started: false, backup_set } };
+  const unstarted = { has_started: false, concurrent_images: [] };
+  return { ...created, app_upgrade: { image, former_image, former_revision: 0, gate, backup_set, ...unstarted } };
 }

@@ -3,8 +3,9 @@ import { parseTime } from '../../../lib/clock.js';
 import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { findRenames } from '../../../model/directories/renames.js';
+import { compareTagVersions } from '../../../model/image/tag-version.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
@@ -24,16 +25,21 @@ export function listPredecessors(view: StoreView, spec: ServiceSpec): ServiceSpe
   return latest?.filter(isPredecessor) ?? [];
 }
 
-/** Whether the service was first given `image` after it was first given `other`. Tags and digests have no order. */
-export function isLaterImage(view: StoreView, { id, spec }: Service, image: string, other: string): boolean {
+/**
+ * Whether `image` is an earlier one than `other`: by the versions in their tags, or else because the service has first
+ * got it before. That alone would misjudge a version that has failed once, and comes again after one in between.
+ */
+export function isEarlierImage(view: StoreView, spec: ServiceSpec, image: string, other: string): boolean {
+  const order = compareTagVersions(image, other);
+  if (order !== 0) return order < 0;
   const deployed = view.stackRevisions
     .byStack(spec.labels[STACK_LABEL] ?? '')
     .flatMap(({ created_at, services }) =>
       services.filter(({ name }) => name === spec.name).map((each) => ({ created_at, spec: each })),
     );
-  const images = [...view.serviceRevisions.byService(id), ...deployed]
+  const images = [...view.serviceRevisions.byService(view.services.byName(spec.name)?.id ?? ''), ...deployed]
     .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at))
     .map((version) => getServiceImage(version.spec));
   const findFirst = (wanted: string): number => images.findIndex((each) => isSameImage(each, wanted));
-  return findFirst(other) >= 0 && findFirst(image) > findFirst(other);
+  return findFirst(image) >= 0 && findFirst(image) < findFirst(other);
 }

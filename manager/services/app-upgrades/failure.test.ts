@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { EXPLICIT_ROLLBACK_LABEL } from '../../../model/labels.js';
 import type { Task } from '../../../proto/types.js';
 import { START_FIRST } from '../../testing/volume-cluster.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
@@ -11,6 +10,7 @@ await prepareVirtualTime();
 const ROLLBACK = { update_config: { parallelism: 1, failure_action: 'rollback' } } as const;
 /** As `x-auto-update` stores it. */
 const AUTOMATIC = { ...ROLLBACK, auto_update: '0 3 * * *' };
+const WATCHED = { rollback_on_failure: true, rollback_within: 3600e9 };
 const THREE = { mode: { replicated: { replicas: 3 } }, volumes: [{ source: APP, shared_by_tasks: true }] };
 
 const listOldStarts = (world: UpgradeWorld): string[] => world.starts.filter((start) => start.startsWith('1 on 2'));
@@ -53,13 +53,6 @@ test('failed upgrade: pauses, also where a rollback is the default, and starts n
   }
 });
 
-test('failed upgrade: a swarm with older defaults rolls back as before', async () => {
-  const world = await UpgradeWorld.open([createAppSpec('1', AUTOMATIC)], '0.23');
-  await world.update(createAppSpec('2-broken', AUTOMATIC));
-  await world.pass();
-  assert.notDeepEqual(listOldStarts(world), []);
-});
-
 test('failed upgrade: a failed pull rolls back, but not to an image that an earlier upgrade has left', async () => {
   const world = await UpgradeWorld.open([createAppSpec('1', AUTOMATIC)]);
   rejectImage(world, 'app:9');
@@ -75,20 +68,52 @@ test('failed upgrade: a failed pull rolls back, but not to an image that an earl
   assert.deepEqual([world.service.update_status?.state, listOldStarts(world)], ['paused', []]);
 });
 
-test('failed upgrade: a requested rollback happens, its plan names the risk, and its failure gets the offer', async () => {
-  const written = { ...AUTOMATIC, labels: { [EXPLICIT_ROLLBACK_LABEL]: 'true' } };
+test('failed upgrade: a requested rollback starts no old image either, and the set is offered', async () => {
   for (const [settings, options] of [
     [ROLLBACK, {}],
-    [written, {}],
     [{}, { rollback_on_failure: true }],
+    [ROLLBACK, WATCHED],
   ] as const) {
     const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
     const specs = [createAppSpec('2-broken', settings)];
-    assert.match(world.preview(specs, options)!.warnings.join(), /starts the old image on data that the new one may/);
+    assert.deepEqual(world.preview(specs)!.warnings, []);
     await world.deploy(specs, options);
-    assert.notDeepEqual(listOldStarts(world), []);
+    assert.deepEqual([listOldStarts(world), world.service.update_status?.state], [[], 'paused']);
+    // With the flag, a command would wait for the rollback's revision.
+    assert.deepEqual([world.revision.number, world.revision.rollback_on_failure], [2, false]);
     assert.equal(findOffer(world)?.set, world.sets.record().upgrade_sets[0]!.id);
   }
+});
+
+test('failed upgrade: the deploy says why it was not rolled back, and so does the next one', async () => {
+  const world = await UpgradeWorld.open();
+  for (const args of [[], ['--verbose']]) {
+    await world.deploy([createAppSpec('2-broken', { args })], { rollback_on_failure: true });
+    assert.match(world.revision.message, /not rolled back, since shop_app would get an earlier image/);
+  }
+  assert.deepEqual([listOldStarts(world), world.revision.number], [[], 3]);
+});
+
+test('failed upgrade: a service is not brought back under its former name either', async () => {
+  const world = await UpgradeWorld.open();
+  const renamed = createAppSpec('2-broken', {}, 'shop_site');
+  await world.deploy([renamed], { remove_services: [APP], rollback_on_failure: true });
+  assert.deepEqual([world.revision.number, world.revision.state, listOldStarts(world)], [2, 'failed', []]);
+});
+
+test('failed upgrade: crashes within --rollback-within start no old image', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('2')], WATCHED);
+  for (let count = 0; count < 3 && !world.revision.fault; count++) await crash(world, world.cluster.task(APP));
+  const revisions = world.cluster.view.stackRevisions.byStack('shop');
+  assert.deepEqual([revisions.map(({ fault }) => fault?.kind), listOldStarts(world)], [[undefined, 'crashes'], []]);
+});
+
+test('failed upgrade: the stack is rolled back if the new image could not be pulled', async () => {
+  const world = await UpgradeWorld.open();
+  rejectImage(world, 'app:9');
+  await world.deploy([createAppSpec('9')], { rollback_on_failure: true });
+  assert.deepEqual([world.revision.restores, world.revision.state, world.listRunning()], [1, 'succeeded', ['app:1']]);
 });
 
 test('failed upgrade: old replicas keep serving, but are neither restarted nor moved with their image', async () => {

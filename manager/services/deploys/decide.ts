@@ -23,7 +23,7 @@ import { findMonitoredRevisionToAwait, recordLateFailure } from './late-failure.
 import type { DeployObservation } from './observer.js';
 import { recordMissedRemoval } from './removal.js';
 import { endRevision, writeRevision, type DeployEnd } from './revision.js';
-import { createRollbackRevision, shouldRollBackOnFailure } from './rollback.js';
+import { createRollbackRevision, findRollbackObstacle, shouldRollBackOnFailure } from './rollback.js';
 import { planRouteMoves } from './route-moves.js';
 import { planNextSteps, type StepContext } from './steps.js';
 import { watchRelease } from './release-watch.js';
@@ -172,10 +172,13 @@ function withDeadline({ now }: StoreMoment, revision: StackRevision, awaitsPromo
 
 /** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
 function endDeploy(moment: StoreMoment, stored: StackRevision, result: DeployEnd): StoreChange[] {
-  const shouldRollBack = result.state === 'failed' && shouldRollBackOnFailure(moment.view, stored);
+  const hasFailed = result.state === 'failed';
+  const shouldRollBack = hasFailed && shouldRollBackOnFailure(moment.view, stored);
   // The flag tells commands and the history that the next revision is this one's rollback.
-  const revision = shouldRollBack ? { ...stored, rollback_on_failure: true } : stored;
-  const message = truncateToBytes(result.message, limits.status_text_bytes_max);
+  const revision = hasFailed ? { ...stored, rollback_on_failure: shouldRollBack } : stored;
+  const obstacle = hasFailed && stored.rollback_on_failure && findRollbackObstacle(moment.view, stored.stack);
+  const text = obstacle ? `${result.message}. The stack is not rolled back, since ${obstacle}` : result.message;
+  const message = truncateToBytes(text, limits.status_text_bytes_max);
   const endedRevision = endRevision(moment, revision, { ...result, message });
   const change = writeRevision('update', withRevertedFolders(moment, endedRevision) ?? endedRevision);
   return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(moment, revision))] : [change];

@@ -135,10 +135,13 @@ export class DeployObserver {
     return { isOnHold, unsettled, ...(delays.length > 0 && { againMs: Math.min(...delays) }) };
   }
 
-  /** Progress means more running tasks than ever before, or a wait that the services' own settings require. */
+  /**
+   * Progress means more running tasks than ever before, a wait that the services' own settings require, or the first
+   * start of an upgrade, which has its own limit.
+   */
   #noteProgress(verdicts: readonly ConvergenceVerdict[], isSteadyNow: boolean): void {
     const tasks = verdicts.reduce((sum, { running }) => sum + running, 0);
-    const isPausing = isSteadyNow || verdicts.some(({ pause }) => pause !== undefined);
+    const isPausing = isSteadyNow || verdicts.some(({ pause, firstStart }) => pause !== undefined || firstStart);
     const { tasks: maxTasks, wasPausing } = this.#progress;
     if (tasks > maxTasks || isPausing || wasPausing) {
       this.#progress = { tasks: Math.max(tasks, maxTasks), at: this.#clock.monotonic(), wasPausing: isPausing };

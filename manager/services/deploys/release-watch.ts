@@ -13,7 +13,7 @@ import type { StoreChange } from '../../store/types.js';
 import { hasRecovered, findLaterFault, type ReleaseEvidence, type ReleaseFault } from './faults.js';
 import { findUserInterference } from './observer.js';
 import { getWatchEnd, writeRevision } from './revision.js';
-import { createRollbackRevision } from './rollback.js';
+import { createRollbackRevision, findRollbackObstacle } from './rollback.js';
 
 type History = readonly StackRevision[];
 
@@ -41,9 +41,10 @@ export function watchRelease(
   if (!fault) return { changes: clearFormerLogins(history.slice(0, -1)), recheckAt: now + SAMPLE_INTERVAL };
   const faultWrite = writeRevision('update', { ...last, fault, former_logins: {} });
   return {
-    changes: shouldRollBack(history, last, fault)
-      ? [faultWrite, writeRevision('create', createRollbackRevision(evidence, last))]
-      : [faultWrite],
+    changes:
+      shouldRollBack(history, last, fault) && findRollbackObstacle(view, last.stack) === undefined
+        ? [faultWrite, writeRevision('create', createRollbackRevision(evidence, last))]
+        : [faultWrite],
   };
 }
 

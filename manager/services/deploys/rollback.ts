@@ -4,16 +4,20 @@
  */
 import { parseTime } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { findRenames } from '../../../model/directories/renames.js';
 import { listRequiredServices } from '../../../model/disruption/dependents.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
 import { findRollbackTarget, hasVersion, listChangedServices } from '../../../model/revision/stack-history.js';
 import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
+import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { getServiceMode } from '../../../model/service/mode.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { checkStackRollback } from '../../rules/directories/rollbacks.js';
-import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
 import { checkReferencesExist } from '../../rules/validate/references.js';
@@ -40,14 +44,17 @@ export function mayEndInRollback(revision: StackRevision): boolean {
   return revision.rollback_on_failure || (isReversible && steps.some(({ removes }) => removes));
 }
 
+/** Whether a failure of the stack's last revision rolls back the whole stack. */
+export const shouldRollBackOnFailure = (view: StoreView, revision: StackRevision): boolean =>
+  needsRollback(view, revision) && findRollbackObstacle(view, revision.stack) === undefined;
+
 /**
- * Whether a failure of the stack's last revision rolls back the whole stack: if the user has asked for it, or if a
- * service has returned to a version that requires a service which the revision has removed. That version cannot work
- * alone. But it does not justify an older image on the data of an app upgrade.
+ * Whether the user has asked for a rollback, or a service has returned to a version that requires a service which the
+ * revision has removed. That version cannot work alone.
  */
-export function shouldRollBackOnFailure(view: StoreView, revision: StackRevision): boolean {
+function needsRollback(view: StoreView, revision: StackRevision): boolean {
   if (revision.rollback_on_failure) return true;
-  if (!mayEndInRollback(revision) || wouldStartOlderImage(view, revision.stack)) return false;
+  if (!mayEndInRollback(revision)) return false;
   const isRestoredByRollback = (name: string): boolean =>
     !view.services.byName(name) &&
     revision.steps.some(({ service, removes }) => removes && service === name) &&
@@ -60,11 +67,24 @@ export function shouldRollBackOnFailure(view: StoreView, revision: StackRevision
     .some(({ spec }) => spec.depends_on.some(({ service, required }) => required && isRestoredByRollback(service)));
 }
 
-function wouldStartOlderImage(view: StoreView, stack: string): boolean {
-  return (findRollbackTarget(view.stackRevisions.byStack(stack))?.services ?? []).some(({ name, task_template }) => {
-    const service = findStackService(view, stack, name);
-    return service !== undefined && isOlderThanData(view, service, task_template);
-  });
+/** Says why the leader must not roll the stack back, if that could start an older image on the data of an upgrade. */
+export function findRollbackObstacle(view: StoreView, stack: string): string | undefined {
+  const specs = findRollbackTarget(view.stackRevisions.byStack(stack))?.services ?? [];
+  const live = listStackServices(view, stack);
+  const isSuccessor = (earlier: ServiceSpec, { spec }: Service): boolean =>
+    spec.name === earlier.name ||
+    (!specs.some(({ name }) => name === spec.name) && findRenames([earlier], [spec]).length > 0);
+  const names = specs
+    .filter((spec) => !canSkipOnRollback(specs, spec, getClusterLevel(view)))
+    .filter((spec) =>
+      live.some(
+        (service) => isSuccessor(spec, service) && judgeImageAgainstData(view, service, spec.task_template) !== 'safe',
+      ),
+    )
+    .map(({ name }) => name);
+  return names.length > 0
+    ? `${formatShortList(names)} would get an earlier image, and the new one may have converted the data`
+    : undefined;
 }
 
 /**

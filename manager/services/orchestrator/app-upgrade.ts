@@ -1,9 +1,11 @@
 /** The orchestrator's part of an app upgrade: it waits for the gate, and records the first start of the new image. */
 import { describeGateWait } from '../../../model/app-upgrade/rehearsal.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
+import { CONCURRENT_IMAGES_LEVEL } from '../../../model/features/levels.js';
 import type { Service } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
-import { judgeUpgradeStart } from '../../rules/tasks/upgrade-start.js';
+import { judgeUpgradeStart, listConcurrentImages } from '../../rules/tasks/upgrade-start.js';
 
 /** The wait is that for a dependency, so the old version keeps its slots meanwhile. */
 export function findGateBlocker(service: Service): StartBlocker | undefined {
@@ -13,12 +15,19 @@ export function findGateBlocker(service: Service): StartBlocker | undefined {
   return { message: `waiting for ${summary}`, summary, services: [] };
 }
 
-/** The tasks that prove the start are deleted in time. Returns whether it changed the service. */
+/**
+ * Records that the new image has started, and which images have run beside it, since the tasks that prove it are
+ * deleted in time. Returns whether it changed the service.
+ */
 export function recordUpgradeStart(plan: ReconcilePlan, service: Service): boolean {
+  const { view } = plan;
   const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || upgrade.has_started || isServiceHeldAtGate(service)) return false;
-  plan.watchesOwnTasks = true;
-  if (judgeUpgradeStart(plan.view, service) !== 'started') return false;
-  plan.updateService({ ...service, app_upgrade: { ...upgrade, has_started: true }, former_app_upgrade: null });
+  if (!upgrade || isServiceHeldAtGate(service)) return false;
+  if (!upgrade.has_started) plan.watchesOwnTasks = true;
+  if (upgrade.concurrent_images.length > 0 || judgeUpgradeStart(view, service) !== 'started') return false;
+  const concurrent_images = getClusterLevel(view) < CONCURRENT_IMAGES_LEVEL ? [] : listConcurrentImages(view, service);
+  if (upgrade.has_started && concurrent_images.length === 0) return false;
+  const app_upgrade = { ...upgrade, has_started: true, concurrent_images };
+  plan.updateService({ ...service, app_upgrade, former_app_upgrade: null });
   return true;
 }

@@ -45,11 +45,9 @@ function app(seconds: number, more: ServiceSpecInput = {}, convertsData = true):
   return { ...spec, labels: { ...spec.labels, [CONVERTS_DATA_LABEL]: String(convertsData) } };
 }
 
-async function start(t: TestContext, first = app(1), defaults = '0.24'): Promise<ConvertingWorld> {
+async function start(t: TestContext, first = app(1)): Promise<ConvertingWorld> {
   const world = new ConvertingWorld();
   await world.keepRevisions();
-  const cluster = world.store.view.cluster()!;
-  await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
   await world.addNode('n1');
   await world.changeLeader();
   t.after(() => world.stopLeader());
@@ -65,6 +63,13 @@ test('first start: a conversion of 40 minutes finishes, and later tasks of that 
   assert.deepEqual(await world.upgrade(changed), ['failed', 'failed after 15 s']);
 });
 
+test('first start: a requested rollback neither takes the time away, nor fails the deploy for a lack of progress', async (t) => {
+  const rollsBack = { update_config: { parallelism: 1, failure_action: 'rollback' } } as const;
+  const world = await start(t, app(1, rollsBack));
+  assert.deepEqual(await world.upgrade(app(40, rollsBack)), ['succeeded', 'running after 40 s']);
+  assert.deepEqual(await world.upgrade(app(1200), true), ['succeeded', 'running after 1200 s']);
+});
+
 test('first start: a task that hangs fails after an hour', async (t) => {
   const world = await start(t);
   assert.deepEqual(await world.upgrade(app(9999)), ['failed', 'failed after 3600 s']);
@@ -76,18 +81,15 @@ test('first start: replicas that all stop first get the time', async (t) => {
   assert.deepEqual(await world.upgrade(app(40, together)), ['succeeded', 'running after 40 s']);
 });
 
-const WITHOUT_TIME: Record<string, { more?: ServiceSpecInput; converts?: false; flag?: true; defaults?: string }> = {
+const WITHOUT_TIME: Record<string, { more?: ServiceSpecInput; converts?: false }> = {
   'another replica serves': { more: { mode: { replicated: { replicas: 2 } } } },
   'the old task serves': { more: { update_config: { parallelism: 1, order: 'start_first' } } },
-  'its failure action is a rollback': { more: { update_config: { parallelism: 1, failure_action: 'rollback' } } },
-  'the deploy asks for a rollback': { flag: true },
   'the service converts no data': { converts: false },
-  'the swarm has older defaults': { defaults: '0.23' },
 };
-for (const [name, { more, converts, flag, defaults }] of Object.entries(WITHOUT_TIME))
+for (const [name, { more, converts }] of Object.entries(WITHOUT_TIME))
   test(`first start: the check counts as usual if ${name}`, async (t) => {
-    const world = await start(t, app(1, more, converts), defaults);
-    assert.deepEqual(await world.upgrade(app(40, more, converts), flag), ['failed', 'failed after 15 s']);
+    const world = await start(t, app(1, more, converts));
+    assert.deepEqual(await world.upgrade(app(40, more, converts)), ['failed', 'failed after 15 s']);
   });
 
 test('first start: the status names the wait and its end, and after 15 minutes as a problem', async (t) => {

@@ -5,7 +5,7 @@
 import { millisToNanos, type Nanos } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { guardsAppUpgrades, isSameImage } from '../../../model/app-upgrade/definition.js';
-import { findCurrentAppUpgrade, hasRunWellSince, isRollbackRequested } from '../../../model/app-upgrade/state.js';
+import { findCurrentAppUpgrade, hasRunWellSince } from '../../../model/app-upgrade/state.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { isRunningAsDesired } from '../../rules/tasks/task.js';
@@ -16,7 +16,7 @@ import type { StoreView } from '../../store/types.js';
  * Returns the `first_start_time` of a new task, or 0. `service` is in the task's version, and `slotTasks` are the
  * earlier tasks of its slot. `stopsFirst` is true if an old task stops before the new one starts.
  *
- * While old tasks serve, or a user has asked for a rollback, a quick verdict on the new version is worth more.
+ * While old tasks serve, a quick verdict on the new version is worth more.
  */
 export function computeFirstStartTime(
   view: StoreView,
@@ -26,7 +26,6 @@ export function computeFirstStartTime(
 ): Nanos {
   const upgrade = findCurrentAppUpgrade(service);
   if (!upgrade || isJob(service.spec) || !guardsAppUpgrades(view.cluster())) return 0;
-  if (isRollbackRequested(service, view.stackRevisions)) return 0;
   const isOld = ({ spec }: Task): boolean => !isSameImage(spec.container_spec.image, upgrade.image);
   const attempts = slotTasks.slice(slotTasks.findLastIndex(isOld) + 1);
   const hasRun =

@@ -4,11 +4,9 @@
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
-import { isRollbackRequested } from '../../../model/app-upgrade/state.js';
 import type { UpdateMessage } from '../../../model/reasons.js';
 import { describeOlderData } from '../../../model/directories/older-data-text.js';
 import { getTaskReason } from '../../../model/reasons.js';
-import { keepsStableVersion } from '../../../model/service/canary.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
 import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
@@ -20,7 +18,7 @@ import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rules/tasks/track-record.js';
 import { isMigration } from '../../rules/tasks/slot-version.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
-import { isOlderThanData, judgeUpgradeStart } from '../../rules/tasks/upgrade-start.js';
+import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
 
 /**
  * Why an update cannot continue. `because` completes a sentence that begins like "update paused". `port_overdue` means
@@ -76,15 +74,17 @@ export function pauseOrRollBack(
   /** A database schema migration is never rolled back automatically, since the schema may already be newer. */
   const mayRollBack =
     (isRefused || getUpdateRules(service).failureAction === 'rollback') && !isMigration(service, plan.view);
+  const previousImage = mayRollBack && previous && judgeImageAgainstData(plan.view, service, previous.task_template);
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
     // `rollback`.
     const message = `${mayRollBack ? 'rollback' : 'update'} paused ${because}`;
     setUpdateStatus(plan, service, { state: 'rollback_paused', message, reason_code });
-  } else if (mayRollBack && previous && isOlderThanData(plan.view, service, previous.task_template)) {
+  } else if (previousImage === 'older') {
     const message = `update paused ${because}; the new image may have converted the data`;
     setUpdateStatus(plan, service, { state: 'paused', message, reason_code });
-  } else if (mayRollBack && awaitsUpgradeStart(plan, service)) {
+  } else if (previousImage === 'unknown') {
+    // A pull has failed in one slot, while the new image may be starting in another.
     plan.watchesOwnTasks = true;
   } else if (mayRollBack && getPreviousVersionOutcome(plan, service) === 'failed') {
     const message = `update paused ${because}; the version before has failed too`;
@@ -131,12 +131,6 @@ export function pauseOrRollBack(
     );
   } else setUpdateStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }
-
-/** Whether a pull has failed in one slot, while the new image of an app upgrade may be starting in another. */
-const awaitsUpgradeStart = ({ view }: ReconcilePlan, service: Service): boolean =>
-  judgeUpgradeStart(view, service) === 'unknown' &&
-  !keepsStableVersion(service) &&
-  !isRollbackRequested(service, view.stackRevisions);
 
 /** A message can only be changed together with its reason code. */
 type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });

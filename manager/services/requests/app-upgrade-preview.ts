@@ -1,9 +1,8 @@
 /** Says for a plan what comes before an app upgrade, and which risk a change takes with converted data. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
 import { computeUpgradeCoverage } from '../../../model/app-upgrade/coverage.js';
-import { guardsAppUpgrades } from '../../../model/app-upgrade/definition.js';
+import { guardsAppUpgrades, isStatelessClient } from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
-import { findCurrentAppUpgrade, hasExplicitRollback, hasRunWellSince } from '../../../model/app-upgrade/state.js';
 import { describeUpgrades, EXEMPTION_ADVICE, formatUpgradeRestore } from '../../../model/app-upgrade/text.js';
 import { formatDirectory } from '../../../model/directories/directory.js';
 import { APP_UPGRADES_LEVEL } from '../../../model/features/levels.js';
@@ -43,7 +42,7 @@ export function previewAppUpgrades(moment: StoreMoment, request: ValidatedReques
 function previewPrecautions(view: StoreView, request: ValidatedRequest): AppUpgradePreview {
   const upgraded = listProposedUpgrades(view, request.specs);
   const risks = guardsAppUpgrades(view.cluster())
-    ? [...listRequestedRollbacks(view, request, upgraded), ...listOldNodeWarnings(view, upgraded)]
+    ? [...listCanaryRisks(upgraded), ...listOldNodeWarnings(view, upgraded)]
     : [];
   const rehearses = !request.skip_backup && needsRehearsal(view, request.specs, request.rehearse === true);
   const [first] = rehearses ? request.specs : upgraded;
@@ -91,28 +90,10 @@ function listUncoveredData(
   });
 }
 
-/** Also for a service whose earlier upgrade has never run well, since a rollback skips the versions of that. */
-function listRequestedRollbacks(
-  view: StoreView,
-  request: ValidatedRequest,
-  upgraded: readonly ServiceSpec[],
-): string[] {
-  const hasUnfinishedUpgrade = ({ name }: ServiceSpec): boolean => {
-    const service = view.services.byName(name);
-    const upgrade = service && findCurrentAppUpgrade(service);
-    return Boolean(
-      upgrade?.has_started && service && !hasRunWellSince(view.serviceRevisions.byService(service.id), upgrade),
-    );
-  };
-  return request.specs
-    .filter((spec) => upgraded.includes(spec) || hasUnfinishedUpgrade(spec))
-    .flatMap((spec) => {
-      const risk = 'the old image on data that the new one may have converted';
-      if (request.rollback_on_failure) return `${spec.name}: after a failure, --rollback-on-failure starts ${risk}`;
-      if (hasExplicitRollback(spec)) return `${spec.name}: after a failure, "failure_action: rollback" starts ${risk}`;
-      return spec.canary ? `${spec.name}: x-canary keeps running ${risk}` : [];
-    });
-}
+const listCanaryRisks = (upgraded: readonly ServiceSpec[]): string[] =>
+  upgraded
+    .filter((spec) => spec.canary && !isStatelessClient(spec))
+    .map(({ name }) => `${name}: x-canary keeps running the old image on data that the new one may have converted`);
 
 /** An older node ignores a task's `first_start_time`. */
 function listOldNodeWarnings(view: StoreView, upgraded: readonly ServiceSpec[]): string[] {

@@ -10,6 +10,7 @@ export interface AppUpgradeInput {
   'gate'?: (_swarm_v1_AppUpgradeGateInput | null);
   'has_started'?: (boolean);
   'backup_set'?: (string);
+  'concurrent_images'?: (string)[];
 }
 
 export interface AppUpgrade {
@@ -19,4 +20,5 @@ export interface AppUpgrade {
   'gate': (_swarm_v1_AppUpgradeGate | null);
   'has_started': (boolean);
   'backup_set': (string);
+  'concurrent_images': (string)[];
 }

@@ -13,7 +13,6 @@ export interface PreviewRequestInput {
   'is_rollback'?: (boolean);
   'orphans'?: (_swarm_v1_StringListInput | null);
   'skip_backup'?: (boolean);
-  'rollback_on_failure'?: (boolean);
   'rehearse'?: (boolean);
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
@@ -21,7 +20,6 @@ export interface PreviewRequestInput {
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
   '_skip_backup'?: "skip_backup";
-  '_rollback_on_failure'?: "rollback_on_failure";
   '_orphans'?: "orphans";
   '_rehearse'?: "rehearse";
   '_stack'?: "stack";
@@ -37,7 +35,6 @@ export interface PreviewRequest {
   'is_rollback'?: (boolean);
   'orphans'?: (_swarm_v1_StringList | null);
   'skip_backup'?: (boolean);
-  'rollback_on_failure'?: (boolean);
   'rehearse'?: (boolean);
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySources | null);
