@@ -19,6 +19,10 @@ export const SEALED_ENV_LABEL = 'swarm-ts.sealed.env';
 export const SEALED_COMMAND_LABEL = 'swarm-ts.sealed.command';
 /** Marks what `stack restore --as` has created. The value is the name of the original stack. */
 export const COPY_LABEL = 'swarm-ts.stack.copy-of';
+/** On a service of such a copy: the ports to which the original's routes lead, separated by commas. */
+export const COPY_ROUTED_PORTS_LABEL = 'swarm-ts.stack.copy-routed-ports';
+/** The same for the targets of the original's published TCP ports. */
+export const COPY_PUBLISHED_PORTS_LABEL = 'swarm-ts.stack.copy-published-ports';
 /**
  * Gives a service HTTP routes, for clients that know only Docker's options. The value lists the routes in their short
  * form.

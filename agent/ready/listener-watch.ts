@@ -1,12 +1,13 @@
 /**
  * Reports when a task without any check begins to listen, so that the requests that wait for its service are released
- * only then. It changes nothing else about the task.
+ * only then, and a test can judge its copy of a stack. It changes nothing else about the task.
  */
 import { limits } from '../../lib/limits.js';
+import { listOriginalPorts } from '../../model/stack/copy-ports.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import type { ContainerDetails } from '../engine/engine.js';
 import type { ReadinessCheckerDeps } from './checker.js';
-import { waitUntilListening } from './listening.js';
+import { waitForOpenPorts, waitUntilListening } from './listening.js';
 
 export class ListenerWatcher {
   readonly #deps: ReadinessCheckerDeps;
@@ -39,7 +40,10 @@ export class ListenerWatcher {
   async #run(task: Task, pid: number): Promise<void> {
     const { signal } = this.#stopController;
     const cancel = this.#deps.clock.after(limits.route_hold_ms, () => this.#setStatus('silent'));
-    await waitUntilListening(this.#deps, task, pid, signal);
+    // One port of several says little: Gitea's sshd listens while the app still converts its data.
+    const ports = listOriginalPorts(task);
+    if (ports.length > 0) await waitForOpenPorts(this.#deps, task, { ports, count: new Set(ports).size }, signal);
+    else await waitUntilListening(this.#deps, task, pid, signal);
     cancel();
     if (!signal.aborted) this.#setStatus('open');
   }

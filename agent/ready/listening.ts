@@ -6,6 +6,7 @@
  */
 import { pause } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { listAwaitedPorts } from '../../model/stack/copy-ports.js';
 import type { Task } from '../../proto/types.js';
 import type { ReadinessCheckerDeps } from './checker.js';
 import { findOpenPorts, computePortPollDelay } from './ports.js';
@@ -21,14 +22,28 @@ export function waitUntilListening(
   pid: number,
   signal: AbortSignal,
 ): Promise<void> {
-  return task.route_ports.length > 0 ? waitForRoutedPort(deps, task, signal) : waitForAnyPort(deps, task, pid, signal);
+  const ports = listAwaitedPorts(task);
+  return ports.length > 0
+    ? waitForOpenPorts(deps, task, { ports, count: 1 }, signal)
+    : waitForAnyPort(deps, task, pid, signal);
 }
 
-async function waitForRoutedPort(deps: ReadinessCheckerDeps, task: Task, signal: AbortSignal): Promise<void> {
+/** Resolves when `count` of the `ports` accept connections, or when aborted. */
+export async function waitForOpenPorts(
+  deps: ReadinessCheckerDeps,
+  task: Task,
+  { ports, count }: { ports: readonly number[]; count: number },
+  signal: AbortSignal,
+): Promise<void> {
   const { clock } = deps;
   const startedAt = clock.monotonic();
-  while (!signal.aborted && (await findOpenPorts(deps, task, task.route_ports, signal)).length === 0)
+  const open = new Set<number>();
+  while (!signal.aborted) {
+    const closed = ports.filter((port) => !open.has(port));
+    for (const port of await findOpenPorts(deps, task, closed, signal)) open.add(port);
+    if (open.size >= count) return;
     await pause(clock, computePortPollDelay(clock.monotonic() - startedAt), signal);
+  }
 }
 
 /**

@@ -8,6 +8,7 @@
 import { pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { getTaskReason } from '../../model/reasons.js';
+import { listAwaitedPorts } from '../../model/stack/copy-ports.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import type { ContainerDetails } from '../engine/engine.js';
 import type { ReadinessCheckerDeps } from './checker.js';
@@ -70,7 +71,7 @@ export class RoutedPortWatcher {
     const getAge = (): Millis => clock.monotonic() - startedAt;
     /** For each open port: the container's age when the port first accepted a connection. */
     const openedAt = new Map<number, Millis>();
-    const listClosedPorts = (): number[] => this.#getTask().route_ports.filter((port) => !openedAt.has(port));
+    const listClosedPorts = (): number[] => listAwaitedPorts(this.#getTask()).filter((port) => !openedAt.has(port));
     let explainedAt = 0;
     while (!signal.aborted) {
       for (const port of await findOpenPorts(this.#deps, this.#getTask(), listClosedPorts(), signal))

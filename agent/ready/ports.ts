@@ -12,7 +12,7 @@ import type { ReadinessCheckerDeps } from './checker.js';
 
 /**
  * Returns the `ports` that accept a connection on the task's address in the ingress network, which is where the proxies
- * connect. The ingress network is the last of the task's networks.
+ * connect. The ingress network is the last of the task's networks. A copy of a stack uses its own last network.
  */
 export async function findOpenPorts(
   { probes, clock }: ReadinessCheckerDeps,

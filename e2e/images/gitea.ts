@@ -38,12 +38,9 @@ sh -ec "$BEFORE_START"
 exec gitea web
 `;
 
-/** As impatient as the checks of many published images: a start may take about six seconds. */
-const HEALTH_CHECK = { Test: ['CMD', 'wget', '-qO-', '127.0.0.1:3000/api/healthz'], Interval: 2e9, Retries: 3 };
-
 /**
- * Gitea from conda-forge, with SQLite and its data in /data. `beforeStart` is a script that runs before each start.
- * Throws SoftwareUnavailable.
+ * Gitea from conda-forge, with SQLite and its data in /data. Like the official image, it has no health check.
+ * `beforeStart` is a script that runs before each start. Throws SoftwareUnavailable.
  */
 export async function giteaImage(name: string, version: string, beforeStart = ''): Promise<Image> {
   const gitea = await programs({ 'usr/local/bin/gitea': await condaProgram('gitea', version) });
@@ -51,7 +48,6 @@ export async function giteaImage(name: string, version: string, beforeStart = ''
     Entrypoint: ['/entrypoint.sh'],
     Env: ['PATH=/usr/local/bin:/usr/bin:/bin', 'GITEA_WORK_DIR=/data', `BEFORE_START=${beforeStart}`],
     ExposedPorts: { '3000/tcp': {} },
-    Healthcheck: HEALTH_CHECK,
   };
   return { name, config, layers: [await createBaseLayer(), await layerOf(gitea)] };
 }

@@ -23,6 +23,10 @@ const COPY = 'git-rehearsal_app';
 /** Leaves a database that no version can open. */
 const BROKEN = `echo "Migrating table issue"; echo damaged > /data/data/gitea.db; rm -f /data/data/gitea.db-*
 echo "Migration failed: no such column: issue.pin_order"; exit 1`;
+/** Fails only after the time for which an update monitors a running task. */
+const BROKEN_LATE = `sleep 12; ${BROKEN}`;
+/** As impatient as the checks of many published images: a start may take about six seconds. */
+const HEALTH_CHECK = { test: ['CMD', 'wget', '-qO-', '127.0.0.1:3000/api/healthz'], interval: '2s', retries: 3 };
 /** Converts until the scenario lets it finish, and cannot resume. */
 const SLOW = `test -e /data/converted && exit; test ! -e /data/converting; touch /data/converting
 echo "Migrating table action"; until test -e /tmp/finish; do sleep 1; done; mv /data/converting /data/converted`;
@@ -33,6 +37,7 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
     Promise.all([
       ...GITEA_VERSIONS.map((version) => giteaImage(`gitea/gitea:${version}`, version)),
       giteaImage('gitea/gitea:broken', NEW, BROKEN),
+      giteaImage('gitea/gitea:broken-late', NEW, BROKEN_LATE),
       giteaImage('gitea/gitea:slow', NEW, SLOW),
     ]),
   );
@@ -54,8 +59,8 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
   await git.type('swarm stack deploy git');
   await git.createOrganization();
 
-  await chapter('a broken version is stopped by the rehearsal, and no request fails', async () => {
-    git.setTag('broken');
+  await chapter('the rehearsal stops a version without a check that fails late, and no request fails', async () => {
+    git.setTag('broken-late');
     const written = await git.whileWriting(async () => {
       const output = await git.type(rehearse, 1);
       assert.match(output, /no such column/);
@@ -109,7 +114,7 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
   });
 
   await chapter('a slow conversion outlasts its health check, behind the maintenance page', async () => {
-    git.setTag('slow');
+    git.setTag('slow', { healthcheck: HEALTH_CHECK });
     const old = await findContainer();
     const command = lab.start('h1', git.toArgv('swarm stack deploy git'));
     const exited = once(command, 'close');

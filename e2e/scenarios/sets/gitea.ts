@@ -35,12 +35,13 @@ export class GiteaStack {
     this.curl = new Curl(cluster, 'h1', 'h1');
   }
 
-  /** Writes the guide's file with this tag, but with no schedule and no certificate. */
-  setTag(tag: string): void {
+  /** Writes the guide's file with this tag and further `keys` of the app, but with no schedule and no certificate. */
+  setTag(tag: string, keys: object = {}): void {
     const file = parse(printedIn(GUIDE, '## Before you begin', 'yaml')) as { services: { app: object } };
     const route = { host: new URL(SITE).host, port: 3000, tls: 'none' };
     const app = {
       ...file.services.app,
+      ...keys,
       image: `${this.#registry.addr}/gitea/gitea:${tag}`,
       'x-route': [route, { ...route, path: UNHELD_PATH, hold: false }],
     };

@@ -11,6 +11,7 @@ import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { listAwaitedPorts } from '../../../model/stack/copy-ports.js';
 import { deriveHostname, findLastHostname, getSlotKey, getsDefaultHostname } from '../../../model/task/hostname.js';
 import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { isUpToDate } from '../../../model/task/up-to-date.js';
@@ -198,6 +199,7 @@ export function createTask(
    * check only counts as running once they accept connections.
    */
   const route_ports = listRoutePorts(service.spec);
+  const awaitedPorts = listAwaitedPorts({ route_ports, service_labels: service.spec.labels });
   const task = makeTask({
     id: newId(),
     service_id: service.id,
@@ -208,7 +210,7 @@ export function createTask(
     job_iteration: service.job_status?.job_iteration ?? null,
     ports: getPublishedPorts(service.spec),
     route_ports,
-    checks_ports: route_ports.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
+    checks_ports: awaitedPorts.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
     reports_listener: needsListenerReport(service, view),
     default_hostname: chooseDefaultHostname(view, service, place),
     confinement: service.confinement,

@@ -1,5 +1,6 @@
 /** Finds the sites (services with routes) whose requests wait while a service is away. Pure. */
 import { waitsForDependencies } from '../../../model/disruption/dependents.js';
+import { COPY_LABEL } from '../../../model/labels.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { isJobService } from '../../../model/service/job-runs.js';
 import { hasHealthOrReadyCheck } from '../../../model/service/monitor.js';
@@ -22,7 +23,8 @@ export function listWaitingSites(service: Service, view: StoreView): Service[] {
 
 /**
  * Whether nodes must report when the service's tasks begin to listen. A task without a check is `running` as soon as
- * its process exists, which is too early to release the requests that wait for it.
+ * its process exists, which is too early to release the requests that wait for it, or to judge a test's copy.
  */
 export const needsListenerReport = (service: Service, view: StoreView): boolean =>
-  !hasHealthOrReadyCheck(service.spec.task_template) && listWaitingSites(service, view).length > 0;
+  !hasHealthOrReadyCheck(service.spec.task_template) &&
+  ((COPY_LABEL in service.spec.labels && !isJobService(service)) || listWaitingSites(service, view).length > 0);

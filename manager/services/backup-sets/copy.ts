@@ -9,6 +9,7 @@ import { COPY_LABEL, PRE_DEPLOY_LABEL, REHEARSE_LABEL, ROUTE_LABEL, STACK_LABEL 
 import { getPublishedPorts, listClusterNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { withReadyDefaults, listCandidatePorts } from '../../../model/service/ready-check.js';
+import { buildCopyPortLabels } from '../../../model/stack/copy-ports.js';
 import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
 import { isVariableSecret } from '../../../model/variables/names.js';
 import { DEFAULT_AUTO_RESTORE } from '../../../model/volume/auto-restore.js';
@@ -155,7 +156,7 @@ class ManifestCopier {
       // The original goes on under these names, perhaps in a network that both share.
       restored_hostnames: {},
       spec: {
-        ...this.#copySpec(spec),
+        ...this.#copySpec({ ...spec, labels: { ...spec.labels, ...buildCopyPortLabels(spec) } }),
         task_template: this.#copyTask(spec),
         depends_on: spec.depends_on
           .filter((dependency) => isInSet(dependency.service))

@@ -10,6 +10,7 @@ import { must } from '../../../lib/assert.js';
 import { formatRfc3339, millisToNanos, parseTime, type Millis } from '../../../lib/clock.js';
 import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
+import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { describeExpectedDowntime } from '../../../model/app-upgrade/rehearsal.js';
 import { listFilesetRefs } from '../../../model/project/mounts.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
@@ -30,6 +31,7 @@ import { listMountedVolumeNames } from './restore-plan.js';
 import { restoreStack } from './restore.js';
 import { classifyBindSources } from './socket-search.js';
 import type { StackOperationRun } from './stack-run.js';
+import { judgeUncheckedTasks, waitForListeners } from './unchecked-tasks.js';
 
 /** Returns the message for the user. */
 export async function rehearseUpgrade(run: StackOperationRun): Promise<string> {
@@ -38,10 +40,13 @@ export async function rehearseUpgrade(run: StackOperationRun): Promise<string> {
     await deployNewVersion(run);
   }
   if (getRehearsal(run).revision === 0) return 'the change has nothing that a copy could try';
-  const downtime = millisToNanos(await waitForNewVersion(run));
+  const { revision, doubt } = await waitForNewVersion(run);
+  const downtime = millisToNanos(measureDowntime(run, revision));
   await updateRehearsal(run, { downtime });
   const duration = formatWait(run.context.now - parseTime(run.operation.requested_at));
-  return `the new version became healthy on a copy of the data. It took ${duration}. ${describeExpectedDowntime(downtime)}`;
+  const result =
+    doubt === undefined ? 'became healthy on a copy of the data' : `runs on a copy of the data, but ${doubt}`;
+  return `the new version ${result}. It took ${duration}. ${describeExpectedDowntime(downtime)}`;
 }
 
 const getRehearsal = (run: StackOperationRun): AppUpgradeRehearsal => must(run.operation.rehearsal, 'a rehearsal');
@@ -66,6 +71,12 @@ async function deployNewVersion(run: StackOperationRun): Promise<void> {
   await copyFilesets(run, change);
   const binds = await classifyBindSources(run.options, change.manifest, stack, run.signal);
   const plan = () => planCopyUpgrade(run.context, change, { stack, requestId: `${operation.id}.upgrade` }, binds);
+  // Whether the old image listens tells what to expect of the new one.
+  const upgraded = plan().services.flatMap(({ spec }) => {
+    const current = view.services.byName(spec.name);
+    return current && !isSameImage(getServiceImage(current.spec), getServiceImage(spec)) ? current : [];
+  });
+  await waitForListeners(run, upgraded);
   // One transaction per object, since a single object may fill a transaction.
   for (const creation of plan().creations) await run.advance(() => ({ changes: [creation] }));
   await run.advance(() => {
@@ -101,8 +112,10 @@ async function copyFilesets({ stack, options }: StackOperationRun, { manifest }:
   await filesets.replicate(originals.map((original) => ({ ...original, stack })));
 }
 
-/** Returns for how long services of the copy were down. */
-async function waitForNewVersion(run: StackOperationRun): Promise<Millis> {
+/** Returns the copy's revision, and says which of its services only run. */
+async function waitForNewVersion(
+  run: StackOperationRun,
+): Promise<{ revision: StackRevision; doubt: string | undefined }> {
   const { view, stack } = run;
   const { revision: number } = getRehearsal(run);
   const findRevision = (): StackRevision | undefined =>
@@ -127,6 +140,13 @@ async function waitForNewVersion(run: StackOperationRun): Promise<Millis> {
     return fail(run, `${untried.spec.name} is stopped, so its new version was not tried`, revision.created_at);
   const failure = revision.state === 'succeeded' ? describeLateFailure(listChanged()) : revision.message;
   if (failure !== undefined) return fail(run, failure, revision.created_at);
+  const { failure: crash, doubt } = await judgeUncheckedTasks(run, revision);
+  return crash === undefined ? { revision, doubt } : fail(run, crash, revision.created_at);
+}
+
+/** Returns for how long services of the copy were down. */
+function measureDowntime(run: StackOperationRun, revision: StackRevision): Millis {
+  const { view } = run;
   const { down_since } = getRehearsal(run);
   const upSince = listUpdatedServices(view, revision).map((service) =>
     Math.min(run.context.now, ...listServingTasks(view, service).map((task) => parseTime(task.running_since))),

@@ -43,18 +43,17 @@ import { listStoppedWarnings, planStackRestore, type StackRestorePlan } from './
 import { readBackupSet } from './set-archive.js';
 import { classifyBindSources } from './socket-search.js';
 import type { StackOperationRun } from './stack-run.js';
+import { judgeUncheckedTasks } from './unchecked-tasks.js';
 
 /** Returns the message for the user. */
 export async function restoreStack(run: StackOperationRun): Promise<string> {
   if (run.isInPhase('preparing')) await prepareRestore(run);
   if (run.isInPhase('copying')) await waitForStaging(run);
   if (run.isInPhase('replacing')) await replaceData(run);
-  await waitForServices(run);
-  const { kind, set, message } = run.operation;
-  const outcome =
-    kind === 'test'
-      ? `the backup set ${set.id} of ${truncateToSecond(set.time)} can be restored: all services of its copy became healthy`
-      : message;
+  const revision = await waitForServices(run);
+  const { kind, set, message, rehearsal } = run.operation;
+  // A rehearsal judges only the new version.
+  const outcome = kind === 'test' && !rehearsal ? await judgeRestoreTest(run, revision) : message;
   return isPartialSet(set) ? `${outcome}. That set lacks ${formatMissingVolumes(set)}` : outcome;
 }
 
@@ -312,15 +311,24 @@ function createRestoreDeploy(
 }
 
 /** A deploy ends as `untried` if all its services are stopped. That is enough for a restore, but not for a test. */
-async function waitForServices(run: StackOperationRun): Promise<void> {
+async function waitForServices(run: StackOperationRun): Promise<StackRevision> {
   const { id, kind } = run.operation;
   const listOwnRevisions = (): StackRevision[] =>
     run.view.stackRevisions.byStack(run.stack).filter(({ request_id }) => request_id === id);
   const hasEnded = (): boolean => !listOwnRevisions().some(isRevisionInProgress);
   await (kind === 'test' ? waitForCopy(run, hasEnded) : run.waitUntil(hasEnded));
-  const { state, message = 'the stack was removed' } = listOwnRevisions()[0] ?? {};
-  if (state === 'succeeded' || (state === 'untried' && kind === 'restore')) return;
-  throw swarmError('STACK_OPERATION_FAILED', {
-    why: `the services have not become healthy: ${message || 'all are stopped'}`,
-  });
+  const [revision] = listOwnRevisions();
+  if (revision?.state === 'succeeded' || (revision?.state === 'untried' && kind === 'restore')) return revision;
+  throw createUnhealthyError(revision ? revision.message || 'all are stopped' : 'the stack was removed');
 }
+
+async function judgeRestoreTest(run: StackOperationRun, revision: StackRevision): Promise<string> {
+  const { failure, doubt } = await judgeUncheckedTasks(run, revision);
+  if (failure !== undefined) throw createUnhealthyError(failure);
+  const { id, time } = run.operation.set;
+  const result = doubt === undefined ? 'became healthy' : `run, but ${doubt}`;
+  return `the backup set ${id} of ${truncateToSecond(time)} can be restored: all services of its copy ${result}`;
+}
+
+const createUnhealthyError = (cause: string): Error =>
+  swarmError('STACK_OPERATION_FAILED', { why: `the services have not become healthy: ${cause}` });
