@@ -13,12 +13,13 @@ import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
+import { withoutPrivileges } from '../../../model/service/unprivileged.js';
 import type { WalReplayResult, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { formatStagingVolumeName } from '../../../model/volume/calls/staging.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { shortenSnapshotId } from '../../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
-import type { BackupChoice, Volume } from '../../../proto/types.js';
+import type { BackupChoice, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { createProgressListener, type SingleVolumeRun } from '../volumes/run.js';
@@ -86,7 +87,7 @@ export function stageBackupInPool(
         backup,
         volume: volume.name,
         staging,
-        ...(loader && { loader }),
+        ...(loader && { loader: operation.kind === 'test' ? toUnprivilegedLoader(loader) : loader }),
         ...(log && { replay: log.replay }),
         ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
       };
@@ -106,6 +107,12 @@ export function stageBackupInPool(
     },
   );
 }
+
+/** A real restore keeps the service's privileges, since the data may not come back without them. */
+const toUnprivilegedLoader = <Loader extends { task: Task }>(loader: Loader): Loader => ({
+  ...loader,
+  task: { ...loader.task, spec: withoutPrivileges(loader.task.spec) },
+});
 
 export async function discardStagingVolume(
   { volume, operation }: SingleVolumeRun,

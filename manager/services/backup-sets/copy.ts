@@ -1,14 +1,15 @@
 /**
  * Rewrites the manifest of a backup set (the list of services, networks, secrets, configs and volumes in the backup of
  * a whole stack), so that it restores as an isolated copy under another stack name (`stack restore --as` or `--test`).
- * The copy shares nothing with the original stack but its images. It has no published ports, HTTP routes, schedules or
- * backups. Pure.
+ * The copy shares nothing with the original stack but its images. It has no published ports, HTTP routes, schedules,
+ * backups or privileges. Pure.
  */
 import { hasExplicitRollback } from '../../../model/app-upgrade/state.js';
 import { COPY_LABEL, PRE_DEPLOY_LABEL, REHEARSE_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts, listClusterNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { withReadyDefaults, listCandidatePorts } from '../../../model/service/ready-check.js';
+import { listLostPrivileges, withoutPrivileges } from '../../../model/service/unprivileged.js';
 import { buildCopyPortLabels } from '../../../model/stack/copy-ports.js';
 import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
 import { isVariableSecret } from '../../../model/variables/names.js';
@@ -175,18 +176,18 @@ class ManifestCopier {
    * ports and routes that the copy loses.
    */
   #copyTask(spec: ServiceSpec): TaskSpec {
-    const { container_spec: container, ready, network_owner } = spec.task_template;
+    const task = withoutPrivileges(spec.task_template);
+    const { container_spec: container, ready, network_owner } = task;
     const ports = listCandidatePorts(getPublishedPorts(spec), spec.routes.map(({ port }) => port).filter(Boolean));
-    for (const { path_on_host } of container.devices)
-      this.warnings.push(`${this.#rename(spec.name)} does not get the device ${path_on_host}`);
+    const lost = listLostPrivileges(spec.task_template.container_spec);
+    if (lost.length > 0) this.warnings.push(`${this.#rename(spec.name)} does not get ${lost.join(', ')}`);
     return {
-      ...spec.task_template,
+      ...task,
       container_spec: {
         ...container,
         labels: this.#copyLabels(container.labels),
         mounts: container.mounts.flatMap((mount) => this.#copyMount(spec, mount)),
         project_mounts: container.project_mounts.map((mount) => ({ ...mount, volume: this.#rename(mount.volume) })),
-        devices: [],
       },
       networks: this.#copyAttachments(spec),
       network_owner: this.#rename(network_owner),
@@ -231,7 +232,9 @@ class ManifestCopier {
       return [];
     }
     if (!read_only) warn(`gets ${source} of its host read-only`);
-    return [{ ...mount, read_only: true }];
+    // That option would leave the mounts below the folder writable.
+    const bind_options = mount.bind_options && { ...mount.bind_options, read_only_non_recursive: false };
+    return [{ ...mount, read_only: true, bind_options }];
   }
 
   #copyVolume({ policy, ...volume }: SetVolume): SetVolume {

@@ -60,7 +60,8 @@ async function startOldVersion(run: StackOperationRun): Promise<void> {
     if (!hasCode(error, 'STACK_OPERATION_FAILED') || !run.isInPhase('starting')) throw error;
     if (run.operation.services.every(({ stopped }) => stopped))
       await fail(run, 'the stack is stopped, so its new version was not tried. Start it, and deploy again', '');
-    const cause = 'even the current version does not run in the copy, which reaches nothing outside its stack';
+    const cause =
+      'even the current version does not run in the copy, which has no privileges and reaches nothing outside its stack';
     await fail(run, `${cause}: ${getErrorMessage(error)}`, '');
   }
 }

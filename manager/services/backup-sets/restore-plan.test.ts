@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { listServiceViolations } from '../../../model/access/confinement.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -192,6 +193,36 @@ test("a copy reaches none of the original's data, visitors or schedules", () => 
   assert.match(plan.warnings.join(), /\/srv\/data belongs to a host, and is not in the set/);
   assert.deepEqual([job.spec.schedule, job.run_skipped], ['', true]);
   assert.deepEqual(plan.steps[0], { kind: 'network', name: 'try_isolated', action: 'create', detail: 'internal' });
+});
+
+test('a copy has no way to its host, its devices or its log server', () => {
+  const radio = service(
+    'shop_radio',
+    {
+      privileged: true,
+      devices: [{ path_on_host: '/dev/ttyUSB0' }],
+      device_cgroup_rules: ['c 188:* rwm'],
+      device_requests: [{ count: -1, capabilities: [{ values: ['gpu'] }] }],
+      ...{ pid_mode: 'host', ipc_mode: 'host', userns_mode: 'host', cgroupns_mode: 'host', cgroup_parent: 'shop' },
+      ...{ runtime: 'nvidia', annotations: { 'cdi.k8s.io/gpu': 'nvidia.com/gpu=all' }, oom_score_adj: -900 },
+      privileges: { seccomp: { mode: 'seccomp_unconfined' }, no_new_privileges: true },
+      mounts: [{ type: 'bind', source: '/srv', target: '/srv', bind_options: { read_only_non_recursive: true } }],
+    },
+    { task_template: { log_driver: { name: 'syslog', options: { 'syslog-address': 'udp://logs.example.com' } } } },
+  );
+  const vpn = service('shop_vpn', { capability_add: ['CAP_NET_ADMIN', 'CAP_SYS_MODULE'], runtime: 'runsc' });
+  const all = service('shop_all', { capability_add: ['ALL'], capability_drop: ['CAP_NET_RAW'] });
+  const plan = clusterOf('h1').plan({ services: [radio, vpn, all] }, { stack: 'try' }, { '/srv': 'folder' });
+  const [first, second, third] = plan.services.map(({ spec }) => spec.task_template.container_spec);
+  assert.deepEqual(listServiceViolations(plan.services[0]!.spec), ['mounts /srv of its node', 'adds capabilities']);
+  assert.deepEqual(
+    [first!.privileges?.no_new_privileges, first!.mounts[0]!.bind_options?.read_only_non_recursive],
+    [true, false],
+  );
+  assert.deepEqual([second!.capability_add, second!.runtime], [['CAP_NET_ADMIN'], 'runsc']);
+  assert.doesNotMatch([first!, third!].flatMap((each) => each.capability_add).join(), /ALL|SYS_ADMIN|RAWIO|MODULE/);
+  assert.ok(third!.capability_add.includes('CAP_NET_ADMIN') && !third!.capability_add.includes('CAP_NET_RAW'));
+  assert.match(plan.warnings.join(), /try_radio does not get privileged mode, the device \/dev\/ttyUSB0, /);
 });
 
 test('a copy gets no path of a host that has a socket, or where another service may create one', () => {
