@@ -17,7 +17,7 @@ export function listWaitingSites(service: Service, view: StoreView): Service[] {
         found.set(dependent.id, dependent);
   found.delete(service.id);
   return [...found.values()].filter((dependent) =>
-    getServedRoutes(dependent).some((route) => waitsForDependencies(route, view.cluster())),
+    getServedRoutes(dependent).some((route) => waitsForDependencies(route)),
   );
 }
 
