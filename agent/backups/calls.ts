@@ -76,9 +76,10 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
         return {};
       }),
     ),
-    'backup-extract': withPooledFlag((request, { signal, download }) =>
+    'backup-extract': withPooledFlag((request, { signal, download, progress }) =>
       withRepository(request, signal, async (restic) => {
-        for await (const chunk of extractFromSnapshot(restic, request, signal)) await download(chunk);
+        const onSize = (totalBytes: number): void => progress({ bytes: 0, totalBytes });
+        for await (const chunk of extractFromSnapshot(restic, request, { signal, onSize })) await download(chunk);
         return {};
       }),
     ),

@@ -32,21 +32,29 @@ const END_OF_ARCHIVE_BYTES = 2 * BLOCK_BYTES;
 /** How many names the error about a missing path may suggest. */
 const SUGGESTIONS_MAX = 1000;
 
-/** The archive has one entry at its top, with the last name of the path. Throws BACKUP_PATH_MISSING. */
+/**
+ * The archive has one entry at its top, with the last name of the path. `onSize` first gets the size of its files.
+ * Throws BACKUP_PATH_MISSING.
+ */
 export async function* extractFromSnapshot(
   restic: SnapshotReader,
   request: ExtractRequest,
-  signal: AbortSignal,
+  { signal, onSize }: { signal: AbortSignal; onSize: (bytes: number) => void },
 ): AsyncGenerator<Buffer> {
   const { snapshot } = request;
   const path = posix.resolve(SNAPSHOT_PATHS.files, `.${posix.resolve('/', request.path)}`);
   let entry: SnapshotEntry | undefined;
-  for await (const listed of listEntries(restic, snapshot, path, signal)) if (listed.path === path) entry = listed;
+  let bytes = 0;
+  for await (const listed of listEntries(restic, ['--recursive', '--', snapshot, path], signal)) {
+    if (listed.path === path) entry = listed;
+    bytes += listed.size ?? 0;
+  }
   if (!entry) throw await createMissingError(restic, request, signal);
   if (entry.type !== 'file' && entry.type !== 'dir') {
     const expected = 'a file or a folder. To get a link or a special file, name the folder that has it';
     throw swarmError('INVALID_FIELD', { field: 'path', value: request.path, expected });
   }
+  onSize(bytes);
   const header = toTarHeader(entry);
   // With the parent folder as the snapshot's root, the names in restic's archive begin with the folder's own.
   const source = [`${snapshot}:${posix.dirname(path)}`, `/${header.name}`];
@@ -69,14 +77,13 @@ const toTarHeader = ({ path, mode, uid, gid, mtime }: SnapshotEntry): EntryHeade
   mtime: new Date(parseTime(mtime)),
 });
 
-/** Yields the entry at `path`, and for a folder also the entries directly in it. */
+/** Yields the entry at the path in `args`, and for a folder also the entries in it. */
 async function* listEntries(
   restic: SnapshotReader,
-  snapshot: string,
-  path: string,
+  args: string[],
   signal: AbortSignal,
 ): AsyncGenerator<SnapshotEntry> {
-  for await (const line of readLines(restic.stream(['ls', '--json', '--no-lock', '--', snapshot, path])(signal))) {
+  for await (const line of readLines(restic.stream(['ls', '--json', '--no-lock', ...args])(signal))) {
     const parsed = JSON.parse(line) as SnapshotEntry | { id: string };
     if ('path' in parsed) yield parsed;
   }
@@ -89,7 +96,7 @@ async function createMissingError(
   signal: AbortSignal,
 ): Promise<Error> {
   const names: string[] = [];
-  for await (const entry of listEntries(restic, snapshot, SNAPSHOT_PATHS.files, signal))
+  for await (const entry of listEntries(restic, ['--', snapshot, SNAPSHOT_PATHS.files], signal))
     if (entry.path !== SNAPSHOT_PATHS.files && names.length < SUGGESTIONS_MAX) names.push(posix.basename(entry.path));
   const contents = names.length === 0 ? 'is empty' : `has ${formatShortList(names)}`;
   return swarmError('BACKUP_PATH_MISSING', { snapshot: shortenSnapshotId(snapshot), path, contents });

@@ -8,9 +8,9 @@
  */
 import { existsSync } from 'node:fs';
 import { syncToDisk } from '../../engine/archives/volume-folder.js';
+import { computeSpareBytes, describeShortage, type DiskShortage } from '../../lib/disk-reserve.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
-import { formatBytes } from '../../lib/format.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import { formatRepositoryFolder } from '../../model/volume/repository.js';
@@ -22,7 +22,6 @@ import { Restic } from './restic.js';
 import { RESTORE_ROOT, createStagingMount, type BackupRestorer } from './restorer.js';
 import { restoreSeed } from './seed-file.js';
 import { toStoredBackups, type ResticSnapshot } from './snapshots.js';
-import { withDiskReserve, type DiskShortage } from './disk-reserve.js';
 
 const restoreFiles: BackupRestorer = async (job) => {
   const { restic, backup, context } = job;
@@ -49,32 +48,44 @@ export function restoreBackup(
   // Only restores of files mount the staging volume in restic's container. The other kinds are loaded by a container of
   // the user's own image, which mounts the staging volume itself.
   const mounts = request.backup.kind === 'files' ? [createStagingMount(staging)] : [];
+  const withRestic = <Result>(signal: AbortSignal, use: (restic: Restic) => Promise<Result>): Promise<Result> =>
+    deps.pools.use({ pool, target: repository.target, signal, mounts }, (container) =>
+      use(new Restic(container, formatRepositoryFolder(repository))),
+    );
   const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
-    deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
-      const restic = new Restic(container, formatRepositoryFolder(repository));
+    withRestic(signal, async (restic) => {
       const { backup, restore } = await findBackupAndRestorer(restic, request.backup);
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
       return { ...restored, bytes: backup.bytes };
     });
-  const createError = (shortage: DiskShortage): Error => createNoSpaceError(request.backup.bytes, shortage);
+  const restoreWithinReserve = async (folder: string): Promise<NodeCallResult<'backup-restore'>> => {
+    const [{ signal }, { kind, snapshot, bytes: apparentBytes }] = [context, request.backup];
+    const mayFitAfterAll = kind === 'files' && apparentBytes > computeSpareBytes(readDiskSpace(folder));
+    const bytes = mayFitAfterAll
+      ? await withRestic(signal, (restic) => measureDistinctData(restic, snapshot))
+      : apparentBytes;
+    const createTestError = (shortage: DiskShortage): Error =>
+      swarmError('RESTORE_TEST_NO_SPACE', describeShortage(bytes, shortage));
+    const createError = request.test && createTestError;
+    return deps.staging.withDiskReserve({ name: volume, folder, bytes, signal, createError }, restoreIntoStaging);
+  };
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
-    const [{ clock }, { signal }, isAccessible] = [deps, context, existsSync(folder)];
-    // A restore test (`request.test`) only proves that the backup is usable. Its data is discarded, so it need not be
-    // flushed to disk.
-    if (request.test && isAccessible)
-      return withDiskReserve(
-        { clock, signal, bytes: request.backup.bytes, space: () => readDiskSpace(folder), createError },
-        restoreIntoStaging,
-      );
-    const result = await restoreIntoStaging(signal);
-    await syncToDisk(clock, isAccessible ? folder : undefined);
+    const isAccessible = existsSync(folder);
+    const result = await (isAccessible ? restoreWithinReserve(folder) : restoreIntoStaging(context.signal));
+    // A restore test only proves that the backup is usable. Its data is discarded, so it need not be flushed to disk.
+    if (!request.test) await syncToDisk(deps.clock, isAccessible ? folder : undefined);
     return result;
   });
 }
 
-export function createNoSpaceError(bytes: number, { free, reserve, hasBegun }: DiskShortage): Error {
-  const needed = hasBegun ? `more than ${formatBytes(free - reserve)}` : formatBytes(bytes);
-  return swarmError('RESTORE_TEST_NO_SPACE', { needed, free: formatBytes(free), reserve: formatBytes(reserve) });
+/**
+ * Returns the least that the files of a snapshot take. Their sizes count the holes of sparse files, and a refusal by
+ * these would keep a volume from the very disk that it came from.
+ */
+async function measureDistinctData(restic: Restic, snapshot: string): Promise<number> {
+  const args = ['stats', '--no-lock', '--mode', 'raw-data', snapshot];
+  const stats = await restic.runJson<{ total_size: number; total_uncompressed_size?: number }>(args);
+  return stats?.total_uncompressed_size ?? stats?.total_size ?? 0;
 }
 
 /**

@@ -11,11 +11,11 @@ import { syncToDisk, findVolumeFolder, HOST_ROOT, type EngineVolume } from '../.
 import { isTaskContainer } from '../../engine/own-containers.js';
 import { throttleBulk } from '../../lib/bulk-throttle.js';
 import type { Clock } from '../../lib/clock.js';
+import { computeSpareBytes } from '../../lib/disk-reserve.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { isWithin } from '../../model/host-paths/binds.js';
-import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import type { HostFolderCalls } from '../../model/volume/calls/host-folders.js';
 import type { NodeCallHandlers } from '../server/calls.js';
@@ -85,7 +85,7 @@ export class HostFolderCopier {
       false,
     );
     const { DockerRootDir: root = '/' } = (await this.#engine.client.find<{ DockerRootDir?: string }>('/info')) ?? {};
-    return { isFile: original.file !== '', bytes, freeBytes: readDiskSpace(join(root, 'volumes')).free };
+    return { isFile: original.file !== '', bytes, freeBytes: computeSpareBytes(readDiskSpace(join(root, 'volumes'))) };
   }
 
   /**
@@ -113,17 +113,19 @@ export class HostFolderCopier {
     if (!isLastPass) await syncToDisk(this.#clock, original.top); // so that the next write to a mapped file changes its times
     const manifest = await buildVolumeManifest(throttlePass(walkSource(original, signal), isLastPass), settledBefore);
     const difference = await diffVolumeManifests(previousManifest, manifest, isLastPass);
-    if (!previousManifest) checkSpaceForCopy([path], difference.bytes, readDiskSpace(targetFolder).free);
     // HOST_ROOT means that user ids are not translated: the original already has this host's ids, even if the engine
     // remaps users.
     const chunks = packPass({ path: original.top, root: undefined }, difference, {
       root: HOST_ROOT,
       mayChange: !isLastPass,
     });
-    const upload = Readable.from(chunks, { signal });
-    const digest = await applyPass(targetFolder, upload, { last: isLastPass, signal, clock: this.#clock }).finally(() =>
-      upload.destroy(),
-    );
+    // A later pass mostly replaces files, so its growth is unknown.
+    const write = { name: path, folder: targetFolder, bytes: previousManifest ? 0 : difference.bytes, signal };
+    const digest = await this.#staging.withDiskReserve(write, (guarded) => {
+      const upload = Readable.from(chunks, { signal: guarded });
+      const options = { last: isLastPass, signal: guarded, clock: this.#clock };
+      return applyPass(targetFolder, upload, options).finally(() => upload.destroy());
+    });
     if (!isLastPass) return manifest;
 
     const manifestAfterCopy = await buildVolumeManifest(walkSource(original, signal), Infinity);

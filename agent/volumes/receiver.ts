@@ -6,10 +6,12 @@
  * The sending node may be hostile, and tar follows symbolic links that existed before it started. So a staging volume
  * has no symbolic links until the last pass. Without them, no path without ".." leads out of the volume.
  */
-import { rm, statfs } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { syncToDisk, findVolumeFolder, HOST_ROOT, unpackInto } from '../../engine/archives/volume-folder.js';
 import type { Clock } from '../../lib/clock.js';
+import { computeSpareBytes } from '../../lib/disk-reserve.js';
+import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { trackSpentBuffer } from '../../lib/spent-buffers.js';
 import type { NodeCallHandlers } from '../server/calls.js';
@@ -40,13 +42,14 @@ export function createReceiverHandlers(
         await ensureReplaceable(engine, names.volume);
         const folder = await findVolumeFolder(engine.client, volume, undefined);
         if (!folder) throw swarmError('MOVE_UNREACHABLE', { name: names.volume });
-        const { bavail, bsize } = await statfs(folder.path);
-        return { root: folder.root ?? HOST_ROOT, freeBytes: bavail * bsize };
+        return { root: folder.root ?? HOST_ROOT, freeBytes: computeSpareBytes(readDiskSpace(folder.path)) };
       }),
     'transfer-receive': ({ last: isLastPass, ...names }, { upload, signal }) =>
       staging
-        .resume(names, async ({ Mountpoint: rootFolder }) => ({
-          digest: await applyPass(rootFolder, upload, { last: isLastPass, signal, clock }),
+        .resume(names, async ({ Mountpoint: folder }) => ({
+          digest: await staging.withDiskReserve({ name: names.volume, folder, bytes: 0, signal }, (guarded) =>
+            applyPass(folder, upload, { last: isLastPass, signal: guarded, clock }),
+          ),
         }))
         .catch(rethrowFileError),
   };
@@ -62,6 +65,7 @@ export async function applyPass(
   const chunks = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
   const archive = Readable.from(throttlePass(await applyRemovals(rootFolder, chunks), isLastPass), {
     objectMode: false,
+    signal,
   });
   await unpackInto(rootFolder, archive, clock);
   const [digest] = await Promise.all([digestTree(rootFolder, isLastPass, signal), syncToDisk(clock, rootFolder)]);

@@ -9,6 +9,8 @@
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
+import { createNoSpaceError, DiskClaims, type DiskShortage } from '../../lib/disk-reserve.js';
+import { readDiskSpace } from '../../lib/disk.js';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -28,6 +30,17 @@ export interface StagingNames {
   staging: string;
 }
 
+export interface StagingWrite {
+  /** What is copied, for the error. */
+  name: string;
+  /** The folder of the staging volume. */
+  folder: string;
+  /** The expected growth, or 0 if it is unknown. */
+  bytes: number;
+  signal: AbortSignal;
+  createError?: ((shortage: DiskShortage) => Error) | undefined;
+}
+
 export class StagingVolumeManager {
   /** Resolves when the removals that run in the background have finished. */
   pendingRemovals = Promise.resolve();
@@ -41,6 +54,7 @@ export class StagingVolumeManager {
   readonly #inUse = new Set<string>();
   /** The staging volumes that wait for their next call, each with the timer for its removal. */
   readonly #idleTimers = new Map<string, Cancel>();
+  readonly #diskClaims = new DiskClaims();
 
   constructor(work: VolumeGuard, { clock, log }: { clock: Clock; log: Log }) {
     this.#volumeGuard = work;
@@ -111,6 +125,16 @@ export class StagingVolumeManager {
       if (!volume) throw goneError;
       return use(volume);
     });
+  }
+
+  /** Runs a write into a staging volume, and keeps it from the disk's reserve. Throws COPY_NO_SPACE by default. */
+  withDiskReserve<Result>(
+    { name, folder, bytes, signal, createError }: StagingWrite,
+    write: (signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    createError ??= (shortage) => createNoSpaceError(name, bytes, shortage);
+    const space = () => readDiskSpace(folder);
+    return this.#diskClaims.run({ clock: this.#clock, space, bytes, signal, createError }, write);
   }
 
   /**

@@ -4,11 +4,13 @@
  * the engine does, through a placeholder container, which exists only to mount the volume. A "copy" is one such
  * transfer, and to "fill" a volume is to write the archive's data into it.
  */
-import type { Readable, Writable } from 'node:stream';
+import { addAbortSignal, type Readable, type Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { isTaskContainer } from '../../engine/own-containers.js';
 import { throttleBulkStream } from '../../lib/bulk-throttle.js';
 import type { Clock } from '../../lib/clock.js';
+import { createNoSpaceError, withDiskReserve, type DiskShortage } from '../../lib/disk-reserve.js';
+import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
 import type { Log } from '../../lib/log.js';
@@ -148,6 +150,15 @@ export class VolumeArchiveService {
     return { folder: content.folder };
   }
 
+  /** An archive does not tell its size, so it can only be stopped at the disk's reserve. */
+  #unpackWithinReserve(name: string, folder: string, archive: Readable): Promise<void> {
+    const createError = (shortage: DiskShortage): Error => createNoSpaceError(name, 0, shortage);
+    const options = { clock: this.#clock, space: () => readDiskSpace(folder), bytes: 0, createError };
+    return withDiskReserve({ ...options, signal: new AbortController().signal }, (signal) =>
+      unpackInto(folder, addAbortSignal(signal, throttleBulkStream(archive)), this.#clock),
+    );
+  }
+
   /**
    * Unpacks the archive into a temporary volume, and then replaces the target volume's data with it. The inner `fill`
    * returns in `next` what becomes of the temporary volume:
@@ -167,7 +178,7 @@ export class VolumeArchiveService {
       const folder = await findVolumeFolder(this.#engine.client, volume, container);
       // An archive contains the user ids that containers see. If the engine remaps users (`folder.root` is set), only
       // the engine knows their ids on this host, so it must unpack.
-      if (folder && !folder.root) await unpackInto(folder.path, throttleBulkStream(content.plain), this.#clock);
+      if (folder && !folder.root) await this.#unpackWithinReserve(name, folder.path, content.plain);
       else await this.#engine.unpack(container, content);
       await syncToDisk(this.#clock, folder?.path);
       if (!isAwaited()) throw swarmError('CANCELLED', { why: 'nobody waits for the copy any more' });

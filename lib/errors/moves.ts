@@ -17,7 +17,7 @@ export const moveErrors = {
     'RESOURCE_EXHAUSTED',
   ),
   MOVE_NO_SPACE: defineError(
-    'the data takes {needed}, and the disk of {node} has only {free} free',
+    'the data takes {needed}, and the disk of {node} can spare only {spare}',
     'RESOURCE_EXHAUSTED',
   ),
   MOVE_PAUSE_TOO_LONG: defineError(

@@ -25,7 +25,7 @@ export const projectFileErrors = {
   ),
   FOLDER_NOT_CONVERTIBLE: defineError('cannot convert {path} to a volume: {why}', 'FAILED_PRECONDITION'),
   FOLDER_NO_SPACE: defineError(
-    'a copy of {paths} needs {needed} including a safety margin, and the disk with the volumes has only {free} free',
+    'a copy of {paths} needs {needed}, and the disk with the volumes can spare only {spare}',
     'RESOURCE_EXHAUSTED',
   ),
   FOLDER_IN_USE: defineError('{writers} writes to {path}. Stop it, and deploy again', 'FAILED_PRECONDITION'),

@@ -61,6 +61,10 @@ export const resticErrors = {
   BACKUP_COMMAND_FAILED: defineError('the command "{role}" {how}', 'ABORTED'),
   BACKUP_NOT_LOADED: defineError('cannot load the backup: {why}', 'FAILED_PRECONDITION'),
   RESTORE_TEST_QUERY: defineError('the database was restored, but its "test_query" {how}', 'FAILED_PRECONDITION'),
+  COPY_NO_SPACE: defineError(
+    'the copy of {name} needs {needed}, but the disk has only {free} free, of which {reserve} must stay free. Make room, and try again',
+    'RESOURCE_EXHAUSTED',
+  ),
   RESTORE_TEST_NO_SPACE: defineError(
     'the test needs {needed}, but the disk has only {free} free, of which {reserve} must stay free. Make room, or test on another node with --node',
     'RESOURCE_EXHAUSTED',

@@ -101,10 +101,6 @@ export const backupRunLimits = {
    * be retried.
    */
   restore_test_overdue_ms: 12 * 3600_000,
-  /** Restore tests and private copies leave this share of the disk free, or `disk_free_advised_bytes` if that is less. */
-  backup_free_share: 0.1,
-  /** How often they check the free space. A fast disk writes a few hundred megabytes in that time. */
-  backup_disk_check_ms: 250,
   /** The size of `test_query`, which is passed as an argument of a command. */
   restore_test_query_bytes_max: 16 * 1024,
   /**

@@ -69,8 +69,6 @@ export const hostPathLimits = {
   database_check_max_ms: 32_000,
   /** A task that returns to an earlier directory waits this long for the last write record of the task before it. */
   write_record_wait_ms: 10_000,
-  /** The conversion of a folder to a volume leaves this much disk space free for the tasks and the raft log. */
-  conversion_free_bytes_min: 256 * 2 ** 20,
   /** A plan waits this long for the size of a folder, which may have millions of files. */
   conversion_measure_ms: 600_000,
   /** A conversion waits this long for a busy or restarting node that may have the folder, and then fails. */

@@ -77,6 +77,10 @@ export const hostLimits = {
    * compacted.
    */
   disk_free_advised_bytes: 2e9,
+  /** Each copy of data leaves this share of the disk free, or `disk_free_advised_bytes` if that is less. */
+  disk_reserve_share: 0.1,
+  /** How often it checks the free space. A fast disk writes a few hundred megabytes in that time. */
+  disk_reserve_check_ms: 250,
   disk_free_least_bytes: 100e6,
   /**
    * The size of a Node.js download, and of its executable: twice that of release 24. The limit keeps a wrong file from

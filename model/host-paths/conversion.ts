@@ -5,7 +5,6 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
-import { limits } from '../../lib/limits.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { Mount, ServiceSpec, StackRevision } from '../../proto/types.js';
@@ -47,16 +46,12 @@ export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: 
 export const listConvertedFolders = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 
-/**
- * Throws FOLDER_NO_SPACE unless the copy fits with a margin. The margin is needed because the services still run during
- * the copy, and usually write to the same disk.
- */
-export function checkSpaceForCopy(paths: readonly string[], bytes: number, free: number): void {
-  const needed = bytes + limits.conversion_free_bytes_min;
-  if (needed > free)
+/** Throws FOLDER_NO_SPACE unless the copy fits into what the disk can spare beyond its reserve. */
+export function checkSpaceForCopy(paths: readonly string[], bytes: number, spare: number): void {
+  if (bytes > spare)
     throw swarmError('FOLDER_NO_SPACE', {
       paths: formatShortList(paths),
-      needed: formatBytes(needed),
-      free: formatBytes(free),
+      needed: formatBytes(bytes),
+      spare: formatBytes(spare),
     });
 }

@@ -355,7 +355,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "BackupVolumeRequest": () => ({ ref: "", accept: false }),
   "RestoreVolumeRequest": () => ({ ref: "", node: "", backup: null, test: false, replace: false, before_revision: 0, alone: false }),
   "ExtractBackupRequest": () => ({ ref: "", backup: null, path: "" }),
-  "ExtractBackupResponse": () => ({ snapshot: "", time: "", data: Buffer.alloc(0) }),
+  "ExtractBackupResponse": () => ({ snapshot: "", time: "", data: Buffer.alloc(0), bytes: 0 }),
   "BackupPreview": () => ({ volumes: [], downtimes: [], missing_volumes: [], target: "" }),
   "PreviewedVolume": () => ({ name: "", node: "", method: "", freeze: null }),
   "FreezeForecast": () => ({ copy_bytes: 0, expected_pause: 0, max_pause: 0 }),

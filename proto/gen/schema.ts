@@ -349,7 +349,7 @@ export const schema: Readonly<Record<string, string>> = {
   BackupVolumeRequest: `{"fields":{"ref":{"type":"string","id":1},"accept":{"type":"bool","id":2}}}`,
   RestoreVolumeRequest: `{"fields":{"ref":{"type":"string","id":1},"node":{"type":"string","id":2},"backup":{"type":"BackupChoice","id":3},"test":{"type":"bool","id":4},"replace":{"type":"bool","id":5},"before_revision":{"type":"uint64","id":6},"alone":{"type":"bool","id":7}}}`,
   ExtractBackupRequest: `{"fields":{"ref":{"type":"string","id":1},"backup":{"type":"BackupChoice","id":2},"path":{"type":"string","id":3}}}`,
-  ExtractBackupResponse: `{"fields":{"snapshot":{"type":"string","id":1},"time":{"type":"string","id":2},"data":{"type":"bytes","id":3}}}`,
+  ExtractBackupResponse: `{"fields":{"snapshot":{"type":"string","id":1},"time":{"type":"string","id":2},"data":{"type":"bytes","id":3},"bytes":{"type":"uint64","id":4}}}`,
   BackupPreview: `{"fields":{"target":{"type":"string","id":1},"volumes":{"rule":"repeated","type":"PreviewedVolume","id":2},"downtimes":{"rule":"repeated","type":"ServiceDowntime","id":3},"missing_volumes":{"rule":"repeated","type":"MissingVolume","id":20}}}`,
   PreviewedVolume: `{"fields":{"name":{"type":"string","id":1},"node":{"type":"string","id":2},"method":{"type":"string","id":3},"freeze":{"type":"FreezeForecast","id":4}}}`,
   FreezeForecast: `{"fields":{"copy_bytes":{"type":"uint64","id":1},"expected_pause":{"type":"int64","id":2},"max_pause":{"type":"int64","id":3}}}`,

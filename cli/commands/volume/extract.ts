@@ -1,9 +1,12 @@
 /** `swarm volume extract`: gets one file or folder out of a volume's backup. */
-import { dirname, join, posix, resolve } from 'node:path';
+import { basename, dirname, join, posix, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from 'commander';
 import { formatRfc3339, parseTime } from '../../../lib/clock.js';
+import { createNoSpaceError, withDiskReserve, type DiskShortage } from '../../../lib/disk-reserve.js';
+import { readDiskSpace } from '../../../lib/disk.js';
+import { hasCode } from '../../../lib/errors.js';
 import { shortenSnapshotId } from '../../../model/volume/suspect.js';
 import type { ExtractBackupRequestInput } from '../../../proto/gen/swarm/v1/ExtractBackupRequest.js';
 import type { App } from '../../app.js';
@@ -61,7 +64,7 @@ Examples:
         try {
           const archive = download.read({ ref, path, backup: { snapshot, at, target, cluster_id: cluster } });
           if (newPath === undefined) await pipeline(archive, terminal.output, { end: false });
-          else await unpackAs(Readable.from(archive, { objectMode: false }), resolve(newPath), { clock: app.io.clock });
+          else await download.unpack(archive, resolve(newPath));
           if (!quiet) app.io.err(`Extracted ${newPath ?? name} from ${download.describe()}\n`);
           return exitCodes.done;
         } catch (error) {
@@ -92,6 +95,8 @@ class BackupDownload {
   readonly #signal: AbortSignal;
   #backup = { snapshot: '', time: '' };
   #bytes = 0;
+  /** The size of all files. 0 if the manager has not told it. */
+  #totalBytes = 0;
 
   constructor(app: App, { quiet, signal }: { quiet: boolean; signal: AbortSignal }) {
     this.#app = app;
@@ -102,14 +107,43 @@ class BackupDownload {
   async *read(request: ExtractBackupRequestInput): AsyncGenerator<Uint8Array> {
     this.#progress.start(() => this.#bytes);
     try {
-      for await (const { data, snapshot, time } of this.#app.cluster.stream('ExtractBackup', request, this.#signal)) {
+      for await (const { data, snapshot, time, bytes } of this.#app.cluster.stream(
+        'ExtractBackup',
+        request,
+        this.#signal,
+      )) {
         if (snapshot !== '') this.#backup = { snapshot, time };
+        this.#totalBytes ||= bytes;
         this.#bytes += data.length;
         if (data.length > 0) yield data;
       }
       this.#signal.throwIfAborted();
     } catch (error) {
-      if (error instanceof Error) this.failure = error;
+      if (error instanceof Error) this.failure ??= error;
+      throw error;
+    } finally {
+      this.#progress.end();
+    }
+  }
+
+  /** Throws COPY_NO_SPACE rather than use the disk's reserve, since this machine may well be a node. */
+  async unpack(archive: AsyncGenerator<Uint8Array>, path: string): Promise<void> {
+    // The size comes before the first data.
+    const first = await archive.next();
+    async function* readAll(): AsyncGenerator<Uint8Array> {
+      if (!first.done) yield first.value;
+      yield* archive;
+    }
+    const [{ clock }, bytes] = [this.#app.io, this.#totalBytes];
+    const createError = (shortage: DiskShortage): Error => createNoSpaceError(basename(path), bytes, shortage);
+    const options = { clock, bytes, createError, signal: this.#signal, space: () => readDiskSpace(dirname(path)) };
+    try {
+      await withDiskReserve(options, (signal) =>
+        unpackAs(Readable.from(readAll(), { objectMode: false, signal }), path, { clock }),
+      );
+    } catch (error) {
+      // It has interrupted the download, whose own error would hide it.
+      if (error instanceof Error && hasCode(error, 'COPY_NO_SPACE')) this.failure = error;
       throw error;
     } finally {
       this.#progress.end();

@@ -156,7 +156,7 @@ test('volume move: PostgreSQL loses no row, wherever a move breaks off', async (
   for (const [name, pass] of Object.entries(PASSES)) {
     const faults = [
       ['a cancel', () => cluster.swarm('volume', 'cancel', 'exports'), /a user has cancelled it/],
-      ['a full disk', fillDisk, /node h3: .*No space left on device/],
+      ['a full disk', fillDisk, /node h3: the copy of \w+ needs more than .* must stay free/],
       ["a crash of the new node's swarmd", () => restart('h3'), /h3/],
       ['a power failure of the old node', powerCycle, /h2/],
     ] as const;

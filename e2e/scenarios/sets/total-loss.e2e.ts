@@ -21,6 +21,7 @@ test('total loss: a new host serves the site from the target alone, and each row
   if (!cluster) return;
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
+  const lostCluster = await clusterIdOf(cluster);
   let before: string[] = [];
 
   await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
@@ -40,6 +41,7 @@ test('total loss: a new host serves the site from the target alone, and each row
     await album.deploy({ method: 'freeze' });
     await album.startUploads();
     const container = await album.findContainer();
+    await lab.must('h1', ['docker', 'exec', container, 'truncate', '-s', '30M', '/data/sparse']);
     await album.backUp();
     await album.stallInFreeze();
     await album.uploader.assertGoesOn();
@@ -56,7 +58,7 @@ test('total loss: a new host serves the site from the target alone, and each row
   });
 
   await chapter("restic alone restores the files, but the workers' password opens no secret", async () => {
-    const start = `restic() { ${await resticProgram()} --no-cache --quiet "$@"; }; CLUSTER_ID=${await clusterIdOf(cluster)}\n`;
+    const start = `restic() { ${await resticProgram()} --no-cache --quiet "$@"; }; CLUSTER_ID=${lostCluster}\n`;
     const recipe = printedIn('../reference/backup-sets.md', '### A set without a cluster');
     const files = await vault.type(lab, 'h3', `${start}${recipe}cat shop_project.uploads/data/*`);
     assert.deepEqual(lacking(before, files.split('\n')), []);
@@ -88,5 +90,19 @@ test('total loss: a new host serves the site from the target alone, and each row
       /\.old-/,
       'a task has started on an empty volume',
     );
+  });
+
+  await chapter('no copy uses the reserve of a small disk, and the holes of a file need no room', async () => {
+    const disk = '/var/lib/docker/volumes';
+    const source = `--target vault --cluster ${lostCluster}`;
+    const run = (script: string) => lab.exec('h3', ['sh', '-ec', script]);
+    await lab.must('h3', ['mount', '-t', 'tmpfs', '-o', 'size=15m', 'small', disk]);
+    const rehearsal = await run(`swarm stack restore --test ${source} shop`);
+    assert.match(rehearsal.stderr, /the copy of shop-rehearsal_db needs \d.* of which 1\.5 MiB must stay free/);
+    const extract = await run(`swarm volume extract ${source} ${ALBUM_VOLUME} . ${disk}/album`);
+    assert.match(extract.stderr, /the copy of album needs 3\d.* must stay free/);
+    const restore = await run(`swarm volume restore ${source} --from ${ALBUM_VOLUME} --node h3 album`);
+    assert.equal(restore.code, 0, restore.stderr);
+    assert.equal((await run(`stat -c %s ${disk}/album/_data/sparse`)).stdout, `${30 * 2 ** 20}\n`);
   });
 });

@@ -2,6 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import type { CallProgress } from '../../../model/volume/calls/calls.js';
 import type { ExtractBackupResponseInput } from '../../../proto/gen/swarm/v1/ExtractBackupResponse.js';
 import type { BackupChoice } from '../../../proto/types.js';
 import { findBackup, findLastBackupBefore } from './choice.js';
@@ -31,7 +32,8 @@ export async function extractFromBackup(
   const download = async (data: Buffer): Promise<void> => {
     if (!sink.write({ data })) await waitForDrain(sink, signal);
   };
-  await callNode(nodeId, 'backup-extract', { repository, snapshot, path }, { signal, download });
+  const onProgress = ({ totalBytes }: CallProgress): void => void sink.write({ bytes: totalBytes });
+  await callNode(nodeId, 'backup-extract', { repository, snapshot, path }, { signal, download, onProgress });
 }
 
 function waitForDrain(sink: StreamSink<never>, signal: AbortSignal): Promise<void> {

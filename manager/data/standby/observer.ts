@@ -5,6 +5,7 @@
  * streaming the primary's WAL.
  */
 import type { Millis } from '../../../lib/clock.js';
+import { computeSpareBytes } from '../../../lib/disk-reserve.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -58,7 +59,7 @@ export class StandbyObserver {
 
   /**
    * Records the examination, and returns the observation on which the leader decides. `neededBytes` is the disk space
-   * that a clone needs, and `freeBytes` returns the free space of a node, or Infinity if it was not measured.
+   * that a clone needs, and `freeBytes` returns what a node's disk can spare, or Infinity if it was not measured.
    */
   async observe(
     volume: Volume,
@@ -69,7 +70,7 @@ export class StandbyObserver {
     this.#dataBytes = examination?.dataBytes || this.#dataBytes;
     const freeBytes = (nodeId: string): number => {
       const disk = this.#options.samples.getHostSample(nodeId)?.engine_disk;
-      return disk ? disk.total - disk.used : Infinity;
+      return disk ? computeSpareBytes({ size: disk.total, free: disk.total - disk.used }) : Infinity;
     };
     const neededBytes = this.#dataBytes * limits.standby_room_factor;
     return {

@@ -215,7 +215,7 @@ test('move: a new leader begins it again at any step', async () => {
 test('move: too little space, too long a pause and a new constraint end it before the task stops', async () => {
   const full = await World.open();
   full.changes = [3000];
-  assert.match(await full.move(), /^failed: the data takes 2.93 GiB, and the disk of h2 has only 1.95 GiB free/);
+  assert.match(await full.move(), /^failed: the data takes 2.93 GiB, and the disk of h2 can spare only 1.95 GiB/);
   const busy = await World.open();
   busy.changes = [1000];
   assert.match(await busy.move('h2', { max_pause: 5e9 }), /^failed: .* for about 1\d s, and --max-pause allows 5 s/);

@@ -113,7 +113,7 @@ class VolumeMove {
   async #copyWhileRunning(): Promise<Millis> {
     const { clock } = this.#run;
     this.#run.report({ step: 'reading the list of files' });
-    const free = Math.min(...(await Promise.all(this.#transfers.map((transfer) => transfer.open()))));
+    const spare = Math.min(...(await Promise.all(this.#transfers.map((transfer) => transfer.open()))));
     const pacer = new MovePacer();
     for (;;) {
       const began = clock.monotonic();
@@ -128,8 +128,8 @@ class VolumeMove {
           if (await this.#quorumGate.wait()) continue;
           return expectedPause;
         }
-      } else if (changes.bytes > free) {
-        const details = { needed: formatBytes(changes.bytes), node: this.#nodeName, free: formatBytes(free) };
+      } else if (changes.bytes > spare) {
+        const details = { needed: formatBytes(changes.bytes), node: this.#nodeName, spare: formatBytes(spare) };
         throw swarmError('MOVE_NO_SPACE', details);
       }
       const passLabel = pacer.passes === 0 ? '' : ` changes, pass ${pacer.passes + 1},`;

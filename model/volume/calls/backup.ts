@@ -243,7 +243,10 @@ export interface BackupCalls {
   'backup-delete': { request: PooledRequest & { repository: ResticRepository; stack: string }; result: object };
   /** Sends the archive of a backup set as its download. */
   'backup-read': { request: PooledRequest & { repository: ResticRepository; snapshot: string }; result: object };
-  /** Sends a tar archive of one file or folder as its download. `path` begins at the top of the volume. */
+  /**
+   * Sends a tar archive of one file or folder as its download, and before it the size as its progress. `path` begins
+   * at the top of the volume.
+   */
   'backup-extract': {
     request: PooledRequest & { repository: ResticRepository; snapshot: string; path: string };
     result: object;

@@ -5,7 +5,7 @@
 import type { TransferRef } from './transfer.js';
 
 export interface HostFolderCalls {
-  /** `freeBytes` is the free space on the disk with the engine's volumes. */
+  /** `freeBytes` is what the disk with the engine's volumes can spare beyond its reserve. */
   'folder-measure': { request: { path: string }; result: { isFile: boolean; bytes: number; freeBytes: number } };
   /**
    * Copies what has changed since the previous pass. `TransferRef` names the volume and its staging volume. The first
