@@ -40,6 +40,8 @@ export interface ContainerWatch {
    * restart` does. Its state 'ended' means that the container has exited after such a stop.
    */
   readonly outsideStop: OutsideStop;
+  /** Whether an event has shown that somebody other than the agent has sent the container a signal. */
+  readonly wasSignalled: boolean;
   /**
    * Whether the agent can remove the container's restart policy. `permanent` means that the engine has refused to
    * change it.
@@ -84,6 +86,7 @@ export function createContainerWatch(id: string | undefined): ContainerWatch {
     answeredIn: 0,
     nextSignal: 'foreign',
     outsideStop: id === undefined ? INITIAL_OUTSIDE_STOP : onEventsMissed(INITIAL_OUTSIDE_STOP),
+    wasSignalled: false,
     restartPolicy: 'removable',
   };
 }
@@ -97,7 +100,7 @@ export function applyWatchEvent(watch: ContainerWatch, event: ContainerWatchEven
     case 'signal':
       if (event.signal === SIGKILL) return watch; // no graceful stop begins with SIGKILL
       if (watch.nextSignal === 'ours') return { ...watch, nextSignal: 'foreign' };
-      return { ...watch, outsideStop: onOutsideSignal(watch.outsideStop) };
+      return { ...watch, outsideStop: onOutsideSignal(watch.outsideStop), wasSignalled: true };
     case 'between-steps':
       if (!watch.isStale) return watch;
       return { ...watch, isStale: false, observed: watch.id === undefined ? watch.observed : 'unknown' };

@@ -44,6 +44,7 @@ const plain = {
   lostAddress: undefined,
   pid: 0,
   mayBeRestarted: false,
+  isInterrupted: false,
   endedWithEngine: false,
   hasRestartPolicy: false,
   blockingContainer: '',

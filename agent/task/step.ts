@@ -61,6 +61,11 @@ export interface TaskStepInput {
   pid: number;
   /** Whether someone else stopped the container just now, which may be the first half of a `docker restart`. */
   mayBeRestarted: boolean;
+  /**
+   * Whether exit code 0 would end the task's slot for good, although someone else has told the container to stop, as
+   * `docker stop` and an engine that shuts down do. Many servers exit with 0 then.
+   */
+  isInterrupted: boolean;
   /** Whether the container exited because its engine or the whole host was stopped. */
   endedWithEngine: boolean;
   /** Whether the engine itself restarts the container whenever it exits. */
@@ -106,6 +111,7 @@ const DESTROYED = 'dockerexec: container destroyed';
 /** Our own messages, for cases that Docker does not detect. */
 const CONTAINER_ENDED = { err: 'its container has ended', reason_code: 'container_ended' } as const;
 const STOPPED = 'its engine or its host was stopped';
+const INTERRUPTED = 'its container was stopped from outside';
 const RESTARTED = 'its container was started again from outside';
 
 const describeDisconnect = (address: string): string =>
@@ -201,7 +207,8 @@ function decideAfterStart(input: TaskStepInput, container: ContainerDetails): Ta
       // Report the exit only when it is final. Otherwise a successor would run beside a container that is restarted.
       if (!input.mayBeRestarted) {
         const reason_code = getExitReason(input, container);
-        return { ...reportExit(container, cause), ...(reason_code && { reason_code }) };
+        const exitCause = cause || (input.isInterrupted ? INTERRUPTED : '');
+        return { ...reportExit(container, exitCause), ...(reason_code && { reason_code }) };
       }
       return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...CONTAINER_ENDED } : { do: 'await-return' };
     default:

@@ -26,6 +26,20 @@ test('task: reaches running with few engine calls, then reports its end with the
   assert.equal(statuses.last('t1')?.container_status?.exit_code, 3);
 });
 
+test('task: exit code 0 completes its work, unless somebody has told it to stop', async () => {
+  for (const isStopped of [false, true]) {
+    const { clock, engine, statuses, run } = setUp();
+    const runner = run({ spec: { container_spec: { image: 'app' }, restart_policy: { condition: 'on_failure' } } });
+    await clock.advance(0);
+    if (isStopped) runner.handleEvent({ kind: 'kill', signal: 15 });
+    engine.exit(engine.ofTask('t1').id, 0);
+    runner.refresh();
+    await clock.advance(5_000);
+    const { state, err } = statuses.last('t1') ?? {};
+    assert.deepEqual([state, err], isStopped ? ['failed', 'its container was stopped from outside'] : ['complete', '']);
+  }
+});
+
 test('task: reports the engine’s warnings with each later state', async () => {
   const { clock, engine, statuses, run } = setUp();
   engine.warnings.push('No memory limit.', 'No swap limit.');

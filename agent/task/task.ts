@@ -339,7 +339,7 @@ export class TaskRunner implements PodTask {
     const { clock, findBlockingContainer, preparer } = this.#deps;
     const monotonic = clock.monotonic();
     this.#applyEvent({ is: 'time', now: clock.now(), monotonic });
-    const { container_spec: spec } = this.#task.spec;
+    const { container_spec: spec, restart_policy: policy } = this.#task.spec;
     const container = getLastSeenContainer(this.#watch);
     const isCompletedJob = this.#task.job_iteration !== null && container?.exitCode === 0;
     this.#stepState.blockingContainer = container?.state === 'created' ? findBlockingContainer(this.#task) : '';
@@ -362,6 +362,7 @@ export class TaskRunner implements PodTask {
       lostAddress: container && preparer.findLostAddress(this.#task, container),
       pid: this.#status.container_status?.pid ?? 0,
       mayBeRestarted: getRemainingRestartWindow(this.#watch, monotonic) > 0,
+      isInterrupted: this.#watch.wasSignalled && policy?.condition === 'on_failure' && !isCompletedJob,
       endedWithEngine: container?.endedWithEngine === true && !isCompletedJob,
       hasRestartPolicy: hasRemovablePolicy(this.#watch),
     };

@@ -50,6 +50,9 @@ function computeDifference(task: Task, service: Service): SpecDifference {
   // routes lead has changed.
   if (isInMesh(task) !== usesMesh(service.spec) || findFormerRoutePort(task, service.spec) !== undefined)
     return 'container';
+  // Its own policy would leave the slot empty, whereas the service's restarts it.
+  const isRestartDue = task.status.state === 'complete' && service.spec.task_template.restart_policy === null;
+  if (isRestartDue && task.spec.restart_policy !== null) return 'container';
   const byVersion = differenceCache.get(service) ?? new Map<number, SpecDifference>();
   differenceCache.set(service, byVersion);
   const difference = byVersion.get(version) ?? compareSpecs(task, service);
@@ -61,21 +64,20 @@ function compareSpecs(task: Task, { spec }: Service): SpecDifference {
   if (!isSameMessage(task.ports.filter(isHostPort), getPublishedPorts(spec).filter(isHostPort))) return 'container';
   // New registry credentials do not restart a task, since it already has its image.
   const desired = normalizeTaskSpec(spec.task_template);
-  const actual = ignoreAddedRestartPolicy(desired, normalizeTaskSpec(task.spec));
+  const actual = ignoreRestartAfterSuccess(desired, normalizeTaskSpec(task.spec));
   if (isSameMessage(actual, desired)) return 'none';
   return isSameMessage({ ...actual, placement: null }, { ...desired, placement: null }) ? 'placement' : 'container';
 }
 
 /**
- * Returns the task's spec with the service's restart policy, if the task has no policy and the service has only added
- * "do not restart after exit code 0", as `restart: "no"` in a stack file does. That change needs no replacement: the
- * task may never exit, and if it does, its successor gets the policy.
+ * Returns the task's spec with the service's restart policy, if one has no policy and the other only says "do not
+ * restart after exit code 0". A stack file gets that by `restart: "no"`, and can lose it by a first `deploy` section.
+ * Such a change needs no replacement: the task may never exit, and if it does, its successor gets the policy.
  */
-function ignoreAddedRestartPolicy({ restart_policy: policy }: TaskSpec, actual: TaskSpec): TaskSpec {
-  if (actual.restart_policy !== null || policy === null) return actual;
-  return isSameMessage(policy, makeRestartPolicy({ condition: 'on_failure' }))
-    ? { ...actual, restart_policy: policy }
-    : actual;
+function ignoreRestartAfterSuccess({ restart_policy: policy }: TaskSpec, actual: TaskSpec): TaskSpec {
+  const onFailure = makeRestartPolicy({ condition: 'on_failure' });
+  const isPlain = [policy, actual.restart_policy].every((each) => each === null || isSameMessage(each, onFailure));
+  return isPlain ? { ...actual, restart_policy: policy } : actual;
 }
 
 const isHostPort = (port: PortConfig): boolean => !isMeshPort(port);

@@ -34,3 +34,20 @@ test('a task that is restarted after exit code 0 has still ended too early', asy
   await update(w, 'any');
   assert.equal(state(w), 'paused');
 });
+
+test('without its policy on-failure, a task goes on, and is replaced when it exits with 0', async () => {
+  const w = await world(1);
+  const container_spec = { image: 'v2' };
+  await w.setService('web', { task_template: { container_spec, restart_policy: { condition: 'on_failure' } } });
+  await w.settle();
+  const before = w.wanted('web');
+  await w.setService('web', { task_template: { container_spec, restart_policy: null } });
+  await w.settle();
+  assert.deepEqual(w.wanted('web'), before);
+  for (const task of before) await w.report(task, 'complete');
+  await w.settle();
+  assert.deepEqual(
+    w.wanted('web').map(({ status, spec }) => [status.state, spec.restart_policy]),
+    [['running', null]],
+  );
+});
