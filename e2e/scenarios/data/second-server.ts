@@ -46,8 +46,7 @@ export async function renameDatabase(cluster: Cluster, chapter: Chapter): Promis
     const isDecided = (state: string): boolean => state === 'running' || state === 'directory_in_use';
     await cluster.until('both replicas run or wait', () => listStates().filter(isDecided).length === 2);
     assert.equal(await project.verifyAndWrite(volume, 'books_postgres'), server);
-    await nameService('postgres');
-    await project.type('swarm stack deploy');
+    await project.type('swarm service scale books_postgres=1');
   });
 
   const others = ['by-swarm', 'by-docker'];
