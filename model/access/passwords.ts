@@ -67,6 +67,29 @@ export const maskDifferences = <Difference extends KeyChange>(differences: reado
     ...(typeof difference.new === 'string' && { new: maskValue(difference.key, difference.new) }),
   }));
 
+/** Masks a value of the Engine API's JSON. `name` is its field, such as `TaskTemplate.ContainerSpec.Env[KEY]`. */
+export function maskJsonValue(name: string, value: unknown): unknown {
+  if (typeof value === 'string') {
+    const key = /\[([^\]]*)\]$/.exec(name)?.[1] ?? name.split('.').at(-1) ?? '';
+    return isPasswordName(key) && !REFERENCE_FIELD.test(name) ? maskUnlessHarmless(value) : maskPasswords(value);
+  }
+  if (Array.isArray(value))
+    return value.every((item) => typeof item === 'string')
+      ? maskWords(value)
+      : value.map((item) => maskJsonValue('', item));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, maskJsonValue(key, item)]));
+}
+
+/** These name a secret, and do not contain it. */
+const REFERENCE_FIELD = /(^|\.)Secret(Name|ID)$/;
+
+/** Keeps a word of a command only if the masked command still has it, since a flag may make it a password. */
+function maskWords(words: readonly string[]): string[] {
+  const command = maskPasswords(words.join(' '));
+  return words.map(maskPasswords).map((word) => (command.includes(word) ? word : HIDDEN));
+}
+
 /**
  * Masks the passwords in an entry of the event history: in the command that a user has run, and in the changed values.
  */

@@ -5,9 +5,10 @@
  * the deploy stores in the cluster.
  */
 import { mergeSentences } from '../../lib/merge-sentences.js';
-import { maskDifferences } from '../../model/access/passwords.js';
+import { maskDifferences, maskJsonValue } from '../../model/access/passwords.js';
 import { describeDowntimes, encodeDowntimes } from '../../model/disruption/format.js';
 import { formatPlaceholder } from '../../model/variables/placeholders.js';
+import type { FieldChange } from '../../model/words/field-changes.js';
 import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
@@ -147,10 +148,21 @@ function summarizeNewService(allDifferences: readonly SettingDifference[]): stri
   return [...main.map(formatSetting), ...others].join('; ');
 }
 
+/** The output of a pipeline ends up in its log. */
+const maskChanges = (changes: readonly FieldChange[], { showPasswords }: PlanRenderOptions): readonly FieldChange[] =>
+  showPasswords
+    ? changes
+    : changes.map(({ field, old, new: next }) => ({
+        field,
+        old: maskJsonValue(field, old),
+        new: maskJsonValue(field, next),
+      }));
+
 /** Returns the plan in its JSON form, for scripts. */
 export function toPlanJson(
   { stack, restores, operations, orphans, setVariables }: DeployPlan,
   impact: PlanImpact,
+  options: PlanRenderOptions = {},
 ): object {
   const { services, warnings, downtimes = [], appUpgrade } = impact;
   return {
@@ -158,7 +170,14 @@ export function toPlanJson(
     ...(restores !== undefined && { restores }),
     operations: operations.map((operation) => {
       const { action, kind, name, id, changes } = toPlanStep(operation);
-      return { action, kind, name, id, changes, ...getKindSpecificFields(operation, services) };
+      return {
+        action,
+        kind,
+        name,
+        id,
+        changes: maskChanges(changes, options),
+        ...getKindSpecificFields(operation, services),
+      };
     }),
     ...(orphans && { orphans }),
     ...(setVariables && { set: setVariables }),
@@ -202,9 +221,9 @@ export function renderDiff({ stack, from, to, services }: StackDiff, options: Pl
   return joinLines([`${title}:`, ...services.flatMap((service) => formatEntry(service, options))]);
 }
 
-export const toDiffJson = ({ services, ...rest }: StackDiff): object => ({
+export const toDiffJson = ({ services, ...rest }: StackDiff, options: PlanRenderOptions = {}): object => ({
   ...rest,
-  services: services.map(({ action, name, changes }) => ({ action, name, changes })),
+  services: services.map(({ action, name, changes }) => ({ action, name, changes: maskChanges(changes, options) })),
 });
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */

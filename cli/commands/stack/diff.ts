@@ -47,7 +47,9 @@ Examples:
         to,
         services: compareStacks(getRevisionSpecs(from), targetSpecs, await listNetworks(app)),
       };
-      app.io.out(format === 'json' ? toRawOutput(`${JSON.stringify(toDiffJson(diff))}\n`) : renderDiff(diff, detail));
+      app.io.out(
+        format === 'json' ? toRawOutput(`${JSON.stringify(toDiffJson(diff, detail))}\n`) : renderDiff(diff, detail),
+      );
     }),
   );
 };

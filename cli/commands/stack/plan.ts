@@ -37,6 +37,6 @@ export async function printPlan(
   { format, ...detail }: PlanFormatFlags & DeployOptions,
 ): Promise<void> {
   const impact = await predictPlanImpact(createClusterContext(app), planned, detail);
-  if (format === 'json') app.result.add({ status: 'planned', ...toPlanJson(planned.plan, impact) });
+  if (format === 'json') app.result.add({ status: 'planned', ...toPlanJson(planned.plan, impact, detail) });
   else app.io.out(renderPlan(planned.plan, impact, detail));
 }
