@@ -2,7 +2,7 @@
 
 /** Flags of our `service create` and `service update` that Docker's commands lack, separated by spaces. */
 const EXTRA_SERVICE_FLAGS =
-  'accept-empty-data accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull quorum rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
+  'accept accept-empty-data accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull quorum rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
 /** Flags of our `init` and `join` that Docker's commands lack. */
 const EXTRA_HOST_FLAGS =
   'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
@@ -30,12 +30,12 @@ const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   'service ls': '',
   'service ps': '',
   'service rm': '',
-  'service rollback': 'accept-empty-data accept-older-data no-backup to',
+  'service rollback': 'accept accept-empty-data accept-older-data no-backup to',
   'service scale': '',
   'service update': `${EXTRA_SERVICE_FLAGS} depends-on-add depends-on-rm timeout ignore-quorum no-backup`,
   'stack config': 'env-file format profile',
   'stack deploy':
-    'accept-empty-data accept-older-data build convert-folders dry-run editable env-file format message no-backup profile rehearse rollback-on-failure rollback-within set-env show-passwords timeout verbose yes',
+    'accept accept-empty-data accept-older-data build convert-folders dry-run editable env-file format message no-backup profile rehearse rollback-on-failure rollback-within set-env show-passwords timeout verbose yes',
   'stack ls': '',
   'stack ps': '',
   'stack rm': 'purge volumes yes',

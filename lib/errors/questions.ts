@@ -20,4 +20,13 @@ export const questionErrors = {
     '{changes}. To take the port anyway, run swarm with --accept port-takeover',
     'Take the port anyway?',
   ),
+  OPEN_DATABASE: defineQuestion(
+    '{changes}. To publish the port anyway, run swarm with --accept open-database',
+    'Publish the port anyway?',
+  ),
+  APPEND_ONLY: defineQuestion(
+    '{changes}. To go on after that, run swarm with --accept append-only',
+    'Restart it with the append-only file?',
+  ),
+  DUMP_PIPE: defineQuestion('{changes}. To keep the pipe, run swarm with --accept dump-pipe', 'Keep the pipe?'),
 };

@@ -48,7 +48,7 @@ function findLastValue(words: readonly string[], flag: string): string | undefin
 }
 
 /** A configuration file cannot be read here, so a server that has one may lack the append-only file. */
-function hasAppendOnlyFile(container: ContainerSpec): boolean {
+export function hasAppendOnlyFile(container: ContainerSpec): boolean {
   const { image, command, args, env } = container;
   const value = findLastValue(listServerWords(container), '--appendonly');
   if (value !== undefined) return value === 'yes';

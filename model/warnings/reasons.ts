@@ -79,7 +79,6 @@ export const WARNING_REASONS = {
       'The backups of a stack do not cover a host folder or shared storage. The data itself is untouched, and `status` names it as unprotected.',
     wal_archive_ends: 'The change ends a WAL archive, as it says. The data and the existing backups stay.',
     dump_without_ready_check: 'A restore may not know when to load a dump. It then fails, and the backup stays.',
-    dump_has_pipe: 'A pipe may hide the failure of a dump. The data itself stays, and so do earlier backups.',
     members_dumped_apart: 'Members that look like a cluster are dumped one by one. Each dump is whole in itself.',
     earlier_backups_unknown: 'The target has not said whether it has earlier backups. A deploy deletes none.',
   },

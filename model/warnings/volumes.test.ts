@@ -130,10 +130,9 @@ test('new constraints move a task away from its data only under "empty". Otherwi
   assert.equal(await warnings(db({ on: 'h2' }), { ...setting, record }), '');
 });
 
-test('commands of a backup that are forbidden, or could not show a failure, get a warning', async () => {
+test('commands of a backup that are forbidden, or lack a check, get a warning', async () => {
   const dump = (line: string, ready = ['ok']) => db(backedUp({ method: 'dump', dump: ['sh', '-c', line], ready }));
-  assert.equal(await warnings(dump('pg_dump || exit 1')), '');
-  assert.match(await warnings(dump('pg_dump | gzip')), /has a pipe/);
+  assert.equal(await warnings(dump('pg_dump')), '');
   assert.match(await warnings(dump('pg_dump', [])), /Unless the image has a health check/);
   const cluster = { spec: { exec_off: true } };
   assert.match(await warnings(dump('pg_dump'), { cluster }), /--exec=off" forbids the commands/);

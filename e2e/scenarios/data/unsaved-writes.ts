@@ -50,8 +50,8 @@ export async function backUpUnsavedWrites(
     return code === 0 ? stdout.trim() : '';
   };
   const waitForRedis = () => until('Redis answers', async () => (await ask('ping')) === 'PONG');
-  const deploy = async (stack: object): Promise<string> => {
-    const output = await run('stack', 'deploy', '-c', write('keys.yml', JSON.stringify(stack)), 'keys');
+  const deploy = async (stack: object, ...flags: string[]): Promise<string> => {
+    const output = await run('stack', 'deploy', ...flags, '-c', write('keys.yml', JSON.stringify(stack)), 'keys');
     await waitForRedis();
     return output;
   };
@@ -101,7 +101,7 @@ export async function backUpUnsavedWrites(
     await until('the file is written', async () =>
       /aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0/.test(await ask('info', 'persistence')),
     );
-    assert.doesNotMatch(await deploy(defineRedis('freeze', '--appendonly', 'yes')), WARNING);
+    assert.doesNotMatch(await deploy(defineRedis('freeze', '--appendonly', 'yes'), '--accept', 'append-only'), WARNING);
     assert.match(await run('status'), NO_PROMISE);
     await addKeys();
     await backUp();

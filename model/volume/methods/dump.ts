@@ -25,20 +25,13 @@ export const dumpMethod: BackupMethod = {
     return otherCount > 0 ? 'only one volume of a service can have "same_dump"' : undefined;
   },
 
-  listWarnings(spec, source, { dump: [, shellOption, shellScript = ''], ready, same_dump, load_offline }) {
+  listWarnings(spec, source, { ready, same_dump, load_offline }) {
     const warnings: Warning[] = [];
     if (!load_offline && ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
       warnings.push(
         createWarning(
           'dump_without_ready_check',
           `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
-        ),
-      );
-    if (shellOption === '-c' && /[^|]\|[^|]/.test(shellScript) && !shellScript.includes('pipefail'))
-      warnings.push(
-        createWarning(
-          'dump_has_pipe',
-          `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
         ),
       );
     if (!same_dump && looksClustered(spec))
