@@ -22,7 +22,7 @@ async function setUp(t: TestContext, handlers: Partial<DispatcherHandlers>) {
   const unix = join(dir, 'socket');
   const server = new Server();
   const refuse = (): never => assert.fail('not called in this test');
-  server.addService(Dispatcher.service, { Session: refuse, PublishLogs: refuse, ...handlers });
+  server.addService(Dispatcher.service, { Session: refuse, PublishLogs: refuse, TestTunnels: refuse, ...handlers });
   await new Promise<void>((resolve, reject) => {
     server.bindAsync(`unix:${unix}`, ServerCredentials.createInsecure(), (error) =>
       error ? reject(error) : resolve(),

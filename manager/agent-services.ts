@@ -1,8 +1,10 @@
 /** The parts of a manager that agents talk to: their sessions, their task logs, and tunnels. */
+import { assert } from '../lib/assert.js';
 import { BUILD } from '../lib/version.js';
 import type { TaskContainerAccess } from '../model/cluster-api.js';
 import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
 import { parseAddr } from '../proto/rpc/address.js';
+import { unary } from '../proto/rpc/handlers.js';
 import { TICK_MS } from '../raft/ticker.js';
 import { NodeClockTracker } from './access/ca/node-clocks.js';
 import { TunnelBroker } from './access/tunnels/tunnels.js';
@@ -14,6 +16,7 @@ import { createSessionRpcHandler } from './cluster/sessions/service.js';
 import type { NetworkDiagnostics } from './control/leader-forwarding.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';
+import { createNotLeaderError } from './loops/not-leader.js';
 import { PublishedLineReader } from './monitoring/logs/published-lines.js';
 import { createPublishLogsHandler } from './monitoring/logs/service.js';
 import { EngineLogReader, type TaskLogReader } from './monitoring/logs/task-lines.js';
@@ -103,6 +106,12 @@ export function serveAgents(
   server.addService(DispatcherService.service, {
     Session: createSessionRpcHandler(sessions, findManagerHost),
     PublishLogs: createPublishLogsHandler(publishedLogs),
+    TestTunnels: unary(async (_, { caller }) => {
+      assert(caller.kind === 'node', 'only nodes have tunnels'); // proto/rpc/policy.ts
+      if (raft.status().leader !== identity.current.nodeId) throw createNotLeaderError(leaderAddr());
+      await dispatcher.checks.paths.checkTunnels(caller.nodeId);
+      return {};
+    }),
   });
   server.addService(Relay.service, createRelayHandlers(dispatcher));
   server.addService(TunnelsService.service, { ...tunnels.handlers, ...auditEvents.handlers });

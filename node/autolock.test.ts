@@ -10,7 +10,7 @@ import test from 'node:test';
 import { freePort } from '../lib/testing/free-port.js';
 import { updateCluster } from '../manager/testing/update-cluster.js';
 import { formatUnlockKey } from '../proto/unlock-key.js';
-import { Host, tasksIn, until, web, unary } from './testing/hosts.js';
+import { Host, tasksIn, until, web, unary, WITHOUT_TUNNELS } from './testing/hosts.js';
 
 const WRONG = formatUnlockKey(Buffer.alloc(32, 1));
 const autolock = (on: boolean) => ({ encryption_config: { auto_lock_managers: on } });
@@ -18,7 +18,7 @@ const autolock = (on: boolean) => ({ encryption_config: { auto_lock_managers: on
 async function initLocked(host: Host): Promise<string> {
   const addr = `127.0.0.1:${await freePort()}`;
   host.addr = addr;
-  const request = { listen_addr: addr, advertise_addr: addr, spec: autolock(true) };
+  const request = { listen_addr: addr, advertise_addr: addr, spec: { ...autolock(true), ...WITHOUT_TUNNELS } };
   return (await unary(host.local, 'Init', request)).unlock_key;
 }
 

@@ -12,7 +12,7 @@ import { createRoot } from '../manager/access/ca/issue.js';
 import { forge } from '../manager/testing/ca.js';
 import { saveIdentity } from './identity/files.js';
 import { saveNodeState } from './state/directory.js';
-import { Host, tasksIn, web, unary } from './testing/hosts.js';
+import { Host, tasksIn, web, unary, WITHOUT_TUNNELS } from './testing/hosts.js';
 
 test('swarmd: a host that is not a member says so, and how to become one', async (t) => {
   const host = await (await Host.make(t)).start();
@@ -26,7 +26,7 @@ test('swarmd: init, join, a service on both hosts, restart of each, leave', asyn
   const [first, second] = [await (await Host.make(t)).start(), await (await Host.make(t)).start()];
   const port = await freePort();
   const addr = `127.0.0.1:${port}`;
-  const init = await unary(first.local, 'Init', { listen_addr: addr, advertise_addr: addr });
+  const init = await unary(first.local, 'Init', { listen_addr: addr, advertise_addr: addr, spec: WITHOUT_TUNNELS });
   assert.equal(init.advertise_addr, addr);
   await assert.rejects(unary(first.local, 'Init', {}), { code: 'ALREADY_IN_SWARM' });
 
@@ -120,6 +120,7 @@ test('swarmd: a failed join leaves no half member, and the next one works', asyn
   const { worker_join_token } = await unary(first.local, 'Init', {
     listen_addr: addr,
     advertise_addr: addr,
+    spec: WITHOUT_TUNNELS,
   });
   const wrong = worker_join_token.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
   for (const [token, code] of [
@@ -136,7 +137,11 @@ test('swarmd: a failed join leaves no half member, and the next one works', asyn
 test('swarmd: a restarted manager still accepts new nodes', async (t) => {
   const [first, second] = [await (await Host.make(t)).start(), await (await Host.make(t)).start()];
   const addr = `127.0.0.1:${await freePort()}`;
-  const { worker_join_token } = await unary(first.local, 'Init', { listen_addr: addr, advertise_addr: addr });
+  const { worker_join_token } = await unary(first.local, 'Init', {
+    listen_addr: addr,
+    advertise_addr: addr,
+    spec: WITHOUT_TUNNELS,
+  });
   await first.stop();
   await first.start();
   const joined = await second.join(first, { remote_addr: addr, token: worker_join_token });

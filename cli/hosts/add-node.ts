@@ -115,12 +115,13 @@ export async function addNode(
   const report = (text: string): void => app.io.err(`${host.name}: ${text}\n`);
   report(`joining as a ${role}`);
   const { code, stderr } = await host.runSwarm(bin, ['join', ...flags, '--token', token, manager]);
+  const id = (await host.status())?.node_id ?? '';
+  // A join that fails at its test of the tunnels leaves a member, for which the next run only repeats the test.
+  if (id !== '') await storeSshAddress(app, id, host.name);
   if (code !== 0)
     throw swarmError('INSTALLER_FAILED', { host: host.name, why: `"swarm join" has failed:\n${stderr.trim()}` });
   for (const line of stderr.split('\n').filter(Boolean)) report(line);
-  const id = (await host.status())?.node_id ?? '';
   if (id === '') throw swarmError('INSTALLER_FAILED', { host: host.name, why: 'swarmd has ended after the join' });
-  await storeSshAddress(app, id, host.name);
   return waitUntilReady(app, host, id);
 }
 

@@ -8,6 +8,7 @@ import { deployData } from '../lab/deploy.js';
 import type { Lab } from '../lab/lab.js';
 import { until } from '../lab/run.js';
 import { startFleet, untilRunning, type Fleet } from './fleet.js';
+import { WITHOUT_TUNNELS } from './managers.js';
 import { breakages, nodeNames, stackFile, stackNames, TASKS_PER_STACK, zoneOf } from './workload.js';
 
 export interface Size {
@@ -34,7 +35,7 @@ export async function largeCluster(lab: Lab, size: Size, progress: (line: string
   const stacks = stackNames(Math.ceil(size.tasks / TASKS_PER_STACK));
   await lab.startSwarmd('h1');
   // One process answers for all nodes, and may be late while it takes thousands of tasks.
-  const settings = ['--availability', 'drain', '--dispatcher-heartbeat', '20s'];
+  const settings = ['--availability', 'drain', '--dispatcher-heartbeat', '20s', ...WITHOUT_TUNNELS];
   await lab.swarm('h1', ['init', '--advertise-addr', lab.address('h1'), ...settings]);
   progress(`joining ${nodes.length} simulated nodes`);
   const fleet = await startFleet(lab, 'h1', nodes);

@@ -12,6 +12,14 @@ export const networkErrors = {
   NETWORK_NOT_READY: defineError('network {name} is not ready on this node: {detail}', 'UNAVAILABLE', {
     retryable: true,
   }),
+  ENCRYPTION_UNAVAILABLE: defineError(
+    'The swarm requires encryption between its nodes, but {node} cannot encrypt: {problem}. Fix that, and run this command again',
+    'FAILED_PRECONDITION',
+  ),
+  TUNNEL_MISSING: defineError(
+    'The swarm requires encryption between its nodes, but:{lines}\nThe node has joined. Its overlay networks reach no node to which it has no tunnel. Fix the cause, and run this command again to test it. To allow plain text instead, run "swarm update --encryption on" on a manager.',
+    'FAILED_PRECONDITION',
+  ),
   COMMAND_FAILED: defineError('{command} failed: {detail}', 'INTERNAL', { retryable: true }),
   WORD_REFUSED: defineError(
     '"{word}" contains characters that are not allowed in network settings',

@@ -1,77 +1,63 @@
 /**
- * Returns notes for `swarm status` on traffic between nodes that is unencrypted, or takes another route than
- * configured. These are not alerts: the traffic flows, and the swarm's setting allows it. In the mode "on", nodes
- * encrypt with WireGuard, but two nodes that have never had a tunnel may use plain VXLAN. The mode "required" has no
- * such exception. A node's data path address is the one at which other nodes should send it overlay traffic.
+ * What `swarm status` says about encryption between nodes. A node that lacks the required encryption has a problem.
+ * Traffic that is unencrypted by the swarm's setting, or takes another route than configured, gets a note. A node's
+ * data path address is the one at which other nodes should send it overlay traffic.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, Node } from '../../proto/types.js';
-import { isPrivateAddress } from '../dns/addresses.js';
-import { ENCRYPTION_LEVEL } from '../features/levels.js';
 import {
   DATA_PATH_PORT_DEFAULT,
+  findEncryptionProblem,
   getClusterEncryptionMode,
+  getEffectiveEncryptionMode,
   getEncryptionState,
   getWireguardPort,
 } from '../network/encryption.js';
+import { formatNodePair, listPlainPairs } from '../network/tunnels.js';
+import { RUN_CHECK_ADVICE } from '../node/faults.js';
 import { getNodeName } from '../node/name.js';
+import type { HealthContext, HealthFinding } from './problem.js';
+
+const CAUSES_MAX = 5;
+
+export function findMissingEncryption(node: Node, { view, now }: HealthContext): HealthFinding | undefined {
+  const detail = findEncryptionProblem(node);
+  if (detail === undefined || node.status.state === 'down') return undefined;
+  if (getEffectiveEncryptionMode(view.cluster(), view.nodes.size) !== 'required') return undefined;
+  const title = `node ${getNodeName(node)} cannot encrypt`;
+  const text = `${title}, so tasks in overlay networks cannot start there`;
+  return { title, text, detail, since: now, advice: RUN_CHECK_ADVICE };
+}
 
 export function buildEncryptionNotes(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
   if (!cluster || nodes.length < 2) return [];
-  const mode = getClusterEncryptionMode(cluster);
-  if (mode === 'off') return [...describeExposure(cluster, nodes), ...describeDetours(cluster, nodes)];
+  const mayFallBack = getClusterEncryptionMode(cluster) === 'on';
   return [
-    ...describeNodesUnableToEncrypt(cluster, nodes),
-    ...(mode === 'on' ? describeUnencryptedPairs(cluster, nodes) : []),
+    ...(mayFallBack ? [...describeNodesUnableToEncrypt(cluster, nodes), ...describePlainPairs(cluster, nodes)] : []),
     ...describeDetours(cluster, nodes),
   ];
 }
 
-/** Warns of unencrypted traffic between public addresses, unless a user has explicitly chosen `off`. */
-function describeExposure({ spec, feature_level }: Cluster, nodes: readonly Node[]): string[] {
-  const exposed = nodes.filter(({ description, status }) => {
-    const addr = description?.data_path_addr || status.addr;
-    return addr !== '' && !isPrivateAddress(addr);
-  });
-  if (exposed.length === 0 || spec.network_encryption === 'off') return [];
-  const verb = feature_level < ENCRYPTION_LEVEL ? 'Upgrade all managers, and run' : 'Run';
-  return [
-    `Traffic between nodes is not encrypted by default, and uses the public addresses of ${formatNodeNames(exposed)}. ${verb} "swarm update --encryption on", which restarts no task`,
-  ];
-}
-
-/** Names the nodes that cannot encrypt (their state is 'unable'), the consequence, and the remedy. */
+/** Names the nodes that cannot encrypt, the consequence, and the remedy. */
 export function describeNodesUnableToEncrypt(cluster: Cluster, nodes: readonly Node[]): string[] {
-  const mode = getClusterEncryptionMode(cluster);
+  const mode = getEffectiveEncryptionMode(cluster, nodes.length);
   if (mode === 'off') return [];
   const unable = nodes.filter((node) => node.status.state !== 'down' && getEncryptionState(node) === 'unable');
   const effect = mode === 'required' ? 'Overlay networks cannot be used on' : 'Traffic cannot be encrypted on';
-  return [...Map.groupBy(unable, getEncryptionProblem)]
+  return [...Map.groupBy(unable, findEncryptionProblem)]
     .slice(0, CAUSES_MAX)
-    .map(([cause, group]) => `${effect} ${formatNodeNames(group)}: ${cause}`);
+    .map(([cause = '', group]) => `${effect} ${formatNodeNames(group)}: ${cause}`);
 }
-const CAUSES_MAX = 5;
-const getEncryptionProblem = ({ description }: Node): string =>
-  description?.encryption?.problem ?? 'swarmd is too old for --encryption. Run "swarm upgrade"';
 
-/**
- * Names the pairs of nodes that use plain VXLAN (`plain_peers`). If both ends are 'ready' to encrypt, the WireGuard
- * port between them is probably blocked.
- */
-function describeUnencryptedPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
-  const upNodes = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
-  const pairs = new Set<string>();
-  let isBlocked = false;
-  for (const node of upNodes.values()) {
-    for (const peer of node.description?.encryption?.plain_peers.flatMap((id) => upNodes.get(id) ?? []) ?? []) {
-      pairs.add([node, peer].map(getNodeName).sort().join(' and '));
-      isBlocked ||= [node, peer].every((end) => getEncryptionState(end) === 'ready');
-    }
-  }
-  if (pairs.size === 0) return [];
+/** If both nodes of a pair are ready to encrypt, the WireGuard port between them is probably blocked. */
+function describePlainPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
+  const pairs = listPlainPairs(nodes);
+  if (pairs.length === 0) return [];
+  const isBlocked = pairs.some((pair) => pair.every((end) => getEncryptionState(end) === 'ready'));
   const port = getWireguardPort(data_path_port || DATA_PATH_PORT_DEFAULT);
   const advice = isBlocked ? `. Open UDP port ${port} between them` : '';
-  return [`These nodes have no tunnel yet, and use plain VXLAN: ${formatShortList([...pairs].sort())}${advice}`];
+  const names = formatShortList(pairs.map(formatNodePair).sort());
+  return [`These nodes have no tunnel yet, and use plain VXLAN: ${names}${advice}`];
 }
 
 /**

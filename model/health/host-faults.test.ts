@@ -3,6 +3,7 @@ import test from 'node:test';
 import { SimClock, SystemClock } from '../../lib/clock.js';
 import { runInSlices } from '../../lib/slices.js';
 import { storeWith } from '../../manager/testing/store.js';
+import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import { FAULT_CODES } from '../node/faults.js';
 import { NO_SAMPLES } from './problem.js';
@@ -12,14 +13,15 @@ import { computeAlertTimes } from './times.js';
 type Input = Parameters<typeof makeNode>[0];
 
 /** The nodes are called h1, h2 and so on. */
-async function health(...inputs: Input[]) {
+const health = (...inputs: Input[]) => healthWith({}, inputs);
+async function healthWith(spec: ClusterSpecInput, inputs: Input[]) {
   const nodes = inputs.map((input, at) => {
     const id = `h${at + 1}`;
     const object = makeNode({ id, spec: { name: id }, status: { state: 'ready' }, ...input });
     return { action: 'create', kind: 'node', object } as const;
   });
   const clock = new SimClock();
-  const cluster = makeCluster({ id: 'c' });
+  const cluster = makeCluster({ id: 'c', spec });
   const { view } = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: cluster }, ...nodes]);
   const facts = { view, now: clock.now(), times: computeAlertTimes(undefined), samples: NO_SAMPLES };
   const { troubles, notes } = await runInSlices(buildHealthReport(facts), new SystemClock());
@@ -96,4 +98,16 @@ test('a tunnel that has left for another interface is a note, and one through NA
     (await health({ description: { encryption: { detours: [{ node_id: 'h2', addr }] } } }, peer)).notes;
   assert.match(await notesAt('10.0.0.2'), /reach h2 at 10.0.0.2 instead of 100.64.0.2.* open on the data path/);
   assert.doesNotMatch(await notesAt('203.0.113.9'), /Tunnels/);
+});
+
+test('host faults: a node that lacks the required encryption is a problem, unless it is the only one', async () => {
+  const unable: Input = { description: { encryption: { state: 'unable', problem: 'install wireguard-tools' } } };
+  const able: Input = { description: { encryption: { state: 'ready' } } };
+  const { troubles } = await healthWith({ network_encryption: 'required' }, [able, unable]);
+  assert.deepEqual(
+    troubles.map(({ title, problems }) => [title, problems[0]?.detail]),
+    [['node h2 cannot encrypt', 'install wireguard-tools']],
+  );
+  assert.deepEqual((await healthWith({ network_encryption: 'required' }, [unable])).rules, []);
+  assert.deepEqual((await healthWith({ network_encryption: 'off' }, [able, unable])).rules, []);
 });

@@ -33,7 +33,7 @@ interface ObjectTable<T> {
 
 /** The part of a manager's store that the health rules read. */
 export interface HealthView extends CertificateView {
-  nodes: ObjectTable<Node>;
+  nodes: ObjectTable<Node> & { readonly size: number };
   services: ObjectTable<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
   networks: ObjectTable<Network>;

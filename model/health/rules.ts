@@ -22,6 +22,7 @@ import { findDirectoryConflict, findOlderDataWait } from './directories.js';
 import { findExhaustedDisk, findNearlyFullDisk, findUnlimitedLog, findNodeNotice } from './disks.js';
 import { findDnsDenied, findDnsFailing, findFailedDnsNames, findStaleDnsAddresses } from './dns.js';
 import { findBlockedDrain } from './drains.js';
+import { findMissingEncryption } from './encryption.js';
 import { findCommitAwaitingConsent, findFailedCommit, findUnreachableBranch } from './follows.js';
 import { createFaultRule } from './host-faults.js';
 import { findMissingImage } from './images.js';
@@ -107,7 +108,13 @@ const NODE_RULES = [
     waits: 1,
     find: createFaultRule('firewall_refused'),
   },
-  { code: 'network_failed', topic: 'networks', severity: 'warning', waits: 4, find: createFaultRule('network_failed') },
+  {
+    code: 'network_failed',
+    topic: 'networks',
+    severity: 'warning',
+    waits: 4,
+    find: (node, context) => createFaultRule('network_failed')(node, context) ?? findMissingEncryption(node, context),
+  },
   { code: 'daemon_failing', topic: 'daemon', severity: 'warning', waits: 4, find: createFaultRule('daemon_failing') },
   {
     code: 'host_check_failed',

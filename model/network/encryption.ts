@@ -14,17 +14,27 @@ import { NETWORK_OPTIONS } from './options.js';
 import { isLoopback } from './reach.js';
 
 /**
- * The swarm's setting. `on` encrypts all networks, but two nodes that have never had a tunnel may use plain VXLAN.
- * `required` has no such exception. `off` encrypts only networks with `--opt encrypted`.
+ * The swarm's setting. `required`, the default, encrypts all networks. With `on`, two nodes that have never had a
+ * tunnel may use plain VXLAN. `off` encrypts only networks with `--opt encrypted`.
  */
-export const ENCRYPTION_MODES = ['on', 'required', 'off'] as const;
+export const ENCRYPTION_MODES = ['required', 'on', 'off'] as const;
 export type EncryptionMode = (typeof ENCRYPTION_MODES)[number];
 export type EncryptionState = NetworkPeer['encryption'];
 
+/** A swarm has no setting only until its upgrade ends (manager/cluster/features/encryption.ts). */
 export const toEncryptionMode = (stored: ClusterSpec['network_encryption'] = 'unset'): EncryptionMode =>
   stored === 'unset' ? 'off' : stored;
 export const getClusterEncryptionMode = (cluster: Pick<Cluster, 'spec'> | undefined): EncryptionMode =>
   toEncryptionMode(cluster?.spec.network_encryption);
+
+/** Returns the mode that nodes apply. A single node sends nothing to others, so it also works without WireGuard. */
+export function getEffectiveEncryptionMode(
+  cluster: Pick<Cluster, 'spec'> | undefined,
+  nodeCount: number,
+): EncryptionMode {
+  const mode = getClusterEncryptionMode(cluster);
+  return mode === 'required' && nodeCount < 2 ? 'on' : mode;
+}
 
 /** Any value enables encryption, as in Docker. */
 export const isEncrypted = ({ options }: { options: Readonly<Record<string, string>> }): boolean =>
@@ -44,6 +54,12 @@ export function getEncryptionState({ description, status }: Node): EncryptionSta
   const state = description.encryption?.state ?? 'unable';
   return state === 'ready' && status.state === 'down' ? 'idle' : state;
 }
+
+/** Returns why the node cannot encrypt, or undefined if it can. */
+export const findEncryptionProblem = (node: Node): string | undefined =>
+  getEncryptionState(node) === 'unable'
+    ? (node.description?.encryption?.problem ?? 'swarmd is too old for --encryption. Run "swarm upgrade"')
+    : undefined;
 
 /** Whether managers see the node at an address that it does not have. */
 export function isBehindNat({ description, status: { addr } }: Node): boolean {

@@ -115,7 +115,7 @@ function explainPath({ from, to, path, cause }: BrokenPath, peers: string): Path
       return {
         title,
         text: `${titleWithPort}. Likely cause: one side is behind NAT, which only WireGuard can cross`,
-        advice: `Use "swarm update --encryption on", install wireguard-tools on both hosts, and allow UDP port ${tunnelPort} on the other side`,
+        advice: `Use "swarm update --encryption required" after you have installed wireguard-tools on both hosts, and allowed UDP port ${tunnelPort} on the other side`,
       };
     case 'two_nats':
       return {

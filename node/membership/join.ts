@@ -23,14 +23,15 @@ import type { MemberDependencies } from '../member/dependencies.js';
 import { prepareStateDirectory } from '../state/directory.js';
 import { listFormerSwarmWarnings } from './former-swarm.js';
 import type { HostMembership } from './membership.js';
+import { testTunnels } from './tunnel-test.js';
 import { createNodeState } from './new-state.js';
 
 /** How long a join waits until this node is ready for the next command. Docker's join waits as long. */
 const JOIN_WAIT_MS = 20_000;
 
 /**
- * Throws ALREADY_IN_SWARM, errors of the request, the manager's rejection of the token, and JOIN_PENDING or
- * MANAGER_PENDING if the join continues in the background.
+ * Throws ALREADY_IN_SWARM, errors of the request, the manager's rejection of the token, JOIN_PENDING or MANAGER_PENDING
+ * if the join continues in the background, and TUNNEL_MISSING.
  */
 export async function joinSwarm(membership: HostMembership, request: JoinRequest): Promise<JoinResponseInput> {
   membership.assertNotBlocked();
@@ -42,7 +43,11 @@ export async function joinSwarm(membership: HostMembership, request: JoinRequest
     await waitUntilJoined(member);
   }
   const { nodeId, role } = member.identity.current;
-  const warnings = await listFormerSwarmWarnings(membership.dependencies, nodeId);
+  await member.waitUntilConnected(JOIN_WAIT_MS); // a manager may vote before its agent has described the host
+  const warnings = [
+    ...(await testTunnels(member.identity, parseRemoteAddress(request))),
+    ...(await listFormerSwarmWarnings(membership.dependencies, nodeId)),
+  ];
   return { node_id: nodeId, role, known_already: existingMember !== undefined, warnings };
 }
 

@@ -36,6 +36,9 @@ import { Daemon } from '../daemon.js';
 
 const clock = new SystemClock();
 
+/** The settings of a cluster that others join. These hosts have no networks, so a test of tunnels would time out. */
+export const WITHOUT_TUNNELS = { network_encryption: 'off' } as const;
+
 /** A host: a state directory and an engine in memory, on which daemons start and stop. */
 export class Host {
   readonly dir: string;
@@ -118,7 +121,7 @@ export class Host {
   /** Founds a cluster. */
   async init() {
     this.addr = `127.0.0.1:${await freePort()}`;
-    return unary(this.local, 'Init', { listen_addr: this.addr, advertise_addr: this.addr });
+    return unary(this.local, 'Init', { listen_addr: this.addr, advertise_addr: this.addr, spec: WITHOUT_TUNNELS });
   }
   /** Joins the cluster of `manager` with the token for `role`, on a new port. */
   async joinAs(role: NodeRole, manager: Host) {

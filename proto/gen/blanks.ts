@@ -188,6 +188,8 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NodeListener": () => ({ port: "", program: "", hostname: "" }),
   "TestPathsRequest": () => ({ node_id: "" }),
   "TestPathsResponse": () => ({ paths: [], untested: "" }),
+  "TestTunnelsRequest": () => ({  }),
+  "TestTunnelsResponse": () => ({  }),
   "VerifyNetworksRequest": () => ({  }),
   "VerifyNetworksResponse": () => ({ nodes: [] }),
   "NodeNetworks": () => ({ missing: [], surplus: [], notes: [], node_id: "", hostname: "", facts: 0, err: "" }),

@@ -476,6 +476,8 @@ import type { TaskStatusUpdateInput as _swarm_v1_TaskStatusUpdateInput, TaskStat
 import type { TestAlertChannelResponseInput as _swarm_v1_TestAlertChannelResponseInput, TestAlertChannelResponse as _swarm_v1_TestAlertChannelResponse } from './swarm/v1/TestAlertChannelResponse.js';
 import type { TestPathsRequestInput as _swarm_v1_TestPathsRequestInput, TestPathsRequest as _swarm_v1_TestPathsRequest } from './swarm/v1/TestPathsRequest.js';
 import type { TestPathsResponseInput as _swarm_v1_TestPathsResponseInput, TestPathsResponse as _swarm_v1_TestPathsResponse } from './swarm/v1/TestPathsResponse.js';
+import type { TestTunnelsRequestInput as _swarm_v1_TestTunnelsRequestInput, TestTunnelsRequest as _swarm_v1_TestTunnelsRequest } from './swarm/v1/TestTunnelsRequest.js';
+import type { TestTunnelsResponseInput as _swarm_v1_TestTunnelsResponseInput, TestTunnelsResponse as _swarm_v1_TestTunnelsResponse } from './swarm/v1/TestTunnelsResponse.js';
 import type { TimelineCopiesClient as _swarm_v1_TimelineCopiesClient, TimelineCopiesDefinition as _swarm_v1_TimelineCopiesDefinition } from './swarm/v1/TimelineCopies.js';
 import type { TimelineEntryInput as _swarm_v1_TimelineEntryInput, TimelineEntry as _swarm_v1_TimelineEntry } from './swarm/v1/TimelineEntry.js';
 import type { TimelinePageInput as _swarm_v1_TimelinePageInput, TimelinePage as _swarm_v1_TimelinePage } from './swarm/v1/TimelinePage.js';
@@ -1026,6 +1028,8 @@ export interface ProtoGrpcType {
       TestAlertChannelResponse: MessageTypeDefinition<_swarm_v1_TestAlertChannelResponseInput, _swarm_v1_TestAlertChannelResponse>
       TestPathsRequest: MessageTypeDefinition<_swarm_v1_TestPathsRequestInput, _swarm_v1_TestPathsRequest>
       TestPathsResponse: MessageTypeDefinition<_swarm_v1_TestPathsResponseInput, _swarm_v1_TestPathsResponse>
+      TestTunnelsRequest: MessageTypeDefinition<_swarm_v1_TestTunnelsRequestInput, _swarm_v1_TestTunnelsRequest>
+      TestTunnelsResponse: MessageTypeDefinition<_swarm_v1_TestTunnelsResponseInput, _swarm_v1_TestTunnelsResponse>
       TimelineCopies: SubtypeConstructor<typeof grpc.Client, _swarm_v1_TimelineCopiesClient> & { service: _swarm_v1_TimelineCopiesDefinition }
       TimelineEntry: MessageTypeDefinition<_swarm_v1_TimelineEntryInput, _swarm_v1_TimelineEntry>
       TimelinePage: MessageTypeDefinition<_swarm_v1_TimelinePageInput, _swarm_v1_TimelinePage>

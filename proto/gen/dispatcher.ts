@@ -255,6 +255,8 @@ import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm
 import type { TaskStatusUpdateInput as _swarm_v1_TaskStatusUpdateInput, TaskStatusUpdate as _swarm_v1_TaskStatusUpdate } from './swarm/v1/TaskStatusUpdate.js';
 import type { TestPathsRequestInput as _swarm_v1_TestPathsRequestInput, TestPathsRequest as _swarm_v1_TestPathsRequest } from './swarm/v1/TestPathsRequest.js';
 import type { TestPathsResponseInput as _swarm_v1_TestPathsResponseInput, TestPathsResponse as _swarm_v1_TestPathsResponse } from './swarm/v1/TestPathsResponse.js';
+import type { TestTunnelsRequestInput as _swarm_v1_TestTunnelsRequestInput, TestTunnelsRequest as _swarm_v1_TestTunnelsRequest } from './swarm/v1/TestTunnelsRequest.js';
+import type { TestTunnelsResponseInput as _swarm_v1_TestTunnelsResponseInput, TestTunnelsResponse as _swarm_v1_TestTunnelsResponse } from './swarm/v1/TestTunnelsResponse.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
 import type { TunnelDetourInput as _swarm_v1_TunnelDetourInput, TunnelDetour as _swarm_v1_TunnelDetour } from './swarm/v1/TunnelDetour.js';
@@ -555,6 +557,8 @@ export interface ProtoGrpcType {
       TaskStatusUpdate: MessageTypeDefinition<_swarm_v1_TaskStatusUpdateInput, _swarm_v1_TaskStatusUpdate>
       TestPathsRequest: MessageTypeDefinition<_swarm_v1_TestPathsRequestInput, _swarm_v1_TestPathsRequest>
       TestPathsResponse: MessageTypeDefinition<_swarm_v1_TestPathsResponseInput, _swarm_v1_TestPathsResponse>
+      TestTunnelsRequest: MessageTypeDefinition<_swarm_v1_TestTunnelsRequestInput, _swarm_v1_TestTunnelsRequest>
+      TestTunnelsResponse: MessageTypeDefinition<_swarm_v1_TestTunnelsResponseInput, _swarm_v1_TestTunnelsResponse>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
       TunnelDetour: MessageTypeDefinition<_swarm_v1_TunnelDetourInput, _swarm_v1_TunnelDetour>

@@ -188,6 +188,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   Dispatcher: {
     Session: acts(NODES),
     PublishLogs: acts(NODES),
+    TestTunnels: acts(NODES),
   },
   Filesets: {
     Read: reads(NODES), // uploaded files; a worker gets only those of its own tasks

@@ -46,7 +46,7 @@ Each host needs Linux and a login by ssh: as root, or as a user who may use sudo
 Engine or other programs, or a firewall is active there or on a node, the command shows what it would change, and asks.
 It also offers to open ports 80 and 443, for routes, in ufw or firewalld.
 Each host gets the version that the managers run. A host that is a member stays as it is.
-At the end, each host probes its network paths to other nodes. A broken one is a warning, with the likely cause.
+Each host probes its network paths to other nodes. The command fails if it has no encrypted one, and names the cause.
 The other flags are those of "swarm join". Paths in them are paths on the host.
 
 Examples:

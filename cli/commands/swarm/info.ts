@@ -14,7 +14,9 @@ import { KEPT_LOGS_LEVEL } from '../../../model/features/levels.js';
 import { resolveLogRetention } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
-import { toEncryptionMode, type EncryptionMode } from '../../../model/network/encryption.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { getClusterEncryptionMode, type EncryptionMode } from '../../../model/network/encryption.js';
+import { formatNodePair, listPlainPairs } from '../../../model/network/tunnels.js';
 
 /** Default of a cluster that stores no value (proto/cluster.proto). */
 const DEFAULT_DATA_PATH_PORT = 4789;
@@ -45,6 +47,8 @@ interface ClusterSettings {
   /** How long the nodes store the logs of tasks, as text for display. */
   keep_logs: string;
   encryption: EncryptionMode;
+  /** The pairs of nodes that use plain VXLAN although `encryption` is on, as text for display. */
+  unencrypted?: string;
 }
 
 /**
@@ -57,12 +61,15 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
     const cluster = await app.cluster.getCluster({});
     const { pools, prefix } = getAddressPools(cluster);
     const { data_path_port, feature_level } = cluster;
+    const encryption = getClusterEncryptionMode(cluster);
+    const plainPairs = encryption === 'on' ? listPlainPairs((await app.cluster.listNodes({})).nodes) : [];
     return {
       default_addr_pool: pools,
       subnet_size: prefix,
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
-      encryption: toEncryptionMode(cluster.spec.network_encryption),
+      encryption,
+      ...(plainPairs.length > 0 && { unencrypted: formatShortList(plainPairs.map(formatNodePair).sort()) }),
       on_loss: cluster.spec.on_loss === 'empty' ? 'empty' : 'wait',
       ...(cluster.spec.down_after ? { down_after: formatDuration(cluster.spec.down_after) } : {}),
       keep_logs: formatLogRetention(cluster.spec.log_retention, feature_level),
@@ -129,7 +136,7 @@ function formatSettingLines(settings: ClusterSettings | undefined): string[] {
     ` On Loss: ${settings.on_loss}`,
     ...(settings.down_after ? [` Down After: ${settings.down_after}`] : []),
     ` Keep Logs: ${settings.keep_logs}`,
-    ` Encryption: ${settings.encryption}`,
+    ` Encryption: ${settings.encryption}${settings.unencrypted ? `, but not between ${settings.unencrypted}` : ''}`,
     ` Default Address Pool: ${settings.default_addr_pool.join('  ')}`,
     ` SubnetSize: ${settings.subnet_size}`,
     ` Data Path Port: ${settings.data_path_port}`,

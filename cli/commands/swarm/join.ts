@@ -25,7 +25,8 @@ export const addCommand: AddCommand = (command, app) => {
   addYesOption(addDaemonOptions(addAddressOptions(command)));
   command.addHelpText(
     'after',
-    '\nWith "--token -", it reads the token from standard input, so that no list of processes shows it.\n\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377',
+    '\nIt fails if the swarm requires encryption and this host has no tunnel to another node, and names the port or package.' +
+      '\nWith "--token -", it reads the token from standard input, so that no list of processes shows it.\n\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377',
   );
   command.action(
     app.action<Options>(async ([remote = ''], options) => {

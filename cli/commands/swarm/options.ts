@@ -252,11 +252,11 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
     },
   ),
   textFlag(
-    '--encryption <on|required|off>',
-    'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel may use plain VXLAN, which "required" forbids (default on)',
+    '--encryption <required|on|off>',
+    'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel send plain text instead. With "off", all do (default required)',
     (spec, value, flag) => {
       const mode = ENCRYPTION_MODES.find((candidate) => candidate === value.toLowerCase());
-      if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
+      if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'required, on or off' });
       spec.network_encryption = mode;
     },
   ),

@@ -17,7 +17,9 @@ test('two NATs: the pair is named and avoided, and the advice helps', async (t) 
   const cluster = await Cluster.up(t, 3, 0);
   const nat = await Nat.before(cluster.lab, ['h2']);
   for (const router of [nat, await Nat.before(cluster.lab, ['h3'])]) await router.randomizePorts();
-  await cluster.form(3, 1);
+  await cluster.form(2, 1);
+  await cluster.lab.startSwarmd('h3');
+  await assert.rejects(cluster.join('h3', await cluster.token()), /h3 cannot reach h2 .* behind different NATs/);
   await cluster.waitLongForNodes();
   await createWeb(cluster);
 

@@ -94,8 +94,9 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
     const undo = await dropUdp(lab, 'h2', 'h3');
     const { code, stderr } = await add('ssh://root@h3');
     await undo();
-    assert.match(stderr, /h3 reaches h1, .*\nWarning: node h3 cannot reach h2 on UDP port 47\d\d .* a firewall/);
-    assert.equal(code, 0);
+    assert.match(stderr, /requires encryption.*\n +node h3 cannot reach h2 on UDP port 4790 .* a firewall/);
+    assert.equal(code, 1);
+    assert.match((await add('ssh://root@h3')).stderr, /h3 reaches h1, h2, with small and large packets/);
     await until('the test has left no network', async () => !(await lab.must('h3', ['ip', 'link'])).includes('sw-'));
   });
   await chapter('a node of another swarm is refused, and joins from a file after it has left', async () => {

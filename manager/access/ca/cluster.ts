@@ -48,7 +48,7 @@ export async function createCluster(options: {
       heartbeat_period: spec.heartbeat_period || DEFAULT_HEARTBEAT_PERIOD,
       node_cert_expiry: spec.node_cert_expiry || DEFAULT_CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
-      network_encryption: encryption === 'unset' ? 'on' : encryption,
+      network_encryption: encryption === 'unset' ? 'required' : encryption,
       defaults: spec.defaults || LATEST_DEFAULTS,
     },
     root_ca: {

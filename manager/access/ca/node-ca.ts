@@ -11,6 +11,8 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import { SingleFlight } from '../../../lib/single-flight.js';
+import { getClusterEncryptionMode } from '../../../model/network/encryption.js';
+import { getNodeName } from '../../../model/node/name.js';
 import type { IssueNodeCertificateRequest } from '../../../proto/gen/swarm/v1/IssueNodeCertificateRequest.js';
 import type { IssueNodeCertificateResponse as IssuedCertificate } from '../../../proto/gen/swarm/v1/IssueNodeCertificateResponse.js';
 import type { NodeCaHandlers } from '../../../proto/gen/swarm/v1/NodeCa.js';
@@ -93,7 +95,7 @@ function prevalidateJoinRequest({ token, csr }: IssueNodeCertificateRequest, vie
 
 /**
  * Creates a new node with the role of its join token. Throws TOKEN_FORMAT, TOKEN_INVALID, LIMIT_REACHED,
- * MANAGER_TOO_OLD, CSR_INVALID.
+ * MANAGER_TOO_OLD, CSR_INVALID, ENCRYPTION_UNAVAILABLE.
  */
 async function join(
   dependencies: Dependencies,
@@ -111,12 +113,22 @@ async function join(
       checkMayBecomeManager(view, featureLevel);
       checkManagersMax(view);
     }
+    checkFirstNodeEncrypts(view);
     if (view.nodes.size >= limits.nodes_max)
       throw swarmError('LIMIT_REACHED', { what: 'the number of nodes', limit: limits.nodes_max });
     const spec = { role, availability: request.availability };
     return [{ action: 'create', kind: 'node', object: makeNode({ id: nodeId, spec, certificate }) }];
   });
   return answer;
+}
+
+/** A single node may lack WireGuard. With a second one, it would get no more tasks in overlay networks. */
+function checkFirstNodeEncrypts(view: StoreView): void {
+  if (view.nodes.size !== 1 || getClusterEncryptionMode(view.cluster()) !== 'required') return;
+  for (const node of view.nodes.values()) {
+    const problem = node.description?.encryption?.problem;
+    if (problem) throw swarmError('ENCRYPTION_UNAVAILABLE', { node: getNodeName(node), problem });
+  }
 }
 
 /**

@@ -1,16 +1,22 @@
 /**
- * Tests whether a node can reach the other nodes over the overlay network, before any task depends on that. `swarm node
- * add` runs the test. A `NetworkPath` is the result for one peer node. The test needs the feature level `PATHS_LEVEL`,
+ * Tests whether a node can reach the other nodes over the overlay network, before any task depends on that. `swarm join`
+ * and `swarm node add` run the test. A `NetworkPath` is the result for one peer node. The test needs the feature level `PATHS_LEVEL`,
  * a number that says which features a version supports.
  */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PATHS_LEVEL } from '../../../model/features/levels.js';
+import {
+  findEncryptionProblem,
+  getClusterEncryptionMode,
+  getEffectiveEncryptionMode,
+} from '../../../model/network/encryption.js';
 import { isResponsive } from '../../../model/network/paths.js';
+import { assertNoTunnelProblems, listTunnelProblems } from '../../../model/network/tunnels.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { TestPathsRequest } from '../../../proto/gen/swarm/v1/TestPathsRequest.js';
 import type { TestPathsResponse } from '../../../proto/gen/swarm/v1/TestPathsResponse.js';
-import type { Node } from '../../../proto/types.js';
+import type { Cluster, Node } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
 import { findIngressNetwork } from '../sessions/networks/records.js';
@@ -45,8 +51,10 @@ export class NetworkPathTester {
     if (Math.min(getClusterLevel(view), node.description?.feature_level ?? 0) < PATHS_LEVEL)
       return skipTest('it or a manager runs an older version');
     if (!findIngressNetwork(view)) return skipTest('the swarm has no ingress network');
-    if (!canAnswerProbes(node)) return skipTest(node.description?.network_problem || 'it does not answer the managers');
-    const others = [...view.nodes.values()].filter((other) => other !== node && canAnswerProbes(other));
+    const findObstacle = (end: Node): string | undefined => findProbeObstacle(end, view.cluster());
+    const obstacle = findObstacle(node);
+    if (obstacle !== undefined) return skipTest(obstacle);
+    const others = [...view.nodes.values()].filter((other) => other !== node && findObstacle(other) === undefined);
     const peerIds = others.slice(0, limits.network_paths_per_turn).map(({ id }) => id);
     if (peerIds.length === 0) return skipTest('no other node can use overlay networks now');
     this.#runningTests++;
@@ -58,6 +66,15 @@ export class NetworkPathTester {
       this.#runningTests--;
       await this.storeState();
     }
+  }
+
+  /** Throws TUNNEL_MISSING if the swarm requires encryption, and the node has no tunnel to some others. */
+  async checkTunnels(nodeId: string): Promise<void> {
+    const { view } = this.#options.store;
+    if (getEffectiveEncryptionMode(view.cluster(), view.nodes.size) !== 'required') return;
+    const { paths } = await this.test({ node_id: nodeId });
+    const node = view.nodes.get(nodeId);
+    assertNoTunnelProblems(node ? listTunnelProblems(node, view.nodes, paths) : []);
   }
 
   /**
@@ -89,4 +106,9 @@ export class NetworkPathTester {
   }
 }
 
-const canAnswerProbes = (node: Node): boolean => isResponsive(node) && !node.description?.network_problem;
+/** Returns why the node can neither send nor answer probes, or undefined if it can. */
+function findProbeObstacle(node: Node, cluster: Cluster | undefined): string | undefined {
+  if (!isResponsive(node)) return 'it does not answer the managers';
+  if (node.description?.network_problem) return node.description.network_problem;
+  return getClusterEncryptionMode(cluster) === 'required' ? findEncryptionProblem(node) : undefined;
+}

@@ -66,6 +66,7 @@ async function served(t: TestContext) {
   server.addService(DispatcherClient.service, {
     Session: createSessionRpcHandler(sessions),
     PublishLogs: createPublishLogsHandler(logReader),
+    TestTunnels: () => assert.fail('no agent tests tunnels'),
   });
   const insecure = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
     interceptor,

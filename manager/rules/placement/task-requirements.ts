@@ -46,6 +46,7 @@ const FILTERS: readonly PlacementFilter[] = [
   requireOptIns,
   createFeatureLevelFilter(knownFeatures),
   requireOverlaySupport,
+  requireBridgeFilter,
   requireNetworkEncryption,
   requireExtensionSupport,
   requireFreeSubnets,
@@ -71,8 +72,7 @@ export class TaskRequirements {
   /**
    * Returns all requirements of the task, including those of its mounts and of the cluster's settings. `podRequirement`
    * adds those of the services that share its network namespace. The "directory requirement" keeps a second server off
-   * the same data directory. The "bridge filter" is the kernel module br_netfilter,
-   * which virtual IPs need.
+   * the same data directory.
    */
   static forTask(task: Task, view: StoreView, podRequirement?: PlacementRequirement): TaskRequirements {
     const hostPathPlacement = findHostPathPlacement(task, view);
@@ -82,8 +82,7 @@ export class TaskRequirements {
       requireCurrentData(task, view),
       findDirectoryRequirement(task, view),
       podRequirement,
-      requireClusterEncryption(task, view.cluster()),
-      requireBridgeFilter(task, view.cluster()),
+      requireClusterEncryption(task, view),
     ]);
   }
   /**

@@ -19,6 +19,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { forEachInSteps, runInSlices, type PausableWork } from '../../../lib/slices.js';
+import { getEffectiveEncryptionMode, type EncryptionMode } from '../../../model/network/encryption.js';
 import type { Volume } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
@@ -39,6 +40,8 @@ export class Scheduler implements LeaderLoop {
   #state: ClusterState | undefined;
   /** Whether `#state` must be read again, as after the whole store was replaced. */
   #isOutdated = false;
+  /** A change of this mode changes the placement requirements of all pending tasks. */
+  #encryption: EncryptionMode | undefined;
   /** The events that have not been applied to `#state` yet. */
   #events: StoreEvent[] = [];
   #unwatch: Cancel | undefined;
@@ -56,6 +59,7 @@ export class Scheduler implements LeaderLoop {
 
   start(): void {
     this.#stopping = new AbortController();
+    this.#encryption = this.#readEncryption();
     this.#unwatch = this.#store.watch((commit) => this.#handleCommit(commit));
     this.#wake(this.#startDelay?.());
   }
@@ -69,9 +73,16 @@ export class Scheduler implements LeaderLoop {
   }
 
   #handleCommit(commit: Commit): void {
-    if (commit.reset || commit.events.some(changesAllRequirements)) this.#isOutdated = true;
+    const encryption = this.#readEncryption();
+    if (commit.reset || encryption !== this.#encryption) this.#isOutdated = true;
+    this.#encryption = encryption;
     this.#events.push(...commit.events);
     this.#wake();
+  }
+
+  #readEncryption(): EncryptionMode {
+    const { view } = this.#store;
+    return getEffectiveEncryptionMode(view.cluster(), view.nodes.size);
   }
 
   #wake(delay: Millis = 0): void {
@@ -159,9 +170,3 @@ function isCurrent(
   if (view.tasks.get(from.id) !== from || (node && view.nodes.get(node.id) !== node)) return false;
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
-
-/** A change of the cluster's network encryption changes the placement requirements of all pending tasks. */
-const changesAllRequirements = (event: StoreEvent): boolean =>
-  event.kind === 'cluster' &&
-  event.action === 'update' &&
-  event.old.spec.network_encryption !== event.object.spec.network_encryption;

@@ -5,7 +5,12 @@
  * the events of each commit, at a cost in proportion to what they change. Every manager derives the same records for a
  * store index.
  */
-import { getClusterEncryptionMode, isBehindNat } from '../../../../model/network/encryption.js';
+import {
+  getClusterEncryptionMode,
+  getEffectiveEncryptionMode,
+  isBehindNat,
+  type EncryptionMode,
+} from '../../../../model/network/encryption.js';
 import { isNetworkUsable } from '../../../../model/network/needs.js';
 import { listClaimedHosts, getServedRoutes } from '../../../../model/route/hosts.js';
 import { listMaintenanceChanges } from '../../../../model/route/maintenance.js';
@@ -86,6 +91,7 @@ export class NetworkProjection {
   readonly #downButReachable = new Set<string>();
   #ingressId: string | undefined;
   #needsWireguard = false;
+  #encryption: EncryptionMode;
   #index: number;
   /**
    * The store index from which on a newly created change log is complete. Earlier changes of its group are not known.
@@ -97,6 +103,7 @@ export class NetworkProjection {
     this.#view = view;
     this.#dependencyWaits = new DependencyWaits(view);
     this.#index = this.#newLogsCompleteAfter = view.index;
+    this.#encryption = getEffectiveEncryptionMode(view.cluster(), view.nodes.size);
     this.#refreshMeshSettings();
     for (const node of view.nodes.values()) this.#putNode(node);
     for (const service of view.services.values()) this.#putService(service);
@@ -162,6 +169,7 @@ export class NetworkProjection {
     this.#changes = createEmptyChanges();
     const { siteIds, taskIds } = this.#dependencyWaits.applyEvents(commit.events);
     for (const event of commit.events) dispatchStoreEvent(this.#eventHandlers, event);
+    this.#refreshEncryption();
     for (const site of siteIds.flatMap((id) => this.#view.services.get(id) ?? [])) this.#putService(site);
     this.#putTasks(taskIds.flatMap((id) => this.#view.tasks.get(id) ?? []));
     const changedServiceIds = commit.events.flatMap((event) => (event.kind === 'task' ? event.object.service_id : []));
@@ -211,11 +219,7 @@ export class NetworkProjection {
   #handleClusterEvent(event: EventOf<'cluster'>): void {
     const { object: cluster } = event;
     const old = event.action === 'update' ? event.old : undefined;
-    if (
-      old?.data_path_port !== cluster.data_path_port ||
-      old.spec.network_encryption !== cluster.spec.network_encryption
-    )
-      for (const { id } of this.#view.networks.values()) this.#changes.networks.add(id);
+    if (old?.data_path_port !== cluster.data_path_port) this.#markNetworksChanged();
     if (getClusterEncryptionMode(old) !== getClusterEncryptionMode(cluster)) {
       this.#refreshMeshSettings();
       for (const node of this.#view.nodes.values()) this.#putNode(node);
@@ -225,6 +229,15 @@ export class NetworkProjection {
       for (const { id } of this.#view.nodes.values()) this.#changes.nodes.add(id);
     for (const host of listMaintenanceChanges(old, cluster))
       for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
+  }
+  #markNetworksChanged(): void {
+    for (const { id } of this.#view.networks.values()) this.#changes.networks.add(id);
+  }
+  /** The record of each network has the mode, which depends on the cluster's setting and on its number of nodes. */
+  #refreshEncryption(): void {
+    const mode = getEffectiveEncryptionMode(this.#view.cluster(), this.#view.nodes.size);
+    if (mode !== this.#encryption) this.#markNetworksChanged();
+    this.#encryption = mode;
   }
   #handleServiceEvent(event: EventOf<'service'>): void {
     const { object: service, action } = event;

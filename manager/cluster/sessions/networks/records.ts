@@ -8,7 +8,12 @@
  */
 import { limits } from '../../../../lib/limits.js';
 import { readStackLabel } from '../../../../model/labels.js';
-import { getClusterEncryptionMode, getEncryptionState, isBehindNat } from '../../../../model/network/encryption.js';
+import {
+  getClusterEncryptionMode,
+  getEffectiveEncryptionMode,
+  getEncryptionState,
+  isBehindNat,
+} from '../../../../model/network/encryption.js';
 import { computeBridgeMac, computeContainerMac } from '../../../../model/network/facts.js';
 import { isNetworkUsable } from '../../../../model/network/needs.js';
 import { isLoopback, isValidHostAddress } from '../../../../model/network/reach.js';
@@ -295,7 +300,7 @@ export function buildNetworkRecord(network: Network, nodeId: string, view: Store
     node_address: spec.ingress ? address : '',
     node_address6: spec.ingress ? address6 : '',
     data_path_port: getDataPathPort(view),
-    encryption: view.cluster()?.spec.network_encryption ?? 'unset',
+    encryption: getEffectiveEncryptionMode(view.cluster(), view.nodes.size),
     behind_nat: node !== undefined && isBehindNat(node),
   };
 }

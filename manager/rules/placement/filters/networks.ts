@@ -5,12 +5,13 @@
  */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/levels.js';
-import { canEncrypt, getClusterEncryptionMode, getEncryptionState } from '../../../../model/network/encryption.js';
+import { canEncrypt, getEffectiveEncryptionMode, getEncryptionState } from '../../../../model/network/encryption.js';
 import { findConflictingSubnet, describeHostRoute } from '../../../../model/network/host-subnets.js';
 import { isNetworkEncrypted, isInMesh, needsAddresses, listClusterNetworks } from '../../../../model/network/needs.js';
 import { findBridgeFilterFault } from '../../../../model/node/faults.js';
-import type { Cluster, Task } from '../../../../proto/types.js';
+import type { Task } from '../../../../proto/types.js';
 import { findIngress } from '../../../store/references.js';
+import type { StoreView } from '../../../store/types.js';
 import { getNodeLevel } from '../../objects/levels.js';
 import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
@@ -81,8 +82,10 @@ export const requireNetworkEncryption: PlacementFilter = (task, networks) => {
 };
 
 /** If the swarm requires encryption of all networks, requires a node that can encrypt overlay traffic. */
-export const requireClusterEncryption = (task: Task, cluster: Cluster | undefined): PlacementRequirement | undefined =>
-  getClusterEncryptionMode(cluster) === 'required' && needsAddresses(task) ? CLUSTER_ENCRYPTION : undefined;
+export const requireClusterEncryption = (task: Task, view: StoreView): PlacementRequirement | undefined =>
+  getEffectiveEncryptionMode(view.cluster(), view.nodes.size) === 'required' && needsAddresses(task)
+    ? CLUSTER_ENCRYPTION
+    : undefined;
 
 /**
  * If the task's address is in an extension of the ingress network (a network that adds addresses to it), requires a

@@ -6,6 +6,8 @@ import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as 
 import type { LogPublicationInput as _swarm_v1_LogPublicationInput, LogPublication as _swarm_v1_LogPublication } from '../../swarm/v1/LogPublication.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from '../../swarm/v1/ManagerMessage.js';
 import type { PublishLogsResponseInput as _swarm_v1_PublishLogsResponseInput, PublishLogsResponse as _swarm_v1_PublishLogsResponse } from '../../swarm/v1/PublishLogsResponse.js';
+import type { TestTunnelsRequestInput as _swarm_v1_TestTunnelsRequestInput, TestTunnelsRequest as _swarm_v1_TestTunnelsRequest } from '../../swarm/v1/TestTunnelsRequest.js';
+import type { TestTunnelsResponseInput as _swarm_v1_TestTunnelsResponseInput, TestTunnelsResponse as _swarm_v1_TestTunnelsResponse } from '../../swarm/v1/TestTunnelsResponse.js';
 
 export interface DispatcherClient extends grpc.Client {
   PublishLogs(metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PublishLogsResponse>): grpc.ClientWritableStream<_swarm_v1_LogPublicationInput>;
@@ -22,6 +24,15 @@ export interface DispatcherClient extends grpc.Client {
   session(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_swarm_v1_AgentMessageInput, _swarm_v1_ManagerMessage>;
   session(options?: grpc.CallOptions): grpc.ClientDuplexStream<_swarm_v1_AgentMessageInput, _swarm_v1_ManagerMessage>;
   
+  TestTunnels(argument: _swarm_v1_TestTunnelsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  TestTunnels(argument: _swarm_v1_TestTunnelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  TestTunnels(argument: _swarm_v1_TestTunnelsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  TestTunnels(argument: _swarm_v1_TestTunnelsRequestInput, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  testTunnels(argument: _swarm_v1_TestTunnelsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  testTunnels(argument: _swarm_v1_TestTunnelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  testTunnels(argument: _swarm_v1_TestTunnelsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  testTunnels(argument: _swarm_v1_TestTunnelsRequestInput, callback: grpc.requestCallback<_swarm_v1_TestTunnelsResponse>): grpc.ClientUnaryCall;
+  
 }
 
 export interface DispatcherHandlers extends grpc.UntypedServiceImplementation {
@@ -29,9 +40,12 @@ export interface DispatcherHandlers extends grpc.UntypedServiceImplementation {
   
   Session: grpc.handleBidiStreamingCall<_swarm_v1_AgentMessage, _swarm_v1_ManagerMessageInput>;
   
+  TestTunnels: grpc.handleUnaryCall<_swarm_v1_TestTunnelsRequest, _swarm_v1_TestTunnelsResponseInput>;
+  
 }
 
 export interface DispatcherDefinition extends grpc.ServiceDefinition {
   PublishLogs: MethodDefinition<_swarm_v1_LogPublicationInput, _swarm_v1_PublishLogsResponseInput, _swarm_v1_LogPublication, _swarm_v1_PublishLogsResponse>
   Session: MethodDefinition<_swarm_v1_AgentMessageInput, _swarm_v1_ManagerMessageInput, _swarm_v1_AgentMessage, _swarm_v1_ManagerMessage>
+  TestTunnels: MethodDefinition<_swarm_v1_TestTunnelsRequestInput, _swarm_v1_TestTunnelsResponseInput, _swarm_v1_TestTunnelsRequest, _swarm_v1_TestTunnelsResponse>
 }

@@ -1,0 +1,8 @@
+// Original file: proto/network-check.proto
+
+
+export interface TestTunnelsRequestInput {
+}
+
+export interface TestTunnelsRequest {
+}
