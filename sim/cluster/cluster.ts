@@ -101,6 +101,7 @@ export class Cluster {
     const spec = {
       task_history_retention_limit: dice.pick([0, 1, 5]),
       on_loss: 'wait',
+      network_encryption: 'off', // the simulated kernels have no WireGuard
       defaults,
       raft: { snapshot_interval: 50 },
     } as const;

@@ -4,11 +4,13 @@ import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
+import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
+import { REQUIRED_ENCRYPTION_LEVEL } from './encryption.js';
 import { FeatureLevelLoop } from './level-loop.js';
 
 const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInput => ({
@@ -16,14 +18,14 @@ const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInp
 });
 
 /** Runs the loop for the managers a and b, and the worker w, all at level 0. */
-async function running(t: TestContext) {
+async function running(t: TestContext, spec: ClusterSpecInput = {}) {
   const clock = new SimClock();
   const node = (id: string, role: 'manager' | 'worker'): StoreChange => {
     const object = makeNode({ id, spec: { role }, status: { state: 'ready' }, ...at(0) });
     return { action: 'create', kind: 'node', object };
   };
   const store = await storeWith(clock, [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) },
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', spec }) },
     node('a', 'manager'),
     node('b', 'manager'),
     node('w', 'worker'),
@@ -45,7 +47,8 @@ async function running(t: TestContext) {
     await clock.advance(1_000);
     return getClusterLevel(store.view);
   };
-  return { change, stored };
+  const getCluster = () => must(store.view.cluster(), 'the cluster');
+  return { change, stored, store, getCluster };
 }
 
 test('level loop: the level is the lowest of the managers, whatever workers have, and never falls', async (t) => {
@@ -80,4 +83,33 @@ test('level loop: a level that an older manager has dropped returns, but not aft
   assert.equal(getNodeLevel(stored('w')), 1);
   await change('w', at(0));
   assert.equal(getNodeLevel(stored('w')), 0);
+});
+
+const UPGRADED: NodeInput = {
+  description: { feature_level: REQUIRED_ENCRYPTION_LEVEL, encryption: { state: 'idle' } },
+};
+
+test('level loop: encryption becomes required with the last manager, and a later choice stays', async (t) => {
+  const { change, store, getCluster } = await running(t, { network_encryption: 'on' });
+  await change('a', UPGRADED);
+  assert.equal(getCluster().spec.network_encryption, 'on');
+  await change('b', UPGRADED);
+  assert.equal(getCluster().spec.network_encryption, 'required');
+  const object = makeCluster({ ...getCluster(), spec: { network_encryption: 'on' } });
+  await store.update(() => [{ action: 'update', kind: 'cluster', object }]);
+  await change('w', UPGRADED);
+  assert.equal(getCluster().spec.network_encryption, 'on');
+});
+
+test('level loop: a swarm without a setting requires encryption once its workers know it, and "off" stays', async (t) => {
+  for (const [stored, afterwards] of [
+    ['unset', 'required'],
+    ['off', 'off'],
+  ] as const) {
+    const { change, getCluster } = await running(t, { network_encryption: stored });
+    for (const manager of ['a', 'b']) await change(manager, UPGRADED);
+    assert.equal(getCluster().spec.network_encryption, stored);
+    await change('w', UPGRADED);
+    assert.equal(getCluster().spec.network_encryption, afterwards);
+  }
 });

@@ -4,7 +4,7 @@
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
- * - Writes: the cluster's level; the level of a node, if an older manager has dropped it.
+ * - Writes: the cluster's level, and with it the default encryption; the level of a node, if an older manager has dropped it.
  * - Never: lowers the cluster's level, or raises it while a manager is down.
  */
 import type { Node, NodeDescription } from '../../../proto/types.js';
@@ -13,6 +13,7 @@ import { getClusterLevel, computeNextClusterLevel, getNodeLevel } from '../../ru
 import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
+import { computeUpgradedEncryption } from './encryption.js';
 
 const CLUSTER_KEY = 'cluster';
 
@@ -33,7 +34,8 @@ export class FeatureLevelLoop extends KeyedLoop {
     cluster: () => this.enqueue(CLUSTER_KEY),
     node: (event) => {
       const old = event.action === 'update' ? event.old : event.object;
-      if (getEffectiveRole(old) === 'manager' || getEffectiveRole(event.object) === 'manager')
+      const isManager = getEffectiveRole(old) === 'manager' || getEffectiveRole(event.object) === 'manager';
+      if (isManager || this.options.store.view.cluster()?.spec.network_encryption === 'unset')
         this.enqueue(CLUSTER_KEY);
       if (!old.description || !wasLevelDropped(event.object, old.description)) return;
       this.#descriptionsBeforeDrop.set(old.id, old.description);
@@ -75,6 +77,9 @@ const wasLevelDropped = (node: Node, reported: NodeDescription): boolean =>
  */
 function planLevelRaise(view: StoreView): StoreChange[] {
   const [cluster, feature_level] = [view.cluster(), computeNextClusterLevel(view)];
-  if (!cluster || feature_level === cluster.feature_level) return [];
-  return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level } }];
+  if (!cluster) return [];
+  const network_encryption = computeUpgradedEncryption(cluster, feature_level, view.nodes.values());
+  if (feature_level === cluster.feature_level && network_encryption === cluster.spec.network_encryption) return [];
+  const spec = { ...cluster.spec, network_encryption };
+  return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level, spec } }];
 }
