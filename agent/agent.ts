@@ -2,6 +2,7 @@
  * The agent runs one node's tasks. This file connects its subsystems, starts and stops them in order, and assembles
  * the node's description from what they publish.
  */
+import type { FindLogRedaction } from '../engine/proxy/redacted-logs.js';
 import { NODE_LABEL } from '../engine/labels.js';
 import { TaskFolder, type TaskFileStore } from './dependencies/folder.js';
 import { describeNode } from './description.js';
@@ -45,6 +46,7 @@ export class Agent {
   /** Undefined until `start` has succeeded. */
   #tasks: TaskSubsystem | undefined;
   #latestUsage: NodeUsageSample | undefined;
+  readonly findLogRedaction: FindLogRedaction = (id) => this.#taskLookup.findLogRedaction(id);
 
   constructor(options: AgentOptions) {
     const { nodeId, engine, findShortcomings, logHost, clock, log } = options;
@@ -57,7 +59,9 @@ export class Agent {
     this.#engine = new EngineSubsystem(options, { onChange, signal });
     this.#session = new SessionSubsystem(options);
     this.#shortcomings = findShortcomings && new ShortcomingMonitor({ findShortcomings, onChange, clock, log });
-    this.#logKeeper = logHost && new LogKeeper({ ...logHost, nodeId, hostname, engine, clock, log });
+    this.#logKeeper =
+      logHost &&
+      new LogKeeper({ ...logHost, nodeId, hostname, engine, findLogRedaction: this.findLogRedaction, clock, log });
     this.#images = new ImageGarbageCollector({ ...options, isNeeded: (digest) => tasks.needsImage(digest) });
     this.#networks = new NetworkSubsystem(options, {
       engine: this.#engine,
@@ -167,7 +171,7 @@ export class Agent {
     const findRedactor = (id: string) => tasks.findRedactor(id);
     const findReadyCheck = (id: string) => tasks.findReadyCheck(id);
     return tunnels?.(
-      (id) => tasks.hasContainer(id),
+      { isTaskContainer: (id) => tasks.hasContainer(id), findLogRedaction: this.findLogRedaction },
       { nodeId, engine, puller: this.#images, allowed, taskFiles: this.#taskFiles, findRedactor, findReadyCheck },
       { ...this.#logKeeper?.calls, ...this.#images.calls, ...createProxyCallHandlers(() => this.#networks.proxy) },
       () => this.#data.handleVolumeRemoved(),
@@ -205,7 +209,7 @@ export class Agent {
       },
       onUp: (_, containers) => {
         tasks.worker.handleEngineUp(containers);
-        this.#logKeeper?.handleEngineUp();
+        this.#logKeeper?.resume();
       },
       onEvent: (event) => tasks.worker.handleEngineEvent(event),
       onStopping: ({ withHost }) => (withHost ? this.#announceStop('shutdown') : this.#announceEngineStop(tasks)),

@@ -219,3 +219,14 @@ test("sealed values: one that equals the engine's words does not change what the
   await clock.advance(1_000);
   assert.equal(engine.ofTask('t1').state, 'running');
 });
+
+test('sealed values: a log is redacted until its container is gone, and withheld after a restart', async (t) => {
+  const { worker, startWorker, assign, untilStarted } = await setUp(t);
+  assign({ env: ['PW=${stored:PW}'] });
+  const id = await untilStarted();
+  const restarted = await startWorker();
+  assert.throws(() => restarted.findLogRedaction(id), { code: 'LOG_WITHHELD' });
+  await restarted.halt();
+  worker.assign(makeAssignments('increment', 2, { remove_task_ids: ['t1'], remove_secret_ids: Object.keys(VALUES) }));
+  assert.equal(worker.findLogRedaction(id)?.redact('second-pl4nted shop.example.com'), '${stored:PW} shop.example.com');
+});

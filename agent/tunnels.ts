@@ -42,12 +42,9 @@ export interface AgentTunnels {
   close(): void;
 }
 
-/**
- * `isTaskContainer` says whether a container belongs to one of this node's tasks. `calls` are the RPC handlers that the
- * agent itself provides.
- */
+/** `calls` are the RPC handlers that the agent itself provides. */
 export type CreateTunnels = (
-  isTaskContainer: (containerId: string) => boolean,
+  containers: Pick<NodeTunnelsOptions, 'isTaskContainer' | 'findLogRedaction'>,
   host: TaskRuntime,
   calls: Partial<NodeCallHandlers>,
   onVolumeRemoved: () => Promise<void>,
@@ -55,8 +52,8 @@ export type CreateTunnels = (
 
 /** The real tunnels, over TLS and to a real engine. */
 export function createNodeTunnelsFactory(
-  options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'host' | 'calls' | 'onVolumeRemoved'>,
+  options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'findLogRedaction' | 'host' | 'calls' | 'onVolumeRemoved'>,
 ): CreateTunnels {
-  return (isTaskContainer, host, calls, onVolumeRemoved) =>
-    new NodeTunnels({ ...options, isTaskContainer, host, calls, onVolumeRemoved });
+  return (containers, host, calls, onVolumeRemoved) =>
+    new NodeTunnels({ ...options, ...containers, host, calls, onVolumeRemoved });
 }

@@ -7,9 +7,10 @@
  * this process started, and never touches containers without the label.
  */
 import { isTaskContainer } from '../engine/own-containers.js';
+import type { LogRedaction } from '../engine/proxy/redacted-logs.js';
 import { Backoff } from '../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { hasCode, getErrorMessage } from '../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
@@ -18,7 +19,7 @@ import { isRunningOrWaitingForPort } from '../model/task/readiness.js';
 import { makeTask, isSameMessage } from '../proto/objects.js';
 import { formatContainerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
-import { keepText, type TextRedactor } from '../model/variables/redact.js';
+import { createLogRedactor, keepText, type SealedValues, type TextRedactor } from '../model/variables/redact.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
@@ -27,6 +28,7 @@ import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
 import type { RuntimeStatus } from './engine/runtime-monitor.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
+import { findSealedValues } from './dependencies/variables.js';
 import type { TaskLogs } from './kept-logs/kept-logs.js';
 import type { ContainerProbes } from './ready/checker.js';
 import type { AgentState } from './state.js';
@@ -92,6 +94,8 @@ export class TaskWorker {
   readonly #entries = new Map<string, TaskEntry>();
   /** Runners of tasks that are no longer assigned, until their containers are removed. */
   readonly #removing = new Map<string, TaskRunner>();
+  /** By task id. A task prints its last lines when its values have already left the store, so they are kept here. */
+  readonly #sealedValues = new Map<string, SealedValues>();
   /** The container ids from the engine's last listing, by task id. Undefined before the first listing. */
   #listedContainers: Map<string, string> | undefined;
   readonly #straysInRemoval = new Set<string>();
@@ -128,6 +132,7 @@ export class TaskWorker {
       for (const taskId of [...this.#entries.keys()]) if (!updated.has(taskId)) this.#removeTask(taskId);
       this.#hasFullAssignments = true;
       this.#removeStrays();
+      this.#options.logs?.resume();
     }
     for (const taskId of assignments.remove_task_ids) this.#removeTask(taskId);
   }
@@ -213,9 +218,17 @@ export class TaskWorker {
    * task has no such values.
    */
   findRedactor(containerId: string): TextRedactor {
-    const tasks = [...this.#entries.values(), ...this.#removing.values()];
-    const found = tasks.find(({ status }) => status.container_status?.container_id === containerId);
-    return found ? this.#options.preparer.createRedactor(found.task) : keepText;
+    const task = this.#findTask(containerId);
+    return task ? this.#options.preparer.createRedactor(task) : keepText;
+  }
+  /** Returns undefined if the container has no sealed values. Throws LOG_WITHHELD if the node does not know them. */
+  findLogRedaction(containerId: string): LogRedaction | undefined {
+    const task = this.#findTask(containerId);
+    if (task?.spec.container_spec.variables.length === 0) return undefined;
+    const sealed = task && this.#rememberSealedValues(task);
+    if (!sealed) throw swarmError('LOG_WITHHELD', {});
+    const redact = createLogRedactor(sealed);
+    return redact && { redact, tty: task.spec.container_spec.tty };
   }
   /**
    * Returns the tasks whose containers are running, including those that are not healthy yet. A pid of 0 means that no
@@ -237,8 +250,18 @@ export class TaskWorker {
     return this.#entries.get(taskId)?.runner?.waitForContainerId(signal);
   }
 
+  #findTask(containerId: string): Task | undefined {
+    const tasks = [...this.#entries.values(), ...this.#removing.values()];
+    return tasks.find(({ status }) => status.container_status?.container_id === containerId)?.task;
+  }
+  #rememberSealedValues({ id, spec: { container_spec } }: Task): SealedValues | undefined {
+    const sealed = container_spec.variables.length > 0 && findSealedValues(container_spec, this.#options.store);
+    if (sealed) this.#sealedValues.set(id, sealed);
+    return this.#sealedValues.get(id);
+  }
   #upsertTask(task: Task): void {
     const { state } = this.#options;
+    this.#rememberSealedValues(task);
     const entry = this.#entries.get(task.id);
     if (!entry) {
       // The managers set the flag `unheard` when they lose contact with the node. The flag is no part of the task's own
@@ -274,10 +297,11 @@ export class TaskWorker {
     this.#entries.delete(taskId);
     state.remove(taskId);
     onForgotten(taskId);
-    if (!entry.runner) return; // its container is later removed as a stray
+    if (!entry.runner) return void this.#sealedValues.delete(taskId); // its container is later removed as a stray
     this.#removing.set(taskId, entry.runner);
     void entry.runner.remove().then(() => {
       this.#removing.delete(taskId);
+      this.#sealedValues.delete(taskId);
       this.#listedContainers?.delete(taskId);
       if (!this.#isHalted) this.#options.logs?.forgetTask(taskId);
     });

@@ -1,4 +1,5 @@
 /** The interface through which the Docker API's handlers act on the daemon's own host, as opposed to the cluster. */
+import type { FindLogRedaction } from '../engine/proxy/redacted-logs.js';
 import type { InitRequest } from '../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../proto/gen/swarm/v1/InitResponse.js';
 import type { JoinRequest } from '../proto/gen/swarm/v1/JoinRequest.js';
@@ -26,4 +27,6 @@ export interface HostApi {
   unlock(request: UnlockRequest): Promise<void>;
   /** Whether connections to this port of the host go to a service. */
   isPublished(binding: HostPortBinding): boolean;
+  /** For the containers of this host that have stored variables. */
+  findLogRedaction: FindLogRedaction;
 }

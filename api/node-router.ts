@@ -13,6 +13,7 @@ import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readRequestBody } from '../engine/http/body.js';
 import type { RequestTarget } from '../engine/http/target.js';
+import { forwardRedactedLogs } from '../engine/proxy/redacted-logs.js';
 import { sendEngineReply, forwardTranslated, type EngineResponseRedactor } from '../engine/proxy/translate.js';
 import { formatApiVersion } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
@@ -23,6 +24,7 @@ import { formatAddr } from '../proto/rpc/address.js';
 import type { Node } from '../proto/types.js';
 import type { EventFeed } from './events.js';
 import type { ApiBackend } from './exchange.js';
+import type { HostApi } from './host.js';
 import { authorizeEndpoint, adminOnlyError } from './roles.js';
 import { Auditor, parseExecCommand } from './routing/audit.js';
 import { enforceExecPolicy } from './routing/authorize.js';
@@ -33,9 +35,10 @@ import { ExecNodeTracker } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
 import { forwardNonAdminLoad, isImageLoad, forwardAdminLoad } from './routing/image-loads.js';
 import { RESTRICTED_HANDLERS } from './routing/restricted-handlers.js';
-import { findResponseRedactor, relayRedactedEvents } from './sealed-values.js';
+import { findLocalLogRedaction, findResponseRedactor, relayRedactedEvents } from './sealed-values.js';
 
 interface Options extends EnginePoolOptions {
+  host: HostApi;
   events: EventFeed;
   log: Log;
 }
@@ -62,6 +65,7 @@ const NON_ADMIN_UPGRADE_PATHS = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(atta
  */
 export class NodeRouter {
   readonly #cluster: Options['cluster'];
+  readonly #host: HostApi;
   readonly #engines: EnginePool;
   readonly #execNodes: ExecNodeTracker;
   readonly #finder: DestinationFinder;
@@ -69,6 +73,7 @@ export class NodeRouter {
 
   constructor(options: Options) {
     this.#cluster = options.cluster;
+    this.#host = options.host;
     this.#engines = new EnginePool(options);
     this.#execNodes = new ExecNodeTracker(this.#engines, options.events);
     this.#finder = new DestinationFinder(options.cluster, this.#engines, this.#execNodes);
@@ -94,6 +99,9 @@ export class NodeRouter {
       restrictedUser !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
     const needsRedaction = isRestrictedOrReadOnly && request.method === 'GET';
     const redact = needsRedaction ? findResponseRedactor(target.path, engine.client, call) : undefined;
+    // Another node redacts its logs itself.
+    const redaction = !tunnel && (await findLocalLogRedaction(incoming, engine.client, this.#host));
+    if (redaction) return forwardRedactedLogs(engine.client, redaction, target, response);
     if (!tunnel)
       return handleLocally(
         target,

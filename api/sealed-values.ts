@@ -9,12 +9,17 @@
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { HIDDEN } from '../lib/hidden.js';
-import { readReply, type EngineClient } from '../engine/client.js';
+import { EngineFailure, readReply, type EngineClient } from '../engine/client.js';
 import { setHeaders } from '../engine/http/headers.js';
+import { parseLogRequest, type LogRedaction } from '../engine/proxy/redacted-logs.js';
 import { sendEngineReply, type EngineResponseRedactor } from '../engine/proxy/translate.js';
 import { readLines } from '../engine/streams/lines.js';
 import type { ClusterCall } from '../model/cluster-api.js';
 import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../model/labels.js';
+import type { HostApi } from './host.js';
+import type { ApiRequest } from './routing/destination.js';
+
+const HTTP_NOT_FOUND = 404;
 
 type Labels = Record<string, string> | null | undefined;
 
@@ -23,6 +28,7 @@ interface ListedContainer {
   Command?: string;
 }
 interface InspectedContainer {
+  Id: string;
   Path?: string;
   Args?: string[];
   State?: { Error?: string; Health?: { Log?: { Output?: string }[] | null } | null };
@@ -108,6 +114,28 @@ export function findResponseRedactor(
     Object.assign(ProcessConfig ?? {}, { ...(partToHide === 'all' && { entrypoint: HIDDEN }), arguments: [] });
     return true;
   };
+}
+
+/**
+ * Returns how to redact the response, if the request reads the log of a container of this host that has sealed values.
+ * That holds for every caller, since log shippers use the socket with full access too. Throws LOG_WITHHELD.
+ */
+export async function findLocalLogRedaction(
+  { request, target, call }: ApiRequest,
+  engine: EngineClient,
+  host: Pick<HostApi, 'findLogRedaction'>,
+): Promise<(LogRedaction & { containerId: string }) | undefined> {
+  const ref = parseLogRequest(request.method, target.path);
+  if (ref === undefined) return undefined;
+  const container = await engine
+    .get<InspectedContainer>(`/containers/${encodeURIComponent(ref)}/json`, { signal: call.signal })
+    .catch((error: unknown) => {
+      if (error instanceof EngineFailure && error.statusCode === HTTP_NOT_FOUND) return undefined;
+      throw error;
+    });
+  if (container?.Config?.Labels?.[SEALED_ENV_LABEL] === undefined) return undefined;
+  const redaction = host.findLogRedaction(container.Id);
+  return redaction && { ...redaction, containerId: container.Id };
 }
 
 /** Hides the command in exec events, since the events of a health check quote its command. */

@@ -4,6 +4,7 @@
  * lists the parts, and so defines the order in which they start and stop. Stopping the daemon never stops containers.
  */
 import type { StopReason } from '../agent/agent.js';
+import { swarmError } from '../lib/errors.js';
 import { getWebUiPublicAddress } from '../model/access/web-ui-flags.js';
 import { toOwnListeners } from '../model/node/listeners.js';
 import { FaultTracker } from '../agent/faults.js';
@@ -61,6 +62,10 @@ export class Daemon {
       ...createMembershipCommands(membership),
       status: () => ({ version, ...buildLocalStatus(membership, addressRestarter.notice) }),
       isPublished: (at) => membership.member?.isPublished(at) ?? false,
+      findLogRedaction: (containerId) => {
+        if (!membership.member) throw swarmError('LOG_WITHHELD', {});
+        return membership.member.findLogRedaction(containerId);
+      },
     };
     const controlSocket: ControlSocket = new ControlSocket(options, membership, localApi);
     const dockerApiPart: DockerApiPart = createDockerApiPart(options, membership, localApi, controlSocket, faults);

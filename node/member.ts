@@ -5,6 +5,7 @@
  *
  * This file never decides whether this host is a member; membership/ does.
  */
+import type { LogRedaction } from '../engine/proxy/redacted-logs.js';
 import type { StopReason } from '../agent/agent.js';
 import type { NodeUsageSample } from '../agent/usage/measured.js';
 import type { HostPortBinding } from '../api/host.js';
@@ -229,6 +230,9 @@ export class SwarmMember {
   /** Whether a service publishes this port on this host. */
   isPublished(at: HostPortBinding): boolean {
     return this.#agentHost.agent.isPublished(at);
+  }
+  findLogRedaction(containerId: string): LogRedaction | undefined {
+    return this.#agentHost.agent.findLogRedaction(containerId);
   }
   /** Whether this machine is a clone: its state directory was copied, and another machine runs as this node. */
   get isCopy(): boolean {

@@ -28,6 +28,7 @@ async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Par
     engine,
     volumes: fake.copies,
     calls,
+    findLogRedaction: () => undefined,
     isTaskContainer: () => false,
     log,
   });

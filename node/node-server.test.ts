@@ -56,6 +56,7 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
     engine: engineProxy,
     volumes,
     calls: undefined,
+    findLogRedaction: () => undefined,
     isTaskContainer: (id) => id === OWN,
     log: silentLog,
   });

@@ -6,7 +6,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
 import { listCommandWords, fillPlaceholders } from '../../model/variables/placeholders.js';
-import { redactValues, type TextRedactor } from '../../model/variables/redact.js';
+import { redactValues, type SealedValues, type TextRedactor } from '../../model/variables/redact.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { DependencyStore } from './store.js';
 
@@ -55,24 +55,32 @@ export function withVariableValues(spec: ContainerSpec, values: VariableValues):
 
 const WITHHELD_TEXT = '(hidden, since it may quote a stored variable that the node does not have at the moment)';
 
+/** Returns undefined while the node lacks a value: between a restart and its first session with a manager. */
+export function findSealedValues(
+  spec: ContainerSpec,
+  secretStore: Pick<DependencyStore, 'secret'>,
+): SealedValues | undefined {
+  const { variables, env, command, args, healthcheck } = spec;
+  if (variables.some(({ secret_id }) => !secretStore.secret(secret_id))) return undefined;
+  const plainVariables = variables.filter(
+    ({ secret_id }) => secretStore.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL],
+  );
+  return {
+    values: resolveVariableValues(spec, secretStore),
+    plainNames: new Set(plainVariables.map(({ name }) => name)),
+    templates: [...env, [...command, ...args].join(' '), healthcheck?.test.slice(1).join(' ') ?? ''],
+  };
+}
+
 /**
  * Returns a function that redacts sealed values from a text. The function looks up the values on each call, and does
- * not keep them. The node lacks the values between a restart and its first session with a manager, and after the task
- * has terminated. Then the whole text is withheld.
+ * not keep them. If the node lacks one, the whole text is withheld.
  */
 export function createRedactor(spec: ContainerSpec, secretStore: Pick<DependencyStore, 'secret'>): TextRedactor {
-  const { variables, env, command, args, healthcheck } = spec;
   return (text) => {
-    if (variables.length === 0 || text.trim() === '') return text;
-    if (variables.some(({ secret_id }) => !secretStore.secret(secret_id))) return WITHHELD_TEXT;
-    const plainVariables = variables.filter(
-      ({ secret_id }) => secretStore.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL],
-    );
-    return redactValues(text, {
-      values: resolveVariableValues(spec, secretStore),
-      plainNames: new Set(plainVariables.map(({ name }) => name)),
-      templates: [...env, [...command, ...args].join(' '), healthcheck?.test.slice(1).join(' ') ?? ''],
-    });
+    if (spec.variables.length === 0 || text.trim() === '') return text;
+    const sealed = findSealedValues(spec, secretStore);
+    return sealed ? redactValues(text, sealed) : WITHHELD_TEXT;
   };
 }
 

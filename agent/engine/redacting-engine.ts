@@ -1,7 +1,7 @@
 /**
  * Wraps the engine client for the work on one container, and redacts the values of that container's secret environment
  * variables from the errors and texts that the client returns. Redaction does not change an error's code, which was
- * already chosen from the engine's original message. The lines of `logs` are not redacted.
+ * already chosen from the engine's original message. Whoever reads `logs` must redact its lines.
  */
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError } from '../../lib/errors.js';

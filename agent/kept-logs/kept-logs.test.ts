@@ -252,3 +252,29 @@ test('kept logs: rotated files that are cleared before they were read leave a ga
   const { texts, gaps } = await world.search();
   assert.deepEqual([texts, gaps.map(({ cause }) => cause)], [['read', 'left'], ['rotated']]);
 });
+
+test('kept logs: a sealed value is neither stored nor matched, and lines wait until the node knows it', async (t) => {
+  const world = await LogWorld.create(t);
+  const asked = new Set<string>();
+  world.findLogRedaction = (id) => {
+    asked.add(id);
+    throw swarmError('LOG_WITHHELD', {});
+  };
+  world.run('db', { variables: ['PW'] });
+  world.print('db', ['denied: hunter22']);
+  world.print('web', ['hello']);
+  await world.written();
+  const withheld = await world.search();
+  assert.deepEqual([withheld.texts, [...asked]], [['hello'], ['db']]);
+  assert.match(withheld.missing.join(), /lacks lines of db.1.db: .* cannot redact/);
+
+  world.findLogRedaction = () => ({ redact: (line) => line.replace('hunter22', '${stored:PW}'), tty: false });
+  world.kept.resume();
+  while ((await world.search({ service: 'db' })).texts.length === 0) await world.clock.advance(100);
+  for (const off of [false, true]) {
+    world.obey({ retention: { max_age: 0, max_bytes: MIB, off } });
+    const { texts, missing } = await world.search({ service: 'db' });
+    assert.deepEqual([texts, missing], [['denied: ${stored:PW}'], []]);
+    assert.deepEqual((await world.search({ pattern: 'hunter' })).texts, []);
+  }
+});

@@ -6,6 +6,8 @@
  *
  * Keeping logs never fails a task, and delays nothing but the removal of a container.
  */
+import type { FindLogRedaction } from '../../engine/proxy/redacted-logs.js';
+import { redactLine, type EngineLogLine, type EngineLogQuery } from '../../engine/streams/logs.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import type { OpenHistoryDb } from '../../lib/history/sealed-db.js';
 import { ignoreHistoryUnavailable } from '../../lib/history/store.js';
@@ -39,12 +41,13 @@ export interface LogHost extends LogFileProbe, Pick<LogSearcherDependencies, 'pa
 export interface LogKeeperOptions
   extends LogHost, Pick<TailerDependencies, 'engine'>, Pick<LogSearcherDependencies, 'hostname'> {
   nodeId: string;
+  findLogRedaction: FindLogRedaction;
   clock: Clock;
   log: Log;
 }
 
 /** The methods by which the agent reports changes of its tasks. */
-export type TaskLogs = Pick<LogKeeper, 'updateTask' | 'flushBeforeRemoval' | 'forgetTask'>;
+export type TaskLogs = Pick<LogKeeper, 'updateTask' | 'resume' | 'flushBeforeRemoval' | 'forgetTask'>;
 
 /**
  * How many blocks (the archive's unit of storage) of the reverse proxy's access log may be buffered in memory. Unlike a
@@ -54,18 +57,33 @@ const REQUEST_BUFFER_BLOCKS = 8;
 
 export class LogKeeper {
   readonly #options: LogKeeperOptions;
+  /** The only way to the containers' lines, so that no sealed value is stored, or matched by a search. */
+  readonly #engine: TailerDependencies['engine'];
   readonly #archive: LogArchive;
   readonly #searcher: LogSearcher;
   /** The containers of this node's tasks, by task id. */
   readonly #sources = new Map<string, TaskLogSource>();
+  /** The ids of those containers that have stored variables. */
+  readonly #containersWithVariables = new Set<string>();
   #cancelCheck: Cancel | undefined;
   #isClosed = false;
 
   constructor(options: LogKeeperOptions) {
     this.#options = options;
+    const { engine } = options;
+    this.#engine = {
+      inspectContainer: (id) => engine.inspectContainer(id),
+      logs: (id, ...rest) =>
+        this.#containersWithVariables.has(id) ? this.#readRedacted(id, ...rest) : engine.logs(id, ...rest),
+    };
     const origins = (): KeptLogOrigin[] => [...this.#sources.values()].map(({ origin }) => origin);
     this.#archive = new LogArchive({ ...options, origins });
-    this.#searcher = new LogSearcher({ ...options, archive: this.#archive, sources: () => this.#sources.values() });
+    this.#searcher = new LogSearcher({
+      ...options,
+      engine: this.#engine,
+      archive: this.#archive,
+      sources: () => this.#sources.values(),
+    });
   }
 
   /**
@@ -107,14 +125,15 @@ export class LogKeeper {
       const inspected = container?.state === 'running' ? container : undefined;
       source = { origin: toLogOrigin(task), containerId, createdAt, inspected, hasEnded, tailer: undefined };
       this.#sources.set(task.id, source);
+      if (task.spec.container_spec.variables.length > 0) this.#containersWithVariables.add(containerId);
       source.tailer = this.#startTailer(source);
     }
     source.hasEnded = hasEnded;
     if (hasEnded) source.tailer?.handleContainerExit();
   }
 
-  /** Called when the engine is reachable again, so that the tailers resume at once. */
-  handleEngineUp(): void {
+  /** Called when the engine is reachable again, or the tasks' values have arrived, so that the tailers retry at once. */
+  resume(): void {
     for (const { tailer } of this.#sources.values()) tailer?.wake();
   }
 
@@ -135,6 +154,7 @@ export class LogKeeper {
     if (!source) return;
     source.tailer?.stop();
     this.#sources.delete(taskId);
+    this.#containersWithVariables.delete(source.containerId);
     this.#archive.add(source.origin, []);
   }
 
@@ -166,10 +186,23 @@ export class LogKeeper {
     await this.#archive.close();
   }
 
+  /** Throws LOG_WITHHELD, and the errors of the engine. */
+  async *#readRedacted(
+    id: string,
+    query: EngineLogQuery,
+    signal: AbortSignal,
+    hasTty?: boolean,
+  ): AsyncGenerator<EngineLogLine[]> {
+    const { engine, findLogRedaction } = this.#options;
+    const redaction = findLogRedaction(id);
+    for await (const lines of engine.logs(id, query, signal, hasTty))
+      yield redaction ? lines.map((line) => redactLine(line, redaction.redact)) : lines;
+  }
+
   #startTailer(source: TaskLogSource): Tailer | undefined {
     const { origin, hasEnded } = source;
     if (this.#isClosed || !shouldKeepLogs(this.#archive.rules, origin)) return undefined;
-    const tailer = new Tailer({ ...this.#options, archive: this.#archive }, source);
+    const tailer = new Tailer({ ...this.#options, engine: this.#engine, archive: this.#archive }, source);
     tailer.done.catch((error: unknown) => {
       this.#options.log.error({ err: error, task: origin.task_id }, 'cannot keep the lines of a task');
     });

@@ -81,6 +81,8 @@ export class Tailer {
   #isRemovalWaiting = false;
   /** Set while the engine refuses to read the log. `checks` counts the calls of `check` since the refusal. */
   #engineError: { message: string; checks: number } | undefined;
+  /** Set while the node lacks the values that it must redact. The lines wait in the engine's log. */
+  #withheldReason: string | undefined;
   #logFile: LogFileWatcher | undefined;
   #mayBeTruncated = false;
   /** Whether received lines were discarded, and no stream has overlapped the read position since. */
@@ -106,7 +108,8 @@ export class Tailer {
   /** Why the lines after `since` are not in the archive. Undefined if the tailer is at most briefly behind. */
   get backlog(): { since: LogStamp; why: string } | undefined {
     const since = getLatestStamp(this.#position) ?? '';
-    if (this.#engineError) return { since, why: this.#engineError.message };
+    const why = this.#engineError?.message ?? this.#withheldReason;
+    if (why !== undefined) return { since, why };
     const isBehind = this.#lag > limits.log_behind_ms && !this.#deps.archive.isBlocked;
     return isBehind ? { since, why: `the node has read them only up to ${since}` } : undefined;
   }
@@ -166,6 +169,7 @@ export class Tailer {
       try {
         this.#position = await archive.getPosition(this.#origin.task_id);
         if (this.#position.isFinal || !shouldKeepLogs(archive.rules, this.#origin)) return;
+        this.#withheldReason = undefined;
         const isFinalRead = this.#hasContainerExited;
         const result = (await archive.waitForRoom(this.#origin.task_id)) ? await this.#read(!isFinalRead) : 'blocked';
         hasReadToEnd = result === 'ended';
@@ -180,6 +184,8 @@ export class Tailer {
           return this.#finalize();
         }
         if (hasCode(error, 'HISTORY_UNAVAILABLE') && this.#isRemovalWaiting) return this.#recordGap('disk_full');
+        this.#withheldReason = hasCode(error, 'LOG_WITHHELD') ? error.message : undefined;
+        if (this.#withheldReason && this.#isRemovalWaiting) return this.#recordGap('rotated');
         if (hasCode(error, 'ENGINE_REFUSED')) this.#engineError = { message: error.message, checks: 0 };
         if (this.#engineError && this.#hasContainerExited) return;
         await woken;

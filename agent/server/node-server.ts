@@ -11,6 +11,7 @@ import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Clock } from '../../lib/clock.js';
 import type { EngineProxy } from '../../engine/proxy/proxy.js';
+import { forwardRedactedLogs, parseLogRequest, type FindLogRedaction } from '../../engine/proxy/redacted-logs.js';
 import { toErrorResponse, createOkResponse, createResponseOnStream, sendResponse } from '../../engine/http/response.js';
 import { OverlayTranslator } from '../../engine/overlays.js';
 import { connectToPort } from './port.js';
@@ -36,6 +37,7 @@ export interface NodeServerOptions {
   calls: NodeCallServer | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
+  findLogRedaction: FindLogRedaction;
   /** Is told when a manager asks for an image, so that the image is not cleaned up just then. */
   builtImages: Pick<BuiltImageCleaner, 'markRequested'>;
   clock: Clock;
@@ -145,10 +147,14 @@ export class NodeServer {
    * - The flag `content` adds the image's content digests to an image inspection.
    */
   async #handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { engine, calls, builtImages, clock } = this.#options;
+    const { engine, calls, findLogRedaction, builtImages, clock } = this.#options;
     const call = getCallName(request);
     if (calls?.has(call)) return calls.serve(call, request, response);
     const { apiVersion, url, path, query } = await this.#authorize(request);
+    const containerId = parseLogRequest(request.method, path);
+    const redaction = containerId && findLogRedaction(containerId);
+    if (redaction)
+      return forwardRedactedLogs(engine.client, { ...redaction, containerId }, { query, apiVersion }, response);
     const translate =
       request.method === 'GET' ? TRANSLATED_PATHS.find(([pattern]) => pattern.test(path))?.[1] : undefined;
     /** Passes the request to the engine, and its response back, unchanged. */

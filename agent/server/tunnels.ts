@@ -36,6 +36,7 @@ import { VolumeArchiveService } from '../volumes/volumes.js';
 import type { Clock } from '../../lib/clock.js';
 import { readDiskSpace } from '../../lib/disk.js';
 import type { EngineGuard } from '../../engine/client.js';
+import type { FindLogRedaction } from '../../engine/proxy/redacted-logs.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { TunnelRequest } from '../../proto/gen/swarm/v1/TunnelRequest.js';
@@ -50,6 +51,7 @@ export interface NodeTunnelsOptions {
   guard: EngineGuard | undefined;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
+  findLogRedaction: FindLogRedaction;
   host: TaskRuntime;
   /**
    * Where this node keeps the files that were uploaded with a stack for its tasks' mounts, and how it downloads them.
@@ -94,7 +96,7 @@ export class NodeTunnels {
   constructor(options: NodeTunnelsOptions) {
     this.#options = options;
     this.#engine = new EngineProxy(options.engine, options.clock, createDirectConnector(options.engine, options.guard));
-    const { isTaskContainer, clock, log } = options;
+    const { isTaskContainer, findLogRedaction, clock, log } = options;
     this.#volumes = new VolumeArchiveService(this.#engine.client, options);
     const { volumeGuard } = this.#volumes;
     this.driverOptions = new VolumeDriverReconciler(volumeGuard.engine, options.random);
@@ -165,6 +167,7 @@ export class NodeTunnels {
       volumes: this.#volumes,
       calls,
       isTaskContainer,
+      findLogRedaction,
       builtImages,
       clock,
       log,

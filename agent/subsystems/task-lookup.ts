@@ -2,6 +2,8 @@
  * Gives the parts that the task worker depends on, such as networks and images, access to the worker. It is created
  * after them, once the agent's state is loaded. Until then, every answer is the cautious one.
  */
+import type { LogRedaction } from '../../engine/proxy/redacted-logs.js';
+import { swarmError } from '../../lib/errors.js';
 import { keepText, type TextRedactor } from '../../model/variables/redact.js';
 import type { ReadyCheck, Task } from '../../proto/types.js';
 import type { TaskWorker } from '../worker.js';
@@ -27,6 +29,10 @@ export class TaskLookup {
   }
   findRedactor(id: string): TextRedactor {
     return this.#worker?.findRedactor(id) ?? keepText;
+  }
+  findLogRedaction(containerId: string): LogRedaction | undefined {
+    if (!this.#worker) throw swarmError('LOG_WITHHELD', {});
+    return this.#worker.findLogRedaction(containerId);
   }
   findReadyCheck(containerId: string): ReadyCheck | undefined {
     const running = this.#worker?.listRunningTasks().find(({ container }) => container.id === containerId);

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
+import type { FindLogRedaction } from '../../engine/proxy/redacted-logs.js';
 import type { EngineLogQuery } from '../../engine/streams/logs.js';
 import { nextTurn, SimClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -30,6 +31,8 @@ interface ContainerLog {
   /** The open stream goes on at this line, as after a rotation that went wrong. */
   jumpTo?: number | undefined;
   refusal?: string;
+  /** The names of the task's stored variables. */
+  variables?: readonly string[];
 }
 
 type Query = Partial<Omit<SearchLogsRequest, 'scope' | 'filter'> & LogFilter> & { service?: string };
@@ -48,6 +51,7 @@ export class LogWorld {
   readings = 0;
   /** Also those that the engine makes for a stream. */
   inspections = 0;
+  findLogRedaction: FindLogRedaction = () => undefined;
   kept: LogKeeper;
   readonly #waiting = new Set<() => void>();
 
@@ -88,7 +92,8 @@ export class LogWorld {
   run(name: string, more: Partial<ContainerLog> = {}, seen?: Parameters<LogKeeper['updateTask']>[1]): ContainerLog {
     const status = { state: 'running', container_status: { container_id: name, pid: 1 } } as const;
     const created_at = toLogStamp(this.clock.now());
-    const task = makeTask({ id: name, service_id: name, service_name: name, slot: 1, created_at, status });
+    const spec = { container_spec: { variables: (more.variables ?? []).map((variable) => ({ name: variable })) } };
+    const task = makeTask({ id: name, service_id: name, service_name: name, slot: 1, created_at, spec, status });
     const log = { task, lines: [], dropped: 0, isRunning: true, ...more };
     this.containers.set(name, log);
     this.kept.updateTask(task, seen);
@@ -161,6 +166,7 @@ export class LogWorld {
           return Promise.resolve(this.files.has('log') ? { logPath: 'log' } : {});
         },
       },
+      findLogRedaction: (id) => this.findLogRedaction(id),
       getSize: (path) => this.files.get(path),
       readFingerprint: () => undefined,
       patternProgram: new URL('../../node/pattern-thread.js', import.meta.url),

@@ -8,6 +8,7 @@ import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { ApiExchange, RouteHandler } from '../exchange.js';
 import { parseFlag } from '../../engine/http/query.js';
+import { buildFrame } from '../../engine/streams/frames.js';
 import { parseTimeParameter } from './events.js';
 
 const STREAM_IDS = { stdout: 1, stderr: 2, system: 3 } as const;
@@ -95,18 +96,6 @@ function parseTail(text: string): number {
   if (text === 'all' || text === '') return -1;
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw swarmError('BODY_UNREADABLE', { problem: 'tail value must be a positive integer or "all"' });
-}
-
-/**
- * Prepends the 8-byte header with the stream's id and the text's length. The output of a terminal has only one stream,
- * and no frames.
- */
-function buildFrame(stream: number, text: Buffer, tty: boolean): Buffer {
-  if (tty) return text;
-  const header = Buffer.alloc(8);
-  header.writeUInt8(stream, 0);
-  header.writeUInt32BE(text.length, 4);
-  return Buffer.concat([header, text]);
 }
 
 /** Names the task that wrote the line. The docker command turns this into "web.1.abc@host". */

@@ -155,6 +155,7 @@ export async function tunnelEnd(
     calls: undefined,
     engine,
     volumes,
+    findLogRedaction: () => undefined,
     isTaskContainer: isTasks,
     builtImages,
     clock,

@@ -6,7 +6,7 @@ import { Writable } from 'node:stream';
 
 const HEADER_BYTES = 8;
 export const STDOUT = 1;
-const STDERR = 2;
+export const STDERR = 2;
 /** Number of the stream with the engine's own errors. Docker calls it "Systemerr". */
 export const ENGINE_ERROR_STREAM = 3;
 
@@ -44,6 +44,15 @@ export class FrameReader {
     if (this.#headerLength === 0) this.#remainingBytes = this.#header.readUInt32BE(4);
     return used;
   }
+}
+
+/** Prepends the header. The output of a terminal has only one stream, and no frames. */
+export function buildFrame(stream: number, data: Buffer, tty: boolean): Buffer {
+  if (tty) return data;
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeUInt8(stream, 0);
+  header.writeUInt32BE(data.length, 4);
+  return Buffer.concat([header, data]);
 }
 
 /** Returns a stream that splits frames into `output` and `errors`, and respects their backpressure. */

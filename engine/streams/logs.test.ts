@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LogParser, formatLogSince, type EngineLogLine } from './logs.js';
+import { LogParser, formatLogSince, redactLine, type EngineLogLine } from './logs.js';
+import { must } from '../../lib/assert.js';
 import { limits } from '../../lib/limits.js';
 
 const TIME = '2026-01-02T03:04:05.123456789Z';
@@ -97,4 +98,20 @@ test('logs: since keeps its nanoseconds', () => {
   assert.equal(formatLogSince('1970-01-01T00:01:00.000000001Z'), '60.000000001');
   assert.equal(formatLogSince('1970-01-01T00:01:00Z'), '60.000000000');
   assert.equal(formatLogSince(''), '0');
+});
+
+test("logs: the parts of a terminal's long line are joined without their timestamps", () => {
+  const [stamp, first] = ['2027-01-01T00:00:00.000000001Z', 'x'.repeat(16 * 1024)];
+  const [line] = new LogParser({ tty: true }).push(Buffer.from(`${stamp} ${first}${stamp} rest\r\n`));
+  assert.equal(line?.data.toString(), `${first}rest`);
+});
+
+test('logs: redaction leaves no beginning of a value where a line was cut, and keeps the bytes of other lines', () => {
+  const redact = (text: string): string => text.replaceAll('hunter22', '*');
+  const text = `2027-01-01T00:00:00Z ${'x'.repeat(limits.log_line_bytes_max - 6)}hunter22\n`;
+  const line = must(new LogParser({ tty: false }).push(frame(1, text))[0], 'a line');
+  assert.match(line.data.subarray(-50).toString(), /hunter … \[cut/);
+  assert.match(redactLine(line, redact).data.subarray(-50).toString(), /x … \[cut/);
+  const binary = { ...line, data: Buffer.from([0xff, 0xfe]) };
+  assert.deepEqual(redactLine(binary, redact), binary);
 });

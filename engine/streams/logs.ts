@@ -57,6 +57,8 @@ const TIMESTAMP_BYTES_MAX = 64;
 /** Bytes kept of a frame or line: enough to detect that it is too long after its timestamp and CR are stripped. */
 const KEPT_BYTES_MAX = limits.log_line_bytes_max + TIMESTAMP_BYTES_MAX + 2;
 const TRUNCATION_NOTICE = Buffer.from(` … [cut after ${limits.log_line_bytes_max} bytes]`);
+/** The size of the parts into which engines split a long line. */
+const PART_BYTES = 16 * 1024;
 const EMPTY_BUFFER = Buffer.alloc(0);
 const NEWLINE = 0x0a;
 /** A terminal ends lines with CR LF. */
@@ -98,7 +100,7 @@ export class LogParser {
   }
   /** Returns the last lines, which have no newline. */
   end(): EngineLogLine[] {
-    if (this.#tty) return this.#pending.length > 0 ? [finalizeLine(parseLine('stdout', this.#pending.take()))] : [];
+    if (this.#tty) return this.#pending.length > 0 ? [parseTerminalLine(this.#pending.take())] : [];
     return (['stdout', 'stderr'] as const).flatMap((stream) => this.#closeLine(stream) ?? []);
   }
 
@@ -107,7 +109,7 @@ export class LogParser {
     const end = chunk.indexOf(NEWLINE, offset);
     this.#pending.append(chunk.subarray(offset, end < 0 ? chunk.length : end));
     if (end < 0) return chunk.length;
-    lines.push(finalizeLine(parseLine('stdout', this.#pending.take())));
+    lines.push(parseTerminalLine(this.#pending.take()));
     return end + 1;
   }
   /** Adds a part to its frame. Returns the line that this completes, if any. */
@@ -175,11 +177,33 @@ function parseLine(stream: StreamName, text: Buffer): EngineLogLine {
   return { stream, timestamp: text.toString('utf8', 0, space), data: text.subarray(space + 1) };
 }
 
+/** Engines split a long line, and repeat its timestamp before each part. A terminal's output has no frames around them. */
+function parseTerminalLine(text: Buffer): EngineLogLine {
+  const line = parseLine('stdout', text);
+  if (line.data.length <= PART_BYTES || line.timestamp === '') return finalizeLine(line);
+  const data = Buffer.from(line.data.toString('latin1').replaceAll(`${line.timestamp} `, ''), 'latin1');
+  return text.length < KEPT_BYTES_MAX ? finalizeLine({ ...line, data }) : { ...line, data: cutLine(data) };
+}
+
+const cutLine = (data: Buffer): Buffer =>
+  Buffer.concat([data.subarray(0, limits.log_line_bytes_max), TRUNCATION_NOTICE]);
+
+/**
+ * Returns the line with `redact` applied to its text. A line that was cut also loses what could be the beginning of a
+ * value.
+ */
+export function redactLine(line: EngineLogLine, redact: (text: string) => string): EngineLogLine {
+  const text = line.data.toString();
+  const redacted = redact(text);
+  if (line.data.subarray(-TRUNCATION_NOTICE.length).equals(TRUNCATION_NOTICE))
+    return { ...line, data: cutLine(Buffer.from(redacted.slice(0, -2 * limits.variable_bytes_max))) };
+  return redacted === text ? line : { ...line, data: Buffer.from(redacted) };
+}
+
 /** Strips a trailing carriage return, and truncates a line that is too long. */
 function finalizeLine(line: EngineLogLine): EngineLogLine {
-  const limit = limits.log_line_bytes_max;
   const data = line.data.at(-1) === CARRIAGE_RETURN ? line.data.subarray(0, -1) : line.data;
-  return { ...line, data: data.length <= limit ? data : Buffer.concat([data.subarray(0, limit), TRUNCATION_NOTICE]) };
+  return { ...line, data: data.length <= limits.log_line_bytes_max ? data : cutLine(data) };
 }
 
 /** Converts an RFC 3339 time to "seconds.nanoseconds", the format of the API's `since`. "" becomes "0". */

@@ -97,6 +97,10 @@ export const controlErrors = {
   WATCH_RENEWED: defineError('the stream of changes was interrupted: {why}. Open it again', 'UNAVAILABLE', {
     retryable: true,
   }),
+  LOG_WITHHELD: defineError(
+    "the container's log may quote stored variables, which its node cannot redact until a manager has sent them. Try again when the node is ready",
+    'UNAVAILABLE',
+  ),
   LOG_REMOVED: defineError(
     'reading logs failed: its container was removed, together with its log',
     'FAILED_PRECONDITION',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { redactValues } from './redact.js';
+import { must } from '../../lib/assert.js';
+import { createLogRedactor, redactValues } from './redact.js';
 
 const redact = (text: string, values: Record<string, string>, ...templates: string[]): string =>
   redactValues(text, { values: new Map(Object.entries(values)), plainNames: new Set(['PLAIN']), templates });
@@ -56,4 +57,14 @@ test('redaction: a short value is replaced only where its command or variable is
     `exit 1, true: "cli -h shop.example.com -a ${PW} ping" with DEBUG=\${stored:DEBUG}`,
   );
   assert.equal(redact('"1 --serve": 1', values, '${stored:PW} --serve'), `"${PW} --serve": 1`);
+});
+
+test('redaction: a log has whole values replaced, and confirms no guess of a part', () => {
+  const values = new Map(Object.entries({ PW: 'sk_live_Zq8-vT2+mK9/xW4', PIN: '1', PLAIN: 'example.com' }));
+  const sealed = { values, plainNames: new Set(['PLAIN']), templates: ['LOGIN_PIN=${stored:PIN}'] };
+  const redactLine = must(createLogRedactor(sealed), 'a redactor');
+  assert.equal(redactLine('GET  /?k=sk_live_Zq8-vT2%2BmK9%2FxW4\t1'), `GET  /?k=${PW}\t1`);
+  assert.equal(redactLine('LOGIN_PIN=1 at example.com'), 'LOGIN_PIN=${stored:PIN} at example.com');
+  for (const guess of ['GET /sk_live_Z...', 'GET /sk_live_Zq8-v']) assert.equal(redactLine(guess), guess);
+  assert.equal(createLogRedactor({ ...sealed, plainNames: new Set(values.keys()) }), undefined);
 });

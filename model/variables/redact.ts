@@ -1,5 +1,5 @@
 /**
- * Redacts secrets in a text such as an error message. The cluster stores variables for a stack, which are plain or
+ * Redacts secrets in a text such as an error message or a line of a log. The cluster stores variables for a stack, which are plain or
  * "sealed". The values of sealed variables are replaced with their placeholders, `${stored:NAME}`. This only guards
  * against accidents: a program can always print a value in a form that cannot be recognized. Pure.
  */
@@ -73,9 +73,12 @@ function listContextNeedles(name: string, template: string, values: ReadonlyMap<
   });
 }
 
-function* findWholeMatches(text: string, { name, text: needle, before, after }: Needle): Iterable<MatchSpan> {
-  for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 1))
-    yield { name, start: at + before, end: at + needle.length - after };
+function findWholeMatches(text: string, needles: readonly Needle[]): MatchSpan[] {
+  const spans: MatchSpan[] = [];
+  for (const { name, text: needle, before, after } of needles)
+    for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 1))
+      spans.push({ name, start: at + before, end: at + needle.length - after });
+  return spans;
 }
 
 /** Finds long fragments of values, wherever the values were truncated or wrapped. */
@@ -129,11 +132,8 @@ export interface SealedValues {
   templates: readonly string[];
 }
 
-/**
- * Returns the text with the sealed values redacted. Searches each possible decoding of the text (without escapes or
- * quoting), and maps the matches back to the original.
- */
-export function redactValues(text: string, { values, plainNames, templates }: SealedValues): string {
+/** `needles` are the values and their parts, and `contextNeedles` the short values with the text around them. */
+function listNeedles({ values, plainNames, templates }: SealedValues): Record<'needles' | 'contextNeedles', Needle[]> {
   const sealed = [...values].filter(([name, value]) => !plainNames.has(name) && normalize(value) !== '');
   // Sort short values first: if two values share a fragment, it more likely comes from the shorter one.
   sealed.sort(([, a], [, b]) => a.length - b.length);
@@ -141,12 +141,40 @@ export function redactValues(text: string, { values, plainNames, templates }: Se
   const contextNeedles = sealed
     .filter(([, value]) => normalize(value).length < limits.sealed_value_length_min)
     .flatMap(([name]) => templates.flatMap((template) => listContextNeedles(name, template, values)));
-  const spans = listDecodings(text).flatMap(({ text: decoded, offsets }) =>
-    [
-      ...[...needles, ...contextNeedles].flatMap((needle) => [...findWholeMatches(decoded, needle)]),
-      ...findPartialMatches(decoded, needles),
-      ...findMatchesAtTruncations(decoded, needles),
-    ].map(({ name, start, end }) => ({ name, start: offsets[start] ?? 0, end: offsets[end] ?? text.length })),
+  return { needles, contextNeedles };
+}
+
+/** Searches each possible decoding of the text (without escapes or quoting), and maps the matches back to it. */
+function redactMatches(text: string, findMatches: (decoded: string) => MatchSpan[]): string {
+  const spans = listDecodings(text).flatMap(({ text: decoded, toOriginal }) =>
+    findMatches(decoded).map(({ name, start, end }) => ({ name, start: toOriginal(start), end: toOriginal(end) })),
   );
   return replaceSpans(text, spans);
+}
+
+/** Returns a message with the sealed values redacted, and also their fragments. */
+export function redactValues(text: string, sealed: SealedValues): string {
+  const { needles, contextNeedles } = listNeedles(sealed);
+  return redactMatches(text, (decoded) => [
+    ...findWholeMatches(decoded, [...needles, ...contextNeedles]),
+    ...findPartialMatches(decoded, needles),
+    ...findMatchesAtTruncations(decoded, needles),
+  ]);
+}
+
+/**
+ * Returns the redactor for the lines of a log, or undefined if there is nothing to search for. It leaves fragments
+ * alone: visitors write into logs, as by the path of a request. If a fragment were replaced, a reader who knows how a
+ * value begins could guess the rest, one character at a time.
+ */
+export function createLogRedactor(sealed: SealedValues): TextRedactor | undefined {
+  const needles = Object.values(listNeedles(sealed)).flat();
+  if (needles.length === 0) return undefined;
+  return (text) => redactMatches(text, (decoded) => findWholeMatches(decoded, needles));
+}
+
+/** Like `createLogRedactor`, for a log that belongs to no container. A name may have several values. */
+export function createValueRedactor(values: readonly (readonly [name: string, value: string])[]): TextRedactor {
+  const needles = values.flatMap(([name, value]) => listValueNeedles(name, value));
+  return (text) => redactMatches(text, (decoded) => findWholeMatches(decoded, needles));
 }

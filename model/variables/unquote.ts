@@ -1,12 +1,12 @@
 /**
  * Undoes the ways in which programs quote and escape text, and tracks where each character came from, so that secret
- * values can be found in error messages. Pure.
+ * values can be found in error messages and logs. Pure.
  */
 
 export interface DecodedText {
   text: string;
-  /** For each index of `text`, and for its end: the index in the original. */
-  offsets: readonly number[];
+  /** Converts an index of `text`, or its end, to the index in the original. */
+  toOriginal: (index: number) => number;
 }
 
 /**
@@ -29,7 +29,8 @@ const PERCENT_ESCAPE = new RegExp(buildCharacterPattern('%'), 'g');
 /** How shells write a single quote within single quotes. */
 const SHELL_QUOTE = /'\\''|'"'"'/g;
 const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
-const WHITESPACE_PATTERN = /[\s\p{Cc}]+/gu;
+/** White space and control characters, except a single space. */
+const WHITESPACE_PATTERN = /[\s\p{Cc}]{2,}|[^\S ]|\p{Cc}/gu;
 
 const decodeBytes = (escape: string): string => Buffer.from(escape.replace(/%|\\x/g, ''), 'hex').toString();
 
@@ -39,26 +40,29 @@ function decodeEscape(escape: string): string {
   return kind === 'x' ? decodeBytes(escape) : String.fromCodePoint(parseInt(escape.slice(2), 16));
 }
 
-function replaceMatches(
-  { text, offsets }: DecodedText,
-  pattern: RegExp,
-  decode: (match: string) => string,
-): DecodedText {
-  const result = { text: '', offsets: [] as number[] };
+type Decoder = (match: string) => string;
+
+/** The offsets are computed on demand, since most texts contain no value. */
+function replaceMatches(source: DecodedText, pattern: RegExp, decode: Decoder): DecodedText {
+  const text = source.text.replace(pattern, decode);
+  if (text === source.text) return source;
+  let offsets: number[] | undefined;
+  const toOriginal = (index: number): number =>
+    source.toOriginal((offsets ??= listOffsets(source.text, pattern, decode))[index] ?? source.text.length);
+  return { text, toOriginal };
+}
+
+/** Returns, for each index of the text with its matches decoded, the index in `text`. */
+function listOffsets(text: string, pattern: RegExp, decode: Decoder): number[] {
+  const offsets: number[] = [];
   let from = 0;
-  const copyUntil = (end: number): void => {
-    result.text += text.slice(from, end);
-    for (let at = from; at < end; at++) result.offsets.push(offsets[at] ?? 0);
-  };
   for (const { 0: match, index } of text.matchAll(pattern)) {
-    copyUntil(index);
-    const decoded = decode(match);
-    result.text += decoded;
-    for (let at = 0; at < decoded.length; at++) result.offsets.push(offsets[index] ?? 0);
-    from = index + match.length;
+    while (from < index) offsets.push(from++);
+    for (let count = decode(match).length; count > 0; count--) offsets.push(index);
+    from += match.length;
   }
-  copyUntil(text.length + 1);
-  return result;
+  while (from < text.length) offsets.push(from++);
+  return offsets;
 }
 
 /** Terminals and shells change line endings and spaces, so a comparison must not depend on them. */
@@ -66,7 +70,7 @@ export const collapseWhitespace = (text: string): string => text.replace(WHITESP
 
 /** Returns the text itself and its possible decodings, each with collapsed white space. */
 export function listDecodings(text: string): DecodedText[] {
-  let last: DecodedText = { text, offsets: Array.from({ length: text.length + 1 }, (_, at) => at) };
+  let last: DecodedText = { text, toOriginal: (index) => index };
   const layers = [last];
   while (layers.length <= QUOTING_DEPTH_MAX) {
     const next = replaceMatches(last, ESCAPE, decodeEscape);

@@ -10,6 +10,7 @@ import test from 'node:test';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { Lab } from '../../lab/lab.js';
 import { until } from '../../lab/run.js';
+import { checkSealedLogs } from './sealed-logs.js';
 
 const stack = (more = ''): string => `
 services:
@@ -249,6 +250,10 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     for (const line of ['swarm service scale bank_web=0', 'swarm exec bank_web id', 'docker service rm bank_web'])
       await vera.isRefused(line, /needs the role deploy, and vera has the role view/);
   });
+
+  await t.test('view finds no sealed value in the logs of tasks that print it', () =>
+    checkSealedLogs(lab, dir, vera.does),
+  );
 
   await t.test('one certificate is revoked, and the other stays', async () => {
     assert.match(await lab.swarm('h1', ['access', 'ls']), /ci +deploy +shop, blog +certificate/);

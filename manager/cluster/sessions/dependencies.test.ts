@@ -66,6 +66,15 @@ test('dispatcher: a secret arrives with the first task that uses it, and is remo
   assert.deepEqual(told(other), ['']);
 });
 
+test('dispatcher: a node has the variables of a task that has ended, until the task is removed', async () => {
+  const spec = { container_spec: { variables: [{ name: 'PW', secret_id: 's1' }] } };
+  const task = makeTask({ ...taskWith('a', 'n1', 'failed', []), spec });
+  const { store, join } = await cluster(secret('s1'), created(task));
+  const agent = await join('n1');
+  await store.update((view) => [{ action: 'remove', kind: 'task', object: must(view.tasks.get('a'), 'the task') }]);
+  assert.deepEqual(told(agent), ['+s1 +task a', '-task a -s1']);
+});
+
 test('dispatcher: changed labels of a secret reach its nodes; a removed secret stays with running tasks', async () => {
   const { store, join } = await cluster(secret('s1'), created(taskWith('a', 'n1', 'running', ['s1'])));
   const [holder, other] = [await join('n1'), await join('n2')];

@@ -2,7 +2,7 @@
  * The secrets, configs and versions of project files that a node gets: only those that its unfinished tasks use. Others
  * are removed from the node, so that an intruder there finds as few as possible. Project files are the files and
  * folders that a deploy uploads from the user's machine, for tasks to mount. A container's `variables` are environment
- * values that are stored as secrets.
+ * values that are stored as secrets. These stay until the task is removed, since the node redacts them from its log.
  */
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFolderMounts } from '../../../model/project/mounts.js';
@@ -41,10 +41,12 @@ export class NodeDependencyTracker {
   takeChanges(): DependencyChanges {
     const secretIds = new Set<string>();
     const configIds = new Set<string>();
-    const tasks = [...this.#view.tasks.byNode(this.#nodeId)].filter(needsDependencies);
+    const assigned = [...this.#view.tasks.byNode(this.#nodeId)].filter(isAssigned);
+    for (const { spec } of assigned) for (const { secret_id: id } of spec.container_spec.variables) secretIds.add(id);
+    const tasks = assigned.filter(needsDependencies);
     for (const task of tasks) {
-      const { secrets, variables, configs } = task.spec.container_spec;
-      for (const { secret_id: id } of [...secrets, ...variables]) secretIds.add(id);
+      const { secrets, configs } = task.spec.container_spec;
+      for (const { secret_id: id } of secrets) secretIds.add(id);
       for (const { config_id: id } of configs) configIds.add(id);
     }
     const [update_secrets, remove_secret_ids] = diffAgainstSent(this.#sentSecrets, secretIds, this.#view.secrets);

@@ -14,6 +14,7 @@ import {
   parseVariableSecretName,
   type VariableVersionRef,
 } from '../../../model/variables/names.js';
+import { createValueRedactor, type TextRedactor } from '../../../model/variables/redact.js';
 import { makeSecret, isSameMessage } from '../../../proto/objects.js';
 import type { Secret, ServiceSpec, SetManifest, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
@@ -46,6 +47,14 @@ export function readStackVariables(view: StoreView, stack: string): StackVariabl
 /** Returns the stack's current values, and the earlier ones that are still stored. */
 export const listStoredValues = (view: StoreView, stack: string): Secret[] =>
   [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
+
+/** Returns a redactor for logs that may quote any of the stack's sealed values, also an earlier one. */
+export function createStackLogRedactor(view: StoreView, stack: string): TextRedactor {
+  const values = listStoredValues(view, stack)
+    .filter((secret) => !isPlain(secret))
+    .map((secret) => [parseValueName(secret).name, secret.spec.data.toString()] as const);
+  return createValueRedactor(values);
+}
 
 export interface VariableValue {
   stack: string;

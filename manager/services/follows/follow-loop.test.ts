@@ -39,6 +39,18 @@ test('the log has only the last state of a progress line', async () => {
   assert.equal(follows.record.attempt?.log, 'sent 2 MB\nsyntax error\n');
 });
 
+test('the log has no sealed value that a build has printed, which it may have from a file of the commit', async () => {
+  const follows = await FollowWorld.startDeployed();
+  const setting = { generate: false, derived_from: [] };
+  const set = [
+    { ...setting, name: 'TOKEN', value: 'syntax', visibility: 'sealed' as const },
+    { ...setting, name: 'SIZE', value: 'sent 2', visibility: 'plain' as const },
+  ];
+  await follows.api.setStackVariables({ stack: 'shop', set, remove: [], imported_file: '', dry_run: false }, ANA);
+  await follows.push('unbuildable', 'failed');
+  assert.equal(follows.record.attempt?.log, 'sent 2 MB\n${stored:TOKEN} error\n');
+});
+
 test('a commit whose build or release fails gets one try, also under a new leader, until a user asks', async () => {
   const follows = await FollowWorld.startDeployed();
   for (const tag of ['unbuildable', 'bad']) {

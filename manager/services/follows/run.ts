@@ -14,6 +14,7 @@ import type { BackgroundJobs } from '../../loops/background-jobs.js';
 import { waitForStore } from '../../loops/wait-for-store.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
+import { createStackLogRedactor } from '../../rules/objects/variables.js';
 import type { Store } from '../../store/types.js';
 import {
   isRunObsolete,
@@ -89,12 +90,22 @@ export class FollowRun {
       });
       const level = getClusterLevel(this.#options.store.view);
       await this.#write((follow) =>
-        withOutcome(follow, this.#attemptId, toStorableOutcome(outcome, level), clock.now()),
+        withOutcome(follow, this.#attemptId, toStorableOutcome(this.#redact(outcome), level), clock.now()),
       );
     } finally {
       await checkout?.remove();
       release();
     }
+  }
+
+  /** Every role reads the outcome. A build gets no sealed variable, but the files of a commit may have the same value. */
+  #redact({ log, error, ...outcome }: CommitDeployOutcome): CommitDeployOutcome {
+    const redact = createStackLogRedactor(this.#options.store.view, this.#follow.id);
+    return {
+      ...outcome,
+      log: redact(log),
+      ...(error && { error: { code: error.code, retryable: error.retryable, message: redact(error.message) } }),
+    };
   }
 
   async #checkOut(head: string, signal: AbortSignal): Promise<CommitCheckout | undefined> {
