@@ -53,16 +53,13 @@ export class TlsAuthenticator {
     const [certificate] = getPeerChain(socket);
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = readCommonName(certificate);
-    // `authorized` means that the API's root CA itself has signed the certificate. Only older versions, which had no
-    // roles, issued such certificates, so they count as `admin`. They have no grant, so the id is empty. All other
-    // certificates are looked up in the cluster store. `stacks` and `shared` (objects outside those stacks) limit only
-    // the role `deploy`.
-    if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
     const expiresAt = parseTime(certificate.validTo);
     if (expiresAt <= this.#options.clock.now()) throw this.#reportExpired(name, expiresAt);
     const { holders } = this.#options.cluster();
     const holder = await holders.findByCertificate(certificate.raw);
-    if (!holder) throw swarmError('ACCESS_ENDED', { name, why: 'was revoked, or is of another swarm' });
+    // `authorized`: the API's root CA itself has signed it, as it did before certificates had grants.
+    const why = socket.authorized ? 'has no role' : 'was revoked, or is of another swarm';
+    if (!holder) throw swarmError('ACCESS_ENDED', { name, why });
     if (socket.destroyed) return holder;
     const unsubscribe = holders.onEnd(holder.id, () => socket.destroy());
     this.#watchedSockets.add(socket);

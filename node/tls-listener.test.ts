@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
@@ -32,11 +33,17 @@ const now = Date.now();
 class Managers {
   isThere = true;
   root: RootCaKeyPair | undefined;
+  /** The client certificates that have a grant. */
+  #granted: X509Certificate[] = [];
 
   api = (): ClusterApi => {
     if (!this.isThere) throw swarmError('NOT_A_MANAGER', {});
     return {
-      holders: { findByCertificate: async () => undefined },
+      holders: {
+        findByCertificate: async (raw: Buffer) =>
+          this.#granted.some((each) => each.raw.equals(raw)) ? { id: 'g', name: 'laptop', role: 'admin' } : undefined,
+        onEnd: () => () => undefined,
+      },
       getCluster: async () =>
         makeCluster({ api_ca: this.root ? { certificate: Buffer.from(this.root.certificatePem) } : null }),
       issueApiCertificate: async ({ name, csr, hosts }: { name: string; csr: Buffer; hosts: string[] }) => {
@@ -47,6 +54,7 @@ class Managers {
     } as unknown as ClusterApi;
   };
   async revoke(): Promise<void> {
+    this.#granted = [];
     this.root = await createRoot('c', now, random, 'swarm-api-ca');
   }
   async sign(csr: Buffer, name: string, hosts: string[] = []): Promise<string> {
@@ -59,9 +67,10 @@ class Managers {
       random,
     );
   }
-  async client(): Promise<{ cert: string; key: string; ca: string }> {
+  async client({ hasGrant = true } = {}): Promise<{ cert: string; key: string; ca: string }> {
     const keys = await generateKeys();
     const cert = await this.sign(Buffer.from(await createNodeCsr(keys)), 'laptop');
+    if (hasGrant) this.#granted.push(new X509Certificate(cert));
     return { cert, key: await privateKeyToPem(keys.privateKey), ca: this.root?.certificatePem ?? '' };
   }
 }
@@ -96,10 +105,11 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
   return { clock, listener, ask, server: server as Server };
 }
 
-test('TLS listener: a certificate of a version without roles has the role admin', async (t) => {
+test('TLS listener: a certificate without a grant is refused, although the root has signed it', async (t) => {
   const managers = new Managers();
   const { ask } = await started(t, managers);
   assert.equal(await ask(await managers.client(), { path: '/holder' }), 'laptop admin');
+  await assert.rejects(ask(await managers.client({ hasGrant: false })), /laptop has no role.*"swarm access add"/);
 });
 
 test('TLS listener: every wrong identity is refused, also in a resumed session', async (t) => {

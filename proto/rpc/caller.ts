@@ -9,7 +9,7 @@ export type { Role };
  * sign-in to the web UI, and the user is its holder.
  */
 export interface GrantHolder {
-  /** The grant's id. "" for a certificate from a version that did not store grants. */
+  /** The grant's id. */
   id: string;
   name: string;
   role: Role;

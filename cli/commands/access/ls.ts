@@ -36,10 +36,6 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
     .option('-q, --quiet', 'Only display IDs')
-    .addHelpText(
-      'after',
-      '\nCertificates from before the upgrade to 0.7.0 are not listed. They have the role admin until "swarm api revoke".',
-    )
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { grants } = await app.cluster.listGrants({ with_certificates: true });

@@ -4,7 +4,6 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import { validateHolderName } from '../../../model/access/grants.js';
-import { ROLES_LEVEL } from '../../../model/features/levels.js';
 import type { IssueApiCertificateRequest } from '../../../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../../../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
 import type { Store } from '../../store/types.js';
@@ -24,8 +23,7 @@ interface Options {
 /**
  * Issues a certificate for the Docker API: for a server if `hosts` is given, else for a client.
  *
- * - If all managers support user roles (the cluster's `feature_level`, a version number, is at least ROLES_LEVEL), a
- *   client certificate gets a grant: a stored record that gives it the role `admin`.
+ * - A client certificate gets a grant: a stored record that gives it the role `admin`.
  * - `revoke` first replaces the API's root CA, which invalidates all earlier certificates.
  * - A request with an empty `csr` returns only the root certificate.
  *
@@ -36,21 +34,20 @@ export async function issueApiCertificate(
   request: IssueApiCertificateRequest,
   author = '',
 ): Promise<IssueApiCertificateResponse> {
-  const { store, clock, random, log } = options;
+  const { clock, random, log } = options;
   const { name, csr, days, hosts, revoke } = request;
   if (csr.length > 0) await validateCertificateRequest(request); // an invalid request must not revoke anything
   const ca = await ensureApiRoot(options, revoke);
   if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
   if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };
   const lifetime = days * DAY;
-  if (hosts.length === 0 && (store.view.cluster()?.feature_level ?? 0) >= ROLES_LEVEL) {
+  if (hosts.length === 0) {
     const grant = { name, role: 'admin' as const, lifetime: millisToNanos(lifetime), stacks: [], shared: [] };
     const { certificate, root } = await new GrantApi(options).addCertificate(grant, csr, author);
     return { certificate, root };
   }
   const root = { certificatePem: ca.certificate.toString(), keyPem: ca.key.toString() };
   const certificate = await issueApiTlsCertificate(root, csr, { name, hosts }, { now: clock.now(), lifetime }, random);
-  if (hosts.length === 0) log.info({ name }, 'a certificate for the Docker API was issued');
   return { certificate: Buffer.from(certificate), root: ca.certificate };
 }
 
