@@ -36,7 +36,7 @@ export interface Topology {
   readonly hosts: readonly string[];
   /** The first hosts are managers. */
   readonly managers: number;
-  /** The hosts begin with the previous release and its defaults. The command `upgrade` gives one host this release. */
+  /** The hosts begin with the previous release. The command `upgrade` gives one host this release. */
   readonly isOutdated?: boolean;
 }
 
@@ -135,7 +135,7 @@ export interface ContainerRun {
   readonly exitCode?: number;
 }
 
-/** It begins with a swarm of all hosts that has the defaults of its release, and the images on every host. */
+/** It begins with a swarm of all hosts, and the images on every host. */
 export interface Backend {
   readonly clock: Clock;
   readonly images: Images;

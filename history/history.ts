@@ -98,8 +98,6 @@ export interface History {
   readonly hosts: readonly string[];
   /** The hosts that were managers at the start. */
   readonly managers: readonly string[];
-  /** The swarm began on the previous release. It keeps that one's defaults until a `swarm update`. */
-  readonly isOutdated?: boolean;
   readonly sites: readonly Site[];
   /** In the order of their starts, like the calls. */
   readonly commands: readonly CommandRecord[];

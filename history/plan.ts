@@ -182,8 +182,7 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   const weights = commands
     .filter(([name]) => outage?.duration !== Infinity || !MANAGER_COMMANDS.includes(name))
     .map(([name, { weight = 1 }]) => [name, weight] as const);
-  // The defaults of the previous release guard no upgrade of an app.
-  const mayUpgradeApp = !topology.isOutdated && project.services.some(canBeUpgraded);
+  const mayUpgradeApp = project.services.some(canBeUpgraded);
   const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only) : steps).map((step, index) => ({
     ...step,
     number: index + 1,

@@ -71,7 +71,6 @@ test('proxy plan: only a new backend needs a reload, and until then the old one 
     backends: new Map([['web:80:http:turns', new Map([['t1:10.0.0.1:81:http', 1]])]]),
     routes: present.routes,
     holds: new Map(),
-    usesHttp1WebSockets: false,
   });
 });
 
@@ -105,19 +104,11 @@ test('proxy plan: gRPC may be quiet for an hour under the name that older agents
   ]);
 });
 
-test('proxy plan: WebSockets beside h2c keep using HTTP/2, until the swarm takes the new defaults', () => {
-  for (const [uses_http1_websockets, options] of [
-    [false, / proto h2$/m],
-    [true, / proto h2 ws h1$/m],
-  ] as const) {
-    const records = {
-      update_proxies: [{ key: 'proxy', uses_http1_websockets }],
-      update_routes: [service('web', 'a.test:81,protocol=h2c')],
-    };
-    const withTask = setupOf({ ...records, update_targets: [target('web', 1)] });
-    assert.match(buildSetupFiles(withTask, new Map()).get('backends.cfg') ?? '', options);
-    assert.match(commands(setupOf(records), withTask).join('\n'), options);
-  }
+test('proxy plan: WebSockets beside h2c use HTTP/1.1', () => {
+  const records = { update_routes: [service('web', 'a.test:81,protocol=h2c')] };
+  const withTask = setupOf({ ...records, update_targets: [target('web', 1)] });
+  assert.match(buildSetupFiles(withTask, new Map()).get('backends.cfg') ?? '', / proto h2 ws h1$/m);
+  assert.match(commands(setupOf(records), withTask).join('\n'), / proto h2 ws h1$/m);
 });
 
 test('proxy plan: a route begins to log by commands, and keeps its backend', () => {

@@ -14,8 +14,7 @@ function buildSpec(name: string, volume: string, Target = '/data'): string {
 }
 
 async function startShop(t: TestContext, ...names: string[]) {
-  const { world, api, run } = await liveSwarm(t);
-  await run('swarm update --defaults latest');
+  const { world, api } = await liveSwarm(t);
   const { socket } = await stage(t, { cluster: api });
   async function send(line: string, body = '') {
     const state = { isOver: false };

@@ -4,6 +4,8 @@ import type { TestContext } from 'node:test';
 import { buildTaskFiles } from '../../agent/dependencies/task-files.js';
 import { resolveVariableValues, withVariableValues } from '../../agent/dependencies/variables.js';
 import { must } from '../../lib/assert.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
+import { ENV_FILE_DIALECT_LEVEL } from '../../model/features/levels.js';
 import type { TemplateContext } from '../../model/template/template.js';
 import type { Task } from '../../proto/types.js';
 import type { Io } from '../app.js';
@@ -12,7 +14,6 @@ import { withFiles } from './stack-files.js';
 
 export async function teamSwarm(t: TestContext, createApi?: Parameters<typeof liveSwarm>[1]) {
   const { world, api, run, env } = await liveSwarm(t, createApi);
-  await run('swarm update --defaults latest');
   const transcript: string[] = [];
   /** Returns what runs `swarm stack …` in a folder with these files, and checks the exit code. */
   const folder =
@@ -27,6 +28,15 @@ export async function teamSwarm(t: TestContext, createApi?: Parameters<typeof li
       transcript.push(text);
       return text;
     };
+  /** Runs the work as in a swarm whose managers cannot record a dialect, so that new stacks get Docker's. */
+  const runAsOlderSwarm = async <T>(work: () => Promise<T>): Promise<T> => {
+    const setLevel = (feature_level: number) =>
+      world.store.update((view) => [
+        { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level } },
+      ]);
+    await setLevel(ENV_FILE_DIALECT_LEVEL - 1);
+    return work().finally(() => setLevel(FEATURE_LEVEL));
+  };
   const taskOf = (service: string): Task =>
     must(
       [...world.store.view.tasks.values()].find(
@@ -46,5 +56,5 @@ export async function teamSwarm(t: TestContext, createApi?: Parameters<typeof li
     const files = buildTaskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
     return { id: task.id, env, args, files, image: spec.image };
   };
-  return { world, api, run, env, folder, containerOf, transcript };
+  return { runAsOlderSwarm, world, api, run, env, folder, containerOf, transcript };
 }

@@ -13,7 +13,7 @@ export async function contentTests(t: TestContext, it: ProxyStage, app: Talk): P
   const { visitor } = it;
   const observer = new Observer(visitor, it.stage.address('h2'), app);
 
-  await t.test("compression follows the route, or else the swarm's defaults, and spares a stream", async () => {
+  await t.test('compression is on unless the route says otherwise, and spares a stream', async () => {
     const options = { 'on.test': ',compress=true', 'off.test': ',compress=false', 'unset.test': '' };
     const listCompressing = async (): Promise<string> => {
       const hosts: string[] = [];
@@ -33,14 +33,6 @@ export async function contentTests(t: TestContext, it: ProxyStage, app: Talk): P
     assert.equal((await observer.fetch('http://on.test/page', { headers: GZIP })).body, 'the page');
     assert.equal((await observer.view('http://off.test/', { headers: GZIP }))['accept-encoding'], 'gzip');
     assert.equal((await observer.readPiece('http://on.test/lines')).piece, PIECE);
-    for (const [compresses, hosts] of [
-      [false, 'on.test'],
-      [true, 'on.test,unset.test'],
-    ] as const) {
-      it.proxy = { ...it.proxy, compresses };
-      await it.tell();
-      await until(`only ${hosts} compress`, async () => (await listCompressing()) === hosts);
-    }
   });
 
   await t.test('a visitor who has left does not delay the stop of a task, and counts as no error', async () => {

@@ -31,21 +31,6 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     },
   );
 
-  await t.test('with the defaults of 0.23, a client that closes its sending side gets its response', async () => {
-    it.proxy = { ...it.proxy, cancels_requests: false };
-    it.route('slow', ['slow.test:8080,tls=none']);
-    it.tasks('slow', 'a');
-    await it.tellUntil('http://slow.test/');
-    const socket = visitor.plain().end('GET / HTTP/1.1\r\nHost: slow.test\r\nX-Slow: a\r\n\r\n');
-    assert.match(await text(socket), /^HTTP\/1.1 200 /);
-    it.proxy = { ...it.proxy, cancels_requests: true };
-    it.route('slow', ['reloaded.test:8080,tls=none,retry=true']);
-    await it.tellUntil('http://reloaded.test/');
-    it.services.delete('slow');
-    it.tasks('slow');
-    await it.tell();
-  });
-
   await t.test('the longest path of the exact host wins, and an unknown name gets no other site', async () => {
     const portOf = async (host: string, path: string): Promise<number> =>
       (await visitor.seen(`https://shop.test${path}`, { headers: { host } })).port;

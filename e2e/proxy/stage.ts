@@ -41,9 +41,6 @@ export class ProxyStage {
   proxy: ProxyRecordInput | undefined = {
     key: 'proxy',
     image: DEFAULT_PROXY_IMAGE,
-    compresses: true,
-    cancels_requests: true,
-    uses_http1_websockets: true,
   };
   readonly services = new Map<string, RoutedServiceInput>();
   readonly certificates = new Map<string, string>();

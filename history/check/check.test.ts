@@ -78,15 +78,13 @@ const refuseEmpty = (volume: string): CommandRecord =>
     outcome: 'failed',
   });
 
-test('history checker: a new volume needs a question that names it, and only earlier defaults may just warn', () => {
-  const judgeAfter = (commands: CommandRecord[], isOutdated = false) =>
-    judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands, isOutdated });
+test('history checker: a new volume needs a question that names it', () => {
+  const judgeAfter = (commands: CommandRecord[]) => judge({ runs: SWITCH, edits: [STORAGE_EDIT], commands });
   const accept = command(100, 'stack deploy shop --accept-empty-data');
   assert.deepEqual(judgeAfter([refuseEmpty('db1'), accept]), []);
   assert.deepEqual(judgeAfter([refuseEmpty('db10'), accept]), ['lost numbers']);
   const warned = command(100, 'stack deploy shop', `Warning: ${describeEmpty('db1')}`);
-  assert.deepEqual([judgeAfter([warned]), judgeAfter([warned], true)], [['lost numbers'], []]);
-  assert.deepEqual(judgeAfter([command(50, 'update --defaults latest'), warned], true), ['lost numbers']);
+  assert.deepEqual(judgeAfter([warned]), ['lost numbers']);
 });
 
 test('history checker: a switch to the volume of another stack needs a question too', () => {

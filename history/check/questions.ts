@@ -33,14 +33,9 @@ export function readAcceptedOffer({ commands }: History, command: CommandRecord)
     .join(' ');
 }
 
-/** Returns what the operator has accepted of empty data. The defaults of the previous release only warn of that. */
-export function readAcceptedEmptyData(history: History, command: CommandRecord): string {
-  const hasNewDefaults =
-    !history.isOutdated ||
-    history.commands.some(({ args, outcome, end }) => args[0] === 'update' && outcome === 'ok' && end <= command.start);
-  if (isRefused(command)) return '';
-  return readAnsweredQuestion(history, command, EMPTY_DATA_FLAG) || (hasNewDefaults ? '' : readText(command));
-}
+/** Returns what the operator has accepted of empty data. */
+export const readAcceptedEmptyData = (history: History, command: CommandRecord): string =>
+  isRefused(command) ? '' : readAnsweredQuestion(history, command, EMPTY_DATA_FLAG);
 
 /** Nothing can start empty while the file has the storage of its first deploy, and no data has gone. */
 export function checkQuestions({ commands, edits, faults }: History): Violation[] {

@@ -51,10 +51,8 @@ export async function restoreManagers(operator: Operator): Promise<void> {
   operator.isFileDeployed = false;
 }
 
-/** The swarm takes the new defaults once its last host has the release. */
 export async function upgrade(operator: Operator, hosts: readonly string[]): Promise<void> {
   for (const host of hosts) await operator.run('upgrade', { host });
-  if (hosts.includes(operator.topology.hosts.at(-1) ?? '')) await operator.run('update --defaults latest');
 }
 
 /** An earlier node of that host, which a restore of the managers has brought back, is a worker. */

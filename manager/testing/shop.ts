@@ -32,10 +32,10 @@ export class Shop {
     this.hosts = hosts;
     this.cluster = hosts.cluster;
   }
-  static async start(defaults = '0.23'): Promise<Shop> {
+  static async start(): Promise<Shop> {
     const shop = new Shop(await Hosts.start());
     const cluster = shop.cluster.view.cluster()!;
-    const object = { ...cluster, feature_level: FEATURE_LEVEL, spec: { ...cluster.spec, defaults } };
+    const object = { ...cluster, feature_level: FEATURE_LEVEL };
     await shop.cluster.change({ action: 'update', kind: 'cluster', object });
     await shop.cluster.setNodeLevels(FEATURE_LEVEL);
     return shop;

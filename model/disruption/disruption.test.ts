@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeCluster, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
+import { makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import { assessDisruption, type DisruptionContext, type DisruptiveAction } from './disruption.js';
 import { adviseOnOverlap } from '../convergence/paused.js';
 
 function assess(action: DisruptiveAction, input: ServiceSpecInput, facts: Partial<DisruptionContext> = {}): string {
   const { kind, reason } = assessDisruption(makeServiceSpec({ name: 'web', ...input }), action, {
-    cluster: makeCluster({ spec: { defaults: '0.21' } }),
     isUnwritten: (source) => source === 'conf',
     servingTasks: 1,
     affectedTasks: 1,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
-import { makeCluster, makeServiceSpec, makeTask } from '../../proto/objects.js';
+import { makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 import { deriveHostname } from '../task/hostname.js';
 import { listHostnameWarnings, listRestoredHostnameWarnings } from './hostnames.js';
@@ -17,38 +17,35 @@ const status = { container_status: { container_id: '0123456789abcdef' } };
 const OLD = makeTask({ ...taskOf(MQ), running_since: '2027-01-01T00:00:00Z', status });
 const NAMED = { ...OLD, default_hostname: deriveHostname(OLD) };
 
-async function warn(defaults: string, spec: ServiceSpec, ...tasks: Task[]): Promise<string> {
+async function warn(spec: ServiceSpec, ...tasks: Task[]): Promise<string> {
   const { cluster, call } = accessTo({});
-  const getCluster = () => Promise.resolve(makeCluster({ spec: { defaults } }));
-  const access = { cluster: { ...cluster, getCluster, listTasks: () => Promise.resolve({ tasks }) }, call };
+  const access = { cluster: { ...cluster, listTasks: () => Promise.resolve({ tasks }) }, call };
   const before = tasks[0] && spec.name === MQ.name ? define(tasks[0].spec.container_spec) : null;
   const removed = spec.name === MQ.name ? [] : [MQ.name];
   return (await listHostnameWarnings({ services: [{ spec, before }], removed }, access)).join('\n');
 }
 
-test('without the default, RabbitMQ is told how to keep its data', async () => {
-  assert.match(await warn('0.22', MQ), /^mq: RabbitMQ .* with each new task.*"swarm update --defaults latest"$/);
-  assert.match(await warn('0.22', MQ, OLD), /Set "hostname: '0123456789ab'"/);
+test('RabbitMQ is not warned if its name does not matter', async () => {
   const others = [{ hostname: 'mq' }, { env: ['RABBITMQ_NODENAME=rabbit@mq'] }, { mounts: [] }];
   for (const more of [...others, { image: 'bitnami/rabbitmq:4' }, { image: 'acme/my-rabbitmq' }])
-    assert.equal(await warn('0.22', define(more)), '');
+    assert.equal(await warn(define(more), makeTask({ ...OLD, spec: define(more).task_template })), '');
 });
 
-test('with the default, it is warned only of an inherited name, and of a rename', async () => {
-  assert.equal(await warn('0.23', MQ), '');
-  assert.equal(await warn('0.23', MQ, NAMED), '');
-  assert.match(await warn('0.23', MQ, OLD), /if the service is removed.*'0123456789ab'/);
-  assert.match(await warn('0.23', define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
+test('it is warned only of an inherited name, and of a rename', async () => {
+  assert.equal(await warn(MQ), '');
+  assert.equal(await warn(MQ, NAMED), '');
+  assert.match(await warn(MQ, OLD), /if the service is removed.*'0123456789ab'/);
+  assert.match(await warn(define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
 });
 
 test('a hostname that is set, changed or removed is warned of, unless it is the present name', async () => {
   const explicit = taskOf(define({ hostname: 'rabbit' }));
   for (const hostname of ['', 'other'])
-    assert.match(await warn('0.23', define({ hostname }), explicit), /with this update.*Set "hostname: 'rabbit'"/);
-  assert.match(await warn('0.23', define({ hostname: 'rabbit' }), NAMED), /with this update.*'mq-1-[0-9a-f]{6}'/);
-  assert.equal(await warn('0.23', define({ hostname: 'rabbit' }), explicit), '');
-  assert.equal(await warn('0.23', define({ hostname: '0123456789ab' }), OLD), '');
-  assert.equal(await warn('0.23', define({ hostname: 'rabbit', mounts: [named('new')] }), NAMED), '');
+    assert.match(await warn(define({ hostname }), explicit), /with this update.*Set "hostname: 'rabbit'"/);
+  assert.match(await warn(define({ hostname: 'rabbit' }), NAMED), /with this update.*'mq-1-[0-9a-f]{6}'/);
+  assert.equal(await warn(define({ hostname: 'rabbit' }), explicit), '');
+  assert.equal(await warn(define({ hostname: '0123456789ab' }), OLD), '');
+  assert.equal(await warn(define({ hostname: 'rabbit', mounts: [named('new')] }), NAMED), '');
 });
 
 test('a restore is warned of an inherited name that the set lacks, and a copy of any name that is not set', () => {

@@ -135,8 +135,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'gives each task a new host name',
     file: 'manager/rules/tasks/task.ts',
-    find: "hasDefault(cluster, 'stable_hostnames')",
-    replace: 'false',
+    find: '!getsDefaultHostname(spec)',
+    replace: 'true',
     rule: 'lost numbers',
     only: ['service update'],
     isPromising: ({ project }) => project.services.some(({ keepsDataUnderHostname }) => keepsDataUnderHostname),
@@ -145,7 +145,7 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'leads names only to healthy tasks',
     file: 'manager/cluster/sessions/networks/records.ts',
-    find: "hasDefault(cluster, 'members_meet')",
+    find: "!task.run && task.desired_state === 'running'",
     replace: 'false',
     rule: 'refused project',
     only: ['status'],

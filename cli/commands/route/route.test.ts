@@ -179,7 +179,6 @@ test('route maintenance: takes hosts as people write them, and needs managers th
 
 test('service flags: the default order ends with an opt-out, or with a writable mount', async (t) => {
   const { fake, swarm } = await start(t);
-  fake.cluster.spec.defaults = '0.17';
   const changes = {
     '--env-add A=1': 'start-first start-first',
     '--update-order stop-first': 'stop-first stop-first',

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { callAs, whole } from '../../../manager/testing/roles.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { EMPTY_DATA_LEVEL } from '../../../model/features/levels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeWriteRecord } from '../../../proto/blank.js';
@@ -15,16 +13,6 @@ const file = (volume: string): string =>
 
 test('a renamed volume is asked about on a terminal, and a script needs the flag', async (t) => {
   const { world, deploy } = await liveSwarm(t);
-  await world.store.update((view) => {
-    const cluster = view.cluster()!;
-    return [
-      {
-        action: 'update',
-        kind: 'cluster',
-        object: { ...cluster, spec: { ...cluster.spec, defaults: LATEST_DEFAULTS } },
-      },
-    ];
-  });
   const getVolume = () => world.named('shop_db').spec.task_template.container_spec.mounts[0]?.source;
   const answer = (text: string) => ({
     terminalSize: () => ({ rows: 24, columns: 200 }),
@@ -45,7 +33,7 @@ test('a renamed volume is asked about on a terminal, and a script needs the flag
 });
 
 test('a warning names the flag for its loss only while that flag is missing', async (t) => {
-  const { world, run, deploy } = await liveSwarm(t);
+  const { world, deploy } = await liveSwarm(t);
   const reportWrites = async (volume: string): Promise<void> => {
     const { id, data_epoch: epoch } = world.named('shop_db');
     const task = [...world.store.view.tasks.byService(id)].find(isDesiredToRun)!;
@@ -62,7 +50,6 @@ test('a warning names the flag for its loss only while that flag is missing', as
     const object = makeNode({ ...node, description: { ...node.description, write_records } });
     await world.write({ action: 'update', kind: 'node', object });
   };
-  await run('swarm update --defaults latest');
   await deploy(file('orders'));
   await reportWrites('shop_orders');
   for (const [volume, loss, flag, otherFlag] of [
@@ -83,7 +70,6 @@ test('a warning names the flag for its loss only while that flag is missing', as
 
 test('a plan names the data that a stopped service leaves behind, as the managers do', async (t) => {
   const { run, deploy } = await liveSwarm(t);
-  await run('swarm update --defaults latest');
   await deploy(file('orders'));
   assert.equal((await run('swarm service stop shop_db')).code, 0);
   const { out, err } = await deploy(file('new').replace('{db:', '{store:'), '--dry-run');
@@ -91,8 +77,7 @@ test('a plan names the data that a stopped service leaves behind, as the manager
 });
 
 test('a service of another profile is not replaced by a new one', async (t) => {
-  const { run, deploy } = await liveSwarm(t);
-  await run('swarm update --defaults latest');
+  const { deploy } = await liveSwarm(t);
   const service = (name: string): string =>
     `${name}: {image: '${name}:1', profiles: [${name}], volumes: ['${name}:/data']}`;
   const both = `{services: {${service('db')}, ${service('mail')}}, volumes: {db: {}, mail: {}}}`;
@@ -103,17 +88,8 @@ test('a service of another profile is not replaced by a new one', async (t) => {
   }
 });
 
-test('the new defaults say that they wait for an older manager', async (t) => {
-  const { world, run } = await liveSwarm(t);
-  assert.equal((await run('swarm update --defaults latest')).err, '');
-  const object = { ...world.store.view.cluster()!, feature_level: FEATURE_LEVEL - 1 };
-  await world.write({ action: 'update', kind: 'cluster', object });
-  assert.match((await run('swarm update --defaults latest')).err, /^Warning: .* only once all managers have/);
-});
-
 test('a command without --accept-empty-data gets an error that it knows, and is told to upgrade', async (t) => {
-  const { world, run, deploy } = await liveSwarm(t);
-  await run('swarm update --defaults latest');
+  const { world, deploy } = await liveSwarm(t);
   await deploy(file('orders'));
   const { id, version, spec: stored } = world.named('shop_db');
   const spec = JSON.parse(JSON.stringify(stored).replace('shop_orders', 'shop_order')) as ServiceSpec;

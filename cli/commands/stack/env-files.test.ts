@@ -11,33 +11,27 @@ const [LITERAL, EXPANDED] = ['HOST="${DB}"', 'HOST=db'];
 const WARNING = /^Warning: app\.env gives other values than in Compose for HOST\. .*"- path: FILE"/m;
 
 /** `found` is what the engines say of the stack's volumes. */
-async function start(t: TestContext, defaults: string, found?: FindComposeProjectsResponse) {
+async function start(t: TestContext, found?: FindComposeProjectsResponse) {
   const team = await teamSwarm(t, (world) => ({
     ...world.api(),
     ...(found && { findComposeProjects: () => Promise.resolve(found) }),
   }));
-  const setDefaults = async (version: string) =>
-    assert.equal((await team.run(`swarm update --defaults ${version}`)).code, 0);
-  await setDefaults(defaults);
   const shop = (keys = 'env_file: app.env') =>
     team.folder({ 'compose.yaml': `services: {web: {image: "web:1", ${keys}}}`, '.env': 'DB=db', 'app.env': LITERAL });
   const getSpec = () => must(team.world.store.view.services.byName('shop_web'), 'the service').spec;
-  return { ...team, setDefaults, shop, getSpec, getEnv: () => team.containerOf('shop_web').env.join() };
+  return { ...team, shop, getSpec, getEnv: () => team.containerOf('shop_web').env.join() };
 }
 
-for (const [first, later, expected] of [
-  ['0.23', 'latest', LITERAL],
-  ['latest', '0.23', EXPANDED],
-] as const)
-  test(`a stack from the defaults ${first} keeps its values under the defaults ${later}`, async (t) => {
-    const { shop, setDefaults, getEnv } = await start(t, first);
+for (const expected of [LITERAL, EXPANDED])
+  test(`${expected === LITERAL ? 'an older' : 'a new'} stack keeps its values through all changes`, async (t) => {
+    const { shop, runAsOlderSwarm, getEnv } = await start(t);
     const checkUnchanged = async () => {
       const plan = await shop()('plan shop');
       assert.doesNotMatch(plan, /environment/);
       assert.deepEqual([getEnv(), WARNING.test(plan)], [expected, expected === LITERAL]);
     };
-    await shop()('deploy shop');
-    await setDefaults(later);
+    const deploy = () => shop()('deploy shop');
+    await (expected === LITERAL ? runAsOlderSwarm(deploy) : deploy());
     assert.match(await shop()('plan shop'), /Stack shop: \d+ unchanged\n/);
     await checkUnchanged();
 
@@ -55,8 +49,8 @@ for (const [first, later, expected] of [
   });
 
 test('the long form switches an older stack, or keeps its values, and ends the warning', async (t) => {
-  const { shop, getEnv } = await start(t, '0.23');
-  await shop()('deploy shop');
+  const { shop, runAsOlderSwarm, getEnv } = await start(t);
+  await runAsOlderSwarm(() => shop()('deploy shop'));
   assert.doesNotMatch(await shop('env_file: [{path: app.env, format: raw}]')('deploy shop'), WARNING);
   assert.equal(getEnv(), LITERAL);
   assert.doesNotMatch(await shop('env_file: [{path: app.env}]')('deploy shop'), WARNING);
@@ -64,7 +58,7 @@ test('the long form switches an older stack, or keeps its values, and ends the w
 });
 
 test('a new stack reads a later env file as Compose does, and only then refuses older clients', async (t) => {
-  const { shop, world, getEnv, getSpec } = await start(t, 'latest');
+  const { shop, world, getEnv, getSpec } = await start(t);
   const previewAsOlderClient = () =>
     world
       .api()
@@ -79,25 +73,15 @@ test('a new stack reads a later env file as Compose does, and only then refuses 
   await assert.rejects(previewAsOlderClient(), { code: 'CALLER_TOO_OLD' });
 });
 
-test("a new stack has Docker's dialect while a manager could not record another", async (t) => {
-  const { shop, world, getEnv } = await start(t, 'latest');
-  await world.store.update((view) => {
-    const object = { ...must(view.cluster(), 'the cluster'), feature_level: ENV_FILE_DIALECT_LEVEL - 1 };
-    return [{ action: 'update', kind: 'cluster', object }];
-  });
-  assert.match(await shop()('deploy shop'), WARNING);
-  assert.equal(getEnv(), LITERAL);
-});
-
 test("stack config has Docker's dialect, and says so", async (t) => {
-  const { shop } = await start(t, 'latest');
+  const { shop } = await start(t);
   const output = await shop()('config');
   assert.match(output, WARNING);
   assert.match(output, /HOST: '"\$\$\{DB\}"'/);
 });
 
 test("the plan warns if the output of stack config would change the values of a stack with Compose's dialect", async (t) => {
-  const { shop, folder } = await start(t, 'latest');
+  const { shop, folder } = await start(t);
   await shop()('deploy shop');
   const config = (await shop()('config')).replace(/^Warning:.*\n/m, '').replace(/\/\S*app\.env/, 'app.env');
   const warning = /^Warning: shop_web: .* become part of the value of HOST\. /m;
@@ -113,7 +97,7 @@ for (const [volumes, found, isWarned] of [
   ['the volume of Compose', { projects: [PROJECT], existing_volumes: [VOLUME.name] }, false],
 ] satisfies [string, FindComposeProjectsResponse, boolean][])
   test(`a new stack with ${volumes} is ${isWarned ? '' : 'not '}warned of its env file`, async (t) => {
-    const { folder } = await start(t, 'latest', found);
+    const { folder } = await start(t, found);
     const plan = await folder({
       'compose.yaml': 'services: {db: {image: "db:1", env_file: db.env, volumes: ["data:/d"]}}\nvolumes: {data: {}}',
       'db.env': 'USER=shop\nPASSWORD="secret"',

@@ -20,12 +20,10 @@ const MIGRATION = /^shop_migrate$|-pre-deploy$/;
 const USES_A = 'environment: { A: "${A}" }';
 const migrationWith = (keys: string, tag: string): string => file(tag, tag).replace('{ image', `{ ${keys}, image`);
 
-async function start(t: TestContext, defaults = '0.18') {
+async function start(t: TestContext) {
   const swarm = await liveSwarm(t);
   const { world } = swarm;
   const { view } = world.store;
-  const cluster = view.cluster()!;
-  await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
   /** The tag of each migration that got a task. */
   const runs: string[] = [];
   world.store.watch(({ events }) => {
@@ -50,23 +48,22 @@ async function start(t: TestContext, defaults = '0.18') {
   return { ...swarm, runs, hosts };
 }
 
-for (const defaults of ['0.16', '0.18'])
-  test(`a migration runs once for each release, and in no rollback (defaults of ${defaults})`, async (t) => {
-    const { world, run, deploy, runs } = await start(t, defaults);
-    for (const tag of ['1', '2']) await deploy(file(tag, tag));
-    const { code, out } = await run('swarm stack rollback shop');
-    await world.pass(60_000);
-    assert.deepEqual([code, runs, world.serving], [0, ['1', '2'], ['web:1']]);
-    assert.match(out, /the migration is not run again/);
-    assert.doesNotMatch((await run('swarm status')).out, /shop_migrate/);
-    for (const tag of ['1', '2']) assert.equal((await deploy(file(tag, tag))).code, 0);
-    await run('swarm stack rm shop');
-    assert.equal((await run('swarm stack rollback shop')).code, 0);
-    assert.deepEqual([runs, world.serving], [['1', '2', '2'], ['web:2']]);
-    assert.equal((await deploy(file('bad', '3'), '--rollback-on-failure')).code, 1);
-    assert.match(world.history.at(-1)!, /rolled_back .* succeeded/);
-    assert.deepEqual([...new Set(runs.slice(3))], ['bad']);
-  });
+test('a migration runs once for each release, and in no rollback', async (t) => {
+  const { world, run, deploy, runs } = await start(t);
+  for (const tag of ['1', '2']) await deploy(file(tag, tag));
+  const { code, out } = await run('swarm stack rollback shop');
+  await world.pass(60_000);
+  assert.deepEqual([code, runs, world.serving], [0, ['1', '2'], ['web:1']]);
+  assert.match(out, /the migration is not run again/);
+  assert.doesNotMatch((await run('swarm status')).out, /shop_migrate/);
+  for (const tag of ['1', '2']) assert.equal((await deploy(file(tag, tag))).code, 0);
+  await run('swarm stack rm shop');
+  assert.equal((await run('swarm stack rollback shop')).code, 0);
+  assert.deepEqual([runs, world.serving], [['1', '2', '2'], ['web:2']]);
+  assert.equal((await deploy(file('bad', '3'), '--rollback-on-failure')).code, 1);
+  assert.match(world.history.at(-1)!, /rolled_back .* succeeded/);
+  assert.deepEqual([...new Set(runs.slice(3))], ['bad']);
+});
 
 test('a migration that fails gets one try in each deploy', async (t) => {
   const { world, deploy, runs } = await start(t);
@@ -170,10 +167,9 @@ test('a value for another service neither repeats a failed migration nor makes i
   assert.ok(Date.parse(ended_at) - began < 60_000);
 });
 
-test('neither new defaults nor a backup set repeat a migration', async (t) => {
-  const { world, run, deploy, runs } = await start(t, '0.16');
-  await deploy(file('1', '1'));
-  assert.equal((await run('swarm update --defaults 0.18')).code, 0);
+test('neither the restart policy of an older release nor a backup set repeats a migration', async (t) => {
+  const { world, deploy, runs } = await start(t);
+  await deploy(migrationWith('restart: on-failure', '1'));
   await deploy(file('1', '1'));
   const listSkipped = () =>
     chooseSetServices(world.store.view, 'shop', []).services.flatMap(({ spec, run_skipped }) =>

@@ -13,13 +13,7 @@ const DIFFERS =
   /^Warning: stack shop was deployed with variables from \.env, but this deploy has variables from \.env\.staging\./m;
 
 async function project(t: TestContext) {
-  const { world, run, env } = await liveSwarm(t);
-  const cluster = world.store.view.cluster()!;
-  await world.write({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...cluster, spec: { ...cluster.spec, defaults: '0.18' } },
-  });
+  const { run, env } = await liveSwarm(t);
   const stack = (line: string, files: Record<string, string> = FILES, more: Record<string, string> = {}) =>
     run(`swarm stack ${line.replace(/^(deploy|plan)/, '$1 --resolve-image never')}`, {
       ...withFiles(files),

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster.js';
 const MEMBERS = [1, 2, 3];
 const SERVER = 'mkdir /www; hostname > /www/index.html; exec httpd -f -h /www';
 
-function deploy(cluster: Cluster, stack: string, getName: (member: number) => string, ...flags: string[]) {
+function deploy(cluster: Cluster, stack: string, getName: (member: number) => string) {
   const define = (member: number): object => ({
     image: 'busybox',
     init: true,
@@ -15,17 +15,14 @@ function deploy(cluster: Cluster, stack: string, getName: (member: number) => st
     deploy: { placement: { constraints: [`node.hostname==h${member}`] } },
   });
   const services = Object.fromEntries(MEMBERS.map((member) => [`ring.node${member}`, define(member)]));
-  const argv = ['swarm', 'stack', 'deploy', ...flags, '--resolve-image', 'never', '-c', '-', stack];
+  const argv = ['swarm', 'stack', 'deploy', '--resolve-image', 'never', '-c', '-', stack];
   return cluster.lab.exec('h1', argv, { input: JSON.stringify({ services }) });
 }
 
 export async function checkMembersMeet(cluster: Cluster): Promise<void> {
   const byService = (member: number): string => `ring.node${member}`;
-  await cluster.swarm('update', '--defaults', '0.22');
-  const stuck = await deploy(cluster, 'a', byService, '--timeout', '35s');
-  assert.match(stuck.stdout + stuck.stderr, /a_ring\.node1.* may wait for each other.*--defaults latest/);
-  await cluster.swarm('update', '--defaults', 'latest');
-  await cluster.until('they meet', () => MEMBERS.every((member) => cluster.running(`a_ring.node${member}`)[0]));
+  const first = await deploy(cluster, 'a', byService);
+  assert.equal(first.code, 0, first.stderr);
 
   const { code, stderr } = await deploy(cluster, 'b', (member) => `m${member}`);
   assert.equal(code, 0, stderr);

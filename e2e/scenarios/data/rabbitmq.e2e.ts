@@ -72,16 +72,7 @@ test('RabbitMQ without a hostname keeps a durable message', async (t) => {
   const home = getTask().node_id;
   await survives('a move', () => cluster.swarm('volume', 'move', 'shop_data'));
   assert.notEqual(getTask().node_id, home);
-
-  await chapter('with earlier defaults, a new task starts empty', async () => {
-    await cluster.swarm('update', '--defaults', '0.22');
-    await cluster.swarm('service', 'update', '--force', 'shop_mq');
-    assert.equal(await listQueues(), '');
-    await publish();
-    await cluster.swarm('update', '--defaults', 'latest');
-  });
-  await survives('a kill of a server from before the default', kill);
-  await survives('a restore of that server', async () => {
+  await survives('a restore', async () => {
     await cluster.swarm('stack', 'backup', 'shop');
     await cluster.swarm('stack', 'restore', '--yes', 'shop');
   });

@@ -67,18 +67,12 @@ test('unfit kernels: a node does without what is optional, and gets no networked
     assert.match(why, /kernel lacks the module br_netfilter/);
   });
 
-  await chapter('an upgraded swarm still uses the node without br_netfilter, whose task then stays', async () => {
-    await cluster.swarm('update', '--defaults', '0.21');
-    await cluster.until('it runs on h3', () => hostsOfWeb() === 'h1,h3');
-    await cluster.swarm('update', '--defaults', 'latest');
-  });
-
   await chapter('repaired nodes get tasks, and a missing option causes no alert', async () => {
     const before = cluster.running('web').map(({ id }) => id);
     await shell('h2', `umount --lazy ${FIRST_IN_PATH}`);
     await shell('h3', `umount ${BRIDGE_SETTINGS}`);
     await cluster.until('it runs everywhere', () => hostsOfWeb() === 'h1,h2,h3');
     await untilStatus(cluster, /All is well/);
-    assert.equal(cluster.running('web').filter(({ id }) => before.includes(id)).length, 2);
+    assert.equal(cluster.running('web').filter(({ id }) => before.includes(id)).length, 1);
   });
 });

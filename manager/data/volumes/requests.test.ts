@@ -67,14 +67,12 @@ test('use: choosing the true copy ends a split, even while no node answers', asy
 
 test('use: leaving a running task needs consent if its node counts as ready, but does not answer', async () => {
   const { store, nodes, api, use } = await setUp();
-  const cluster = store.view.cluster()!;
   const task = makeTask({
     ...{ id: 't1', service_id: 's1', service_name: 'db', slot: 1, node_id: 'h1', desired_state: 'running' },
     spec: { container_spec: { mounts: [{ type: 'volume', source: 'data', target: '/data' }] } },
     status: { state: 'running' },
   });
   await store.write(
-    { action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults: '0.24' } } },
     { action: 'create', kind: 'service', object: makeService({ id: 's1', spec: { name: 'db' } }) },
     { action: 'create', kind: 'task', object: task },
   );

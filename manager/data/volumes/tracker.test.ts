@@ -178,19 +178,12 @@ test("volume records: a user's copy is stale once a task runs, and a removed nod
   assert.deepEqual(world.records(), ['data on h1 for db']);
 });
 
-async function trackedWithDefaults(defaults: string): Promise<VolumeStore> {
-  const world = await tracked();
-  const cluster = world.view.cluster()!;
-  const object = { ...cluster, spec: { ...cluster.spec, defaults, on_loss: 'wait' as const } };
-  await world.write({ action: 'update', kind: 'cluster', object });
-  return world;
-}
 const removeH2 = (world: VolumeStore): Promise<void> =>
   world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
 
 /** The service `db` has its data on h2, which is removed. Revision 1 of the stack has that service. */
-async function loseData(defaults: string, source = 'data'): Promise<VolumeStore> {
-  const world = await trackedWithDefaults(defaults);
+async function loseData(source = 'data'): Promise<VolumeStore> {
+  const world = await tracked();
   await world.putService('db', { source });
   await world.endTask(await world.addTask('db', 'h2'));
   const services = [world.view.services.byName('db')!.spec];
@@ -203,24 +196,23 @@ const dropRevision = (world: VolumeStore): Promise<void> =>
   world.write({ action: 'remove', kind: 'stack_revision', object: world.view.stackRevisions.get('shop.1')! });
 
 test('volume records: data on a removed node is remembered while the removal of its stack can be undone', async () => {
-  for (const defaults of ['0.23', '0.22']) {
-    const world = await loseData(defaults);
-    await world.removeService('db');
-    const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { target: 1 } });
-    await world.write({ action: 'create', kind: 'stack_revision', object });
-    assert.deepEqual(world.records(), defaults === '0.23' ? ['data on h2 for db'] : []);
-    await dropRevision(world);
-    assert.deepEqual(world.records(), []);
-  }
+  const world = await loseData();
+  await world.putService('db', { volumes: [{ source: 'data', on_loss: 'empty' }] });
+  await world.putVolume({});
+  await world.removeService('db');
+  const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { target: 1 } });
+  await world.write({ action: 'create', kind: 'stack_revision', object });
+  assert.deepEqual(world.records(), ['data on h2 for db']);
+  await dropRevision(world);
+  assert.deepEqual(world.records(), []);
 });
 
 test('volume records: a renamed service is bound to its data on a removed node', async () => {
-  for (const [defaults, source, name] of [
-    ['0.23', 'data', 'data'],
-    ['0.22', 'data', 'data'],
-    ['0.23', 'data-{{.Task.Slot}}', 'data-1'],
+  for (const [source, name] of [
+    ['data', 'data'],
+    ['data-{{.Task.Slot}}', 'data-1'],
   ] as const) {
-    const world = await loseData(defaults, source);
+    const world = await loseData(source);
     await world.removeService('db');
     await world.putService('renamed', { source });
     await world.addTask('renamed');
@@ -229,7 +221,7 @@ test('volume records: a renamed service is bound to its data on a removed node',
 });
 
 test('volume records: data on a removed node is remembered while a rollback may mount it again', async () => {
-  const world = await loseData('0.23');
+  const world = await loseData();
   const { spec } = world.view.services.byName('db')!;
   await world.putService('db', { source: 'other' });
   const object = { ...world.view.services.byName('db')!, previous_spec: spec };
@@ -241,12 +233,11 @@ test('volume records: data on a removed node is remembered while a rollback may 
 });
 
 test('volume records: a service outside a stack that is created again waits for its data on a removed node', async () => {
-  for (const [defaults, on_loss, record] of [
-    ['0.24', 'wait', 'data on h2 for db'],
-    ['0.24', 'empty', 'data on no node for db'],
-    ['0.23', 'wait', 'data on no node for db'],
+  for (const [on_loss, record] of [
+    ['wait', 'data on h2 for db'],
+    ['empty', 'data on no node for db'],
   ] as const) {
-    const world = await loseData(defaults);
+    const world = await loseData();
     await world.putService('db', { volumes: [{ source: 'data', on_loss }] });
     await world.putVolume({});
     await dropRevision(world);
@@ -258,25 +249,20 @@ test('volume records: a service outside a stack that is created again waits for 
 });
 
 test('volume records: a slot that is scaled away and back waits for its data on a removed node', async () => {
-  for (const [defaults, record] of [
-    ['0.24', 'data-2 on h2 for db'],
-    ['0.23', 'data-2 on no node for db'],
-  ] as const) {
-    const world = await trackedWithDefaults(defaults);
-    const scale = (count: number) => world.putService('db', { source: 'data-{{.Task.Slot}}', ...replicas(count) });
-    await scale(2);
-    const task = await world.addTask('db', 'h2', { slot: 2 });
-    await removeH2(world);
-    await scale(1);
-    await world.write({ action: 'remove', kind: 'task', object: world.view.tasks.get(task)! });
-    await scale(2);
-    await world.addTask('db', '', { slot: 2 });
-    assert.deepEqual(world.records(), [record]);
-  }
+  const world = await tracked();
+  const scale = (count: number) => world.putService('db', { source: 'data-{{.Task.Slot}}', ...replicas(count) });
+  await scale(2);
+  const task = await world.addTask('db', 'h2', { slot: 2 });
+  await removeH2(world);
+  await scale(1);
+  await world.write({ action: 'remove', kind: 'task', object: world.view.tasks.get(task)! });
+  await scale(2);
+  await world.addTask('db', '', { slot: 2 });
+  assert.deepEqual(world.records(), ['data-2 on h2 for db']);
 });
 
 test('volume records: of unused data on removed nodes, the oldest beyond the limit is forgotten', async () => {
-  const world = await loseData('0.24');
+  const world = await loseData();
   await dropRevision(world);
   const names = Array.from({ length: limits.lost_volumes_max }, (_, index) => `v${index}`);
   for (const name of names) await world.putVolume({ id: name, name, node_id: 'h2', has_data: true, services: ['old'] });
@@ -289,7 +275,7 @@ test('volume records: of unused data on removed nodes, the oldest beyond the lim
 });
 
 test('volume records: a service with its own data under that name keeps no record of a removed node', async () => {
-  const world = await loseData('0.23');
+  const world = await loseData();
   await world.putService('other');
   await world.addTask('other', 'h1');
   await world.removeService('db');

@@ -32,7 +32,7 @@ function service(name: string, lines: string[], container: ContainerSpecInput = 
 }
 
 async function startShop(...specs: ServiceSpec[]): Promise<Shop> {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   for (const spec of specs) await shop.run(spec, 'served');
   return shop;
 }
@@ -47,20 +47,15 @@ function listProblems(shop: Shop, specs: ServiceSpec[], more: Partial<ProposedSe
   ].join('\n');
 }
 
-test('empty data: a renamed volume needs consent, and earlier defaults only warn', async () => {
-  for (const [defaults, kind] of [
-    ['0.24', 'empty_data'],
-    ['0.23', 'warning'],
-  ]) {
-    const shop = await Shop.start(defaults);
-    await shop.run(app('db', 'orders', { constraints: ['node.id==h1'] }), 'served');
-    assert.equal(
-      listProblems(shop, [app('db', 'order')]),
-      `${kind} db: its new volume order at /data starts empty, unless you have filled it. ` +
-        'The data stays in the volume orders on h1. To keep using it, give the volume "name: orders" in the stack file. ' +
-        'Or copy it before this change, while the service is stopped: "swarm volume cp h1:orders h1:order"',
-    );
-  }
+test('empty data: a renamed volume needs consent', async () => {
+  const shop = await Shop.start();
+  await shop.run(app('db', 'orders', { constraints: ['node.id==h1'] }), 'served');
+  assert.equal(
+    listProblems(shop, [app('db', 'order')]),
+    'empty_data db: its new volume order at /data starts empty, unless you have filled it. ' +
+      'The data stays in the volume orders on h1. To keep using it, give the volume "name: orders" in the stack file. ' +
+      'Or copy it before this change, while the service is stopped: "swarm volume cp h1:orders h1:order"',
+  );
 });
 
 test('empty data: the whole stack is compared, whatever else the change renames', async () => {
@@ -130,7 +125,7 @@ test('empty data: a removal, an added volume and a cache ask nothing', async () 
 });
 
 test('empty data: a volume that a service has only read counts, and the return to it asks nothing', async () => {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   await shop.run(app('web', 'photos'), 'unwritten');
   await shop.report('photos', { in_use: false });
   assert.match(listProblems(shop, [app('web', 'typo')]), /^empty_data /);
@@ -149,7 +144,7 @@ test('empty data: each release may get a new volume for its pages, unless a task
 });
 
 test('empty data: a written host folder may be replaced by a filled one, such as the next release of its code', async () => {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   shop.hosts.put('files', ['h1:/srv/one', 'h1:/srv/two']);
   const web = (folder: string) => service('web', [`/srv/${folder}:/app/uploads`]);
   await shop.run(web('one'), 'served');
@@ -174,7 +169,7 @@ test('empty data: a switch to the volume of another stack asks, also after its r
 });
 
 test('empty data: a switch to a folder that another stack has used through a symbolic link asks', async () => {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/samples', 'h1:/srv/copy']);
   shop.hosts.put('files', ['h1:/srv/link'], { real_path: '/srv/samples' });
   await shop.run(app('db', '/srv/db'), 'served');
@@ -204,7 +199,7 @@ test('empty data: the managers refuse a deploy whose command has not asked', asy
 });
 
 test('empty data: folders that a deploy converts to volumes keep their data', async () => {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   shop.hosts.put('files', ['h1:/srv/shop/db', 'h1:/srv/shop/files']);
   await shop.run(service('web', ['/srv/shop/db:/db', '/srv/shop/files:/data']), 'served');
   const project_mounts = ['db', 'files'].map((name) => ({ path: `./${name}`, volume: name, is_data: true }));
@@ -416,7 +411,7 @@ test('empty data: an automatic rollback does not leave what a ready task of a re
 });
 
 test('empty data: the managers refuse an update, unless it has consent or the new folder has been filled', async () => {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   shop.hosts.put('files', ['h1:/srv/db', 'h1:/srv/copy']);
   await shop.run(app('db', '/srv/db'), 'served');
   const api = new ServiceApi(shop.cluster.options);

@@ -31,7 +31,7 @@ async function writeLate(
   prepare?: (shop: Shop) => unknown,
   evidence: 'served' | 'changed' = 'served',
 ): Promise<Shop> {
-  const shop = await Shop.start('0.24');
+  const shop = await Shop.start();
   await prepare?.(shop);
   await shop.run(FLAT, 'served');
   await shop.run(release, 'unwritten');

@@ -265,8 +265,8 @@ function site(host: string, { dependsOn = [] as string[], image = 'site:1' } = {
 }
 
 /** The site has moved from `db` to `mydb`, and both run. */
-async function moveSite(from: ServiceSpec, to: ServiceSpec, { defaults = '0.24', fails = false } = {}): Promise<Shop> {
-  const shop = await Shop.start(defaults);
+async function moveSite(from: ServiceSpec, to: ServiceSpec, { fails = false } = {}): Promise<Shop> {
+  const shop = await Shop.start();
   await shop.run(app('db', 'first'), 'served');
   await shop.write(from);
   await shop.run(app('mydb', 'second'), 'served');
@@ -318,10 +318,4 @@ test('older database: a change that leaves no writes behind needs no consent', a
   assert.deepEqual(shop.listRefused([site('db'), app('db', 'second')], ['mydb']), [], 'the data comes along');
   await shop.report('second', { change_epoch: 0, epoch: 0 });
   assert.deepEqual(shop.listRefused([site('db')]), [], 'nothing was written');
-});
-
-test('older database: under earlier defaults, a plan only warns', async () => {
-  const shop = await moveSite(site('db'), site('mydb'), { defaults: '0.23' });
-  assert.match(shop.plan(site('db')), /^site would get older data/);
-  assert.deepEqual(shop.listRefused([site('db')]), []);
 });

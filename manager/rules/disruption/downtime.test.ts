@@ -4,7 +4,6 @@ import test from 'node:test';
 import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { findBackupRemedy } from '../../../model/disruption/backups.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
@@ -32,12 +31,6 @@ async function deploy(overrides: SpecOverrides): Promise<VolumeCluster> {
   await cluster.deploy('app', overrides);
   await cluster.settle(MINUTE);
   return cluster;
-}
-
-function takeLatestDefaults(cluster: VolumeCluster): Promise<void> {
-  const stored = cluster.view.cluster()!;
-  const object = { ...stored, spec: { ...stored.spec, defaults: LATEST_DEFAULTS } };
-  return cluster.change({ action: 'update', kind: 'cluster', object });
 }
 
 /** Keeps the tasks, since no loop of this cluster gives new ones an address. */
@@ -140,7 +133,6 @@ test('downtime of a store: it is down without its majority', async () => {
 test('downtime of a guessed store: the line says how to opt out, and that ends the guess', async () => {
   const workers = { ...SLOTS, ...replicas(2) };
   const cluster = await deploy(workers);
-  await takeLatestDefaults(cluster);
   assert.match(forecastChange(cluster, { app: { ...workers, image: 'app:2' } }), /set "x-quorum: false"$/);
   assert.equal(forecastChange(cluster, { app: { ...workers, image: 'app:2', quorum: { disabled: true } } }), '');
 });
@@ -177,7 +169,7 @@ test('downtime of a routed service: requests wait, unless the route says otherwi
   const forecast = (route: string, more: SpecOverrides = {}): string =>
     forecastChange(cluster, { app: { ...STATELESS, image: 'app:2', routes: parseRoutes(route), ...more } });
   const wait = 'Downtime: requests to a.test wait for up to 60 s, since they need app';
-  assert.match(forecast('a.test:80'), new RegExp(`"swarm update --defaults latest"\n${wait}$`));
+  assert.match(forecast('a.test:80'), new RegExp(`start-first\n${wait}$`));
   assert.match(forecast('a.test:80', PUBLISHED), /wait .*\n.* the published ports of app fail, since they need app$/);
   assert.match(forecast('a.test:80,hold=false'), /\nDowntime: requests to a.test fail, since they need app$/);
 });
@@ -197,11 +189,6 @@ test('downtime of a dependency: the sites that need it wait or fail, and equal l
     off: { ...needs('app'), ...replicas(0), routes: parseRoutes('e.test:80') },
   });
   const update = (): string[] => listSiteLines(forecastChange(cluster, { app: { image: 'app:2' } }));
-  assert.deepEqual(update(), [
-    'a.test, a.test/api, c.test fail, since they need app. To make them wait, run "swarm update --defaults latest"',
-    'b.test, the published ports of api fail, since they need app',
-  ]);
-  await takeLatestDefaults(cluster);
   assert.deepEqual(update().sort(), [
     'a.test, a.test/api wait for up to 60 s, since they need app',
     'b.test, the published ports of api fail, since they need app',
@@ -229,7 +216,6 @@ test('downtime of a drain: a task that waits for a node that is down does not re
 test('downtime of a dependency: a site fails if any service that it needs lets it fail', async () => {
   const pinned = { constraints: ['node.hostname==h1'] };
   const cluster = await deploy(pinned);
-  await takeLatestDefaults(cluster);
   await cluster.deploy('web', { ...needs('app'), ...pinned });
   await addRoute(cluster, 'web');
   const reboot = describe(predictRebootDowntimes(cluster.view, cluster.view.nodes.get('h1')!, false));
@@ -238,7 +224,6 @@ test('downtime of a dependency: a site fails if any service that it needs lets i
 
 test('downtime of a deadline of 0: requests wait, since the task starts elsewhere', async () => {
   const cluster = await deploy(STATELESS);
-  await takeLatestDefaults(cluster);
   await cluster.deploy('web', { ...needs('app'), routes: parseRoutes('b.test:80') });
   const node = cluster.view.nodes.get(cluster.task('app').node_id)!;
   await addRoute(cluster, 'app');
@@ -340,7 +325,7 @@ test('downtime of backups: it is named when the key is added or changed', async 
 test('downtime of backups: a set stops all members together, and their own policies one at a time', async () => {
   const cluster = await deploy(STATELESS);
   const [stack_backup, quorum] = [{ target: 'far' }, { group: 'db' }];
-  assert.match(forecastChange(cluster, { db: { ...SLOTS, stack_backup } }), /all 3 tasks stop together.*same_dump/);
+  assert.match(forecastChange(cluster, { db: { ...SLOTS, stack_backup } }), /3 of 3 members down.*same_dump/);
   const volumes: SpecOverrides['volumes'] = [{ source: 'data-{{.Task.Slot}}', backup: { method: 'stop' } }];
   assert.equal(forecastChange(cluster, { db: { ...SLOTS, volumes } }), '');
   const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, { mounts: [name], quorum, stack_backup }]));

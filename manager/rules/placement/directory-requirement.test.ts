@@ -41,10 +41,6 @@ function crash(c: VolumeCluster, name: string): Promise<void> {
   const task = c.task(name);
   return c.change({ action: 'update', kind: 'task', object: makeTask({ ...task, status: { state: 'failed' } }) });
 }
-function setDefaults(c: VolumeCluster, defaults: string): Promise<void> {
-  const cluster = c.view.cluster()!;
-  return c.change({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
-}
 function plan(c: VolumeCluster, name: string, spec: SpecOverrides, remove_services: string[] = []): string {
   const problems = findSharingProblems(c.view, { specs: [specOf(name, spec)], remove_services });
   return runToCompletion(problems)
@@ -237,7 +233,6 @@ test('directories: a server keeps a network file system between its tasks, also 
 
 test('directories: a copy of an unknown program runs, until its node has found the files of a database', async () => {
   const { cluster: c } = await Hosts.start();
-  await setDefaults(c, '0.23');
   const app = (more: SpecOverrides = {}) => server('files', { image: 'app:1', ...more });
   await c.deploy('a', app());
   await c.deploy('b', app());
@@ -269,7 +264,6 @@ test("directories: replicas of an unknown image share a network file system, unl
 
 test('directories: a volume gets one warning, however many services of a file share it', async () => {
   const { cluster: c } = await Hosts.start();
-  await setDefaults(c, '0.23');
   const specs = [...'abcdefg'].map((name) => specOf(name, server('data', { image: 'app:1', ...inStack('shop') })));
   const problems = runToCompletion(findSharingProblems(c.view, { specs, remove_services: [] }));
   assert.deepEqual(
@@ -294,8 +288,6 @@ test('directories: a plan refuses a new conflict, and warns of one that exists a
     /^warning: volume data is written by shop_db/,
   );
   const copy = server('files', { image: 'app:2', ...staging });
-  assert.match(plan(c, 'staging_app', copy), /^warning: .* Two servers on the same files can destroy them/);
-  await setDefaults(c, '0.18');
   assert.match(plan(c, 'staging_app', copy), /^second_server: .*swarm\.multi-writer=\/data/);
   await c.deploy('staging_db', server('data', staging));
   assert.match(plan(c, 'shop_db', server('data', shop)), /^warning: .* staging_db would be a second PostgreSQL server/);

@@ -201,12 +201,6 @@ test('volumes: under empty, services that leave a drained node together go to on
   const c = await VolumeCluster.start('empty');
   await c.deployAll({ cache: START_FIRST, replay: { mounts: ['data:ro'], ...START_FIRST } });
   assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h1', 'running on h1']);
-  const cluster = c.view.cluster()!;
-  await c.change({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...cluster, spec: { ...cluster.spec, defaults: '0.24' } },
-  });
   await c.setSpec('h1', { availability: 'drain' });
   await c.settle(60_000);
   assert.deepEqual([c.shown('cache'), c.shown('replay')], ['running on h2', 'running on h2']);

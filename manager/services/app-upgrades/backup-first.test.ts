@@ -164,14 +164,10 @@ test('backup first: an upgrade waits for a backup that is running, and then make
   assert.deepEqual([world.backups, world.listRunning()], [['1:rows', '1:rows'], ['app:2']]);
 });
 
-test('backup first: other changes, exempt services and swarms with older defaults get no set', async () => {
+test('backup first: other changes and exempt services get no set', async () => {
   const labels = { [CONVERTS_DATA_LABEL]: 'false' };
-  for (const [defaults, spec] of [
-    [undefined, createAppSpec('1', { args: ['new'] })],
-    [undefined, createAppSpec('2', { labels })],
-    ['0.23', createAppSpec('2')],
-  ] as const) {
-    const world = await UpgradeWorld.open(undefined, defaults);
+  for (const spec of [createAppSpec('1', { args: ['new'] }), createAppSpec('2', { labels })]) {
+    const world = await UpgradeWorld.open();
     await world.deploy([spec]);
     assert.deepEqual([world.revision.state, world.backups, world.service.app_upgrade], ['succeeded', [], null]);
   }
@@ -193,13 +189,12 @@ test('plan of an upgrade: names the set, its pause, the flag and the key', async
 test('plan of an upgrade: has one warning if no set comes first', async () => {
   const unprotected = { stack_backup: null };
   const excluded = { stack_backup: { target: 'vault', excluded: [APP] } };
-  for (const [defaults, before, after, reason] of [
-    ['0.23', {}, {}, /swarm update --defaults latest/],
-    [undefined, unprotected, unprotected, /add "x-backup/],
-    [undefined, unprotected, {}, /x-backup is new/],
-    [undefined, excluded, excluded, /sets lack that data/],
+  for (const [before, after, reason] of [
+    [unprotected, unprotected, /add "x-backup/],
+    [unprotected, {}, /x-backup is new/],
+    [excluded, excluded, /sets lack that data/],
   ] as const) {
-    const world = await UpgradeWorld.open([createAppSpec('1', before)], defaults);
+    const world = await UpgradeWorld.open([createAppSpec('1', before)]);
     const preview = world.preview([createAppSpec('2', after)]);
     assert.equal(preview?.backup, null);
     assert.equal(preview.warnings.length, 1);

@@ -15,7 +15,7 @@ test('mixed versions: a plan says that an older node gives the first start no mo
   assert.match(listWarnings(world).join('\n'), /^shop_app: swarm-ts is too old for a slow first start on \w+, .*$/);
 });
 
-test('mixed versions: with the new defaults and an older manager, a plan asks for its upgrade', async () => {
+test('mixed versions: with an older manager, a plan asks for its upgrade', async () => {
   const world = await UpgradeWorld.open();
   const object = { ...world.cluster.view.cluster()!, feature_level: APP_UPGRADES_LEVEL - 1 };
   await world.cluster.change({ action: 'update', kind: 'cluster', object });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
@@ -75,11 +74,6 @@ test('a set that lacks a later mount needs consent if the service keeps data out
     await hosts.cluster.change({ action: 'update', kind: 'node', object });
 
     const earlier = withMounts(database);
-    // Earlier defaults only warn.
-    assert.match((await restore(hosts, earlier)).join(), /without its data/);
-    const cluster = hosts.cluster.view.cluster()!;
-    const spec = { ...cluster.spec, defaults: LATEST_DEFAULTS };
-    await hosts.cluster.change({ action: 'update', kind: 'cluster', object: { ...cluster, spec } });
     await assert.rejects(restore(hosts, earlier), { code: 'EMPTY_DATA' });
     for (const request of [{ dry_run: true }, { accept_empty_data: true }])
       assert.match((await restore(hosts, earlier, request)).join(), /without its data at .* volume uploads on h/);

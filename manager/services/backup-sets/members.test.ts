@@ -44,14 +44,8 @@ const makeSeparateServices = (backup: BackupPolicyInput): Record<string, SpecOve
     ]),
   );
 
-async function openBackedUp(services: Record<string, SpecOverrides>, defaults = '0.21'): Promise<SetWorld> {
+async function openBackedUp(services: Record<string, SpecOverrides>): Promise<SetWorld> {
   const world = await SetWorld.openEmpty();
-  const stored = world.cluster.view.cluster()!;
-  await world.cluster.change({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...stored, spec: { ...stored.spec, defaults } },
-  });
   await world.cluster.deployAll(services);
   await world.cluster.settle(MINUTE);
   assert.match(await world.backUp(), /^succeeded/);
@@ -144,17 +138,12 @@ const adviseOnLoss = ({ cluster: { view, clock } }: SetWorld, nodeId: string): s
 
 test('where membership is a guess, the advice has the restore of one volume, in the form that is accepted', async () => {
   const waiting = makeReplicas(DUMP, { volumes: [{ source: SOURCE, backup: DUMP, on_loss: 'wait' }] });
-  for (const [defaults, alone] of [
-    ['0.19', false],
-    ['0.21', true],
-  ] as const) {
-    const world = await openBackedUp(waiting, defaults);
-    await loseMember(world, 'kv-1');
-    const advice = adviseOnLoss(world, world.cluster.volume('kv-1').node_id);
-    assert.ok(advice.includes(`"swarm volume restore ${alone ? '--alone ' : ''}kv-1"`), advice);
-    assert.match(advice, /^if the replicas of kv are independent, restore .*one clustered store, .*from its peers/);
-    assert.equal((await restoreMember(world, { alone })).operation?.kind, 'restore');
-  }
+  const world = await openBackedUp(waiting);
+  await loseMember(world, 'kv-1');
+  const advice = adviseOnLoss(world, world.cluster.volume('kv-1').node_id);
+  assert.ok(advice.includes('"swarm volume restore --alone kv-1"'), advice);
+  assert.match(advice, /^if the replicas of kv are independent, restore .*one clustered store, .*from its peers/);
+  assert.equal((await restoreMember(world, { alone: true })).operation?.kind, 'restore');
 });
 
 test('without a majority, the advice needs no peers, and no backup set that does not exist', async () => {
@@ -240,14 +229,12 @@ for (const [shape, services] of Object.entries(OWN_SCHEDULES))
     assert.equal(fewest, 2);
   });
 
-test('shards, and replicas in a swarm with older defaults, are restored one by one', async () => {
-  const shards = await openBackedUp(makeReplicas(DUMP, { quorum: { disabled: true } }));
-  for (const world of [shards, await openBackedUp(makeReplicas(DUMP), '0.19')]) {
-    await loseMember(world, 'kv-1');
-    assert.equal(answerLoss(world).operation?.kind, 'restore');
-    assert.match(adviseOnLoss(world, world.cluster.volume('kv-1').node_id), /^restore .* "swarm volume restore kv-1"$/);
-    assert.equal((await restoreMember(world)).operation?.kind, 'restore');
-  }
+test('shards are restored one by one', async () => {
+  const world = await openBackedUp(makeReplicas(DUMP, { quorum: { disabled: true } }));
+  await loseMember(world, 'kv-1');
+  assert.equal(answerLoss(world).operation?.kind, 'restore');
+  assert.match(adviseOnLoss(world, world.cluster.volume('kv-1').node_id), /^restore .* "swarm volume restore kv-1"$/);
+  assert.equal((await restoreMember(world)).operation?.kind, 'restore');
 });
 
 test('dumps of members get a warning, unless they are the same one or the members are independent', () => {

@@ -118,22 +118,19 @@ test('of the services that a failed release has added, the set has only those th
 });
 
 test('in a new swarm, a restored task has the host name under which its data was written', async () => {
-  const takeDefaults = ({ cluster: c }: SetWorld): Promise<void> => {
-    const cluster = c.view.cluster()!;
-    const object = { ...cluster, spec: { ...cluster.spec, defaults: '0.23' } };
-    return c.change({ action: 'update', kind: 'cluster', object });
-  };
   const old = await release([service('web:1', WITH_DATA)]);
-  const { status, default_hostname } = old.cluster.task('shop_web');
-  assert.equal(default_hostname, '');
-  await takeDefaults(old);
+  // The task of an older release has its container's id as its name.
+  const task = { ...old.cluster.task('shop_web'), default_hostname: '' };
+  await old.cluster.change({ action: 'update', kind: 'task', object: task });
   assert.match(await old.backUp(), /^succeeded/);
   const { world } = await openCluster('new');
-  await takeDefaults(world);
   for (const [name, snapshots] of old.nodes.repositories) world.nodes.repositories.set(name, snapshots);
   await world.beginRestore();
   assert.match(await world.result(), /^succeeded/);
-  assert.equal(world.cluster.task('shop_web').default_hostname, status.container_status!.container_id.slice(0, 12));
+  assert.equal(
+    world.cluster.task('shop_web').default_hostname,
+    task.status.container_status!.container_id.slice(0, 12),
+  );
 });
 
 test('while canaries wait, the set has the stable version', async () => {

@@ -16,12 +16,6 @@ const WEB: SpecOverrides = { ...START_FIRST, mounts: [], constraints: ['node.hos
 /** Runs `web`, whose first task has requests that last until `finish`. */
 async function serving(spec: SpecOverrides = {}) {
   const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
-  const cluster = must(c.view.cluster(), 'the cluster');
-  await c.change({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...cluster, spec: { ...cluster.spec, defaults: '0.23' } },
-  });
   new DrainingLimiter(c.options).start();
   let version = 0;
   const pass = async (seconds: number): Promise<void> => {

@@ -4,26 +4,23 @@ import { must } from '../../../lib/assert.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { JOB, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
-async function start(defaults: string) {
+async function start() {
   const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
-  const setDefaults = (value: string): Promise<void> => {
-    const cluster = must(c.view.cluster(), 'the cluster');
-    const object = { ...cluster, spec: { ...cluster.spec, defaults: value, task_history_retention_limit: 0 } };
-    return c.change({ action: 'update', kind: 'cluster', object });
-  };
+  const cluster = must(c.view.cluster(), 'the cluster');
+  const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit: 0 } };
+  await c.change({ action: 'update', kind: 'cluster', object });
   await c.setNodeLevels(FEATURE_LEVEL);
-  await setDefaults(defaults);
   let version = 0;
   const deploy = async (name: string, more: SpecOverrides = {}): Promise<string> => {
     await c.deploy(name, { image: `app:${++version}`, ...more });
     for (let second = 0; second < 20; second++) await c.settle(1_000);
     return c.task(name).default_hostname;
   };
-  return { c, setDefaults, deploy };
+  return { c, deploy };
 }
 
 test('a task with data has one host name through an update, a move and the removal of its service', async () => {
-  const { c, deploy } = await start('0.23');
+  const { c, deploy } = await start();
   const name = await deploy('shop_mq');
   assert.match(name, /^shop-mq-1-[0-9a-f]{6}$/);
   assert.equal(await deploy('shop_mq'), name);
@@ -39,18 +36,19 @@ test('a task with data has one host name through an update, a move and the remov
   assert.equal(await deploy('job', { ...JOB, mounts: ['other'] }), '');
 });
 
-test("the default restarts nothing, and later tasks have the present container's name", async () => {
-  const { c, setDefaults, deploy } = await start('0.22');
-  assert.equal(await deploy('mq'), '');
+test("the task of an older release keeps running, and later tasks have its container's name", async () => {
+  const { c, deploy } = await start();
+  await deploy('mq');
+  await c.change({ action: 'update', kind: 'task', object: { ...c.task('mq'), default_hostname: '' } });
   const first = c.task('mq');
-  await setDefaults('0.23');
+  await c.settle(60_000);
   assert.deepEqual(c.tasks('mq'), [first]);
   const name = must(first.status.container_status, 'its container').container_id.slice(0, 12);
   assert.deepEqual([await deploy('mq'), await deploy('mq')], [name, name]);
 });
 
 test('a task on an older node records no name, since its container does not get it', async () => {
-  const { c, deploy } = await start('0.23');
+  const { c, deploy } = await start();
   await c.setNodeLevels(21);
   assert.equal(await deploy('mq'), '');
 });

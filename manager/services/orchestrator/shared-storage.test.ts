@@ -11,6 +11,7 @@ import type { HostPathInput } from '../../../proto/gen/swarm/v1/HostPath.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { NodeStatusInput } from '../../../proto/gen/swarm/v1/NodeStatus.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
+import type { OnLoss } from '../../../proto/types.js';
 import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
 import { createStoreDraft } from '../../store/draft.js';
@@ -31,19 +32,18 @@ const NEXT_POSTGRES = run('postgres:15.1', onNfs(PGDATA));
 const SQLITE = run('notes:1', onNfs('/data'));
 const WAITS = 'running on h1: awaits_volume';
 
-async function start(service: SpecOverrides, defaults = '0.23'): Promise<VolumeCluster> {
+async function start(service: SpecOverrides): Promise<VolumeCluster> {
   const cluster = await VolumeCluster.start();
-  await setDefaults(cluster, defaults);
   await cluster.deploy('db', service);
   assert.equal(cluster.shown('db'), 'running on h1');
   return cluster;
 }
-function setDefaults(cluster: VolumeCluster, defaults: string): Promise<void> {
+function setOnLoss(cluster: VolumeCluster, on_loss: OnLoss): Promise<void> {
   const stored = cluster.view.cluster()!;
   return cluster.change({
     action: 'update',
     kind: 'cluster',
-    object: { ...stored, spec: { ...stored.spec, defaults } },
+    object: { ...stored, spec: { ...stored.spec, on_loss } },
   });
 }
 function setDown(cluster: VolumeCluster, id: string, fields: NodeStatusInput = {}): Promise<void> {
@@ -66,7 +66,7 @@ async function readStatus({ view, clock }: VolumeCluster): Promise<string> {
 
 test('shared storage: while its host answers, a sole writer stays, under any settings', async () => {
   for (const service of [POSTGRES, SQLITE]) {
-    const cluster = await start({ ...service, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.16');
+    const cluster = await start({ ...service, volumes: [{ source: 'nas', on_loss: 'empty' }] });
     await stall(cluster);
     await cluster.settle(HOUR);
     assert.equal(cluster.shown('db'), WAITS);
@@ -86,39 +86,40 @@ test('shared storage: tasks without state, or made for sharing, fail over at onc
     { ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } },
   ];
   for (const service of services) {
-    const cluster = await start(service, '0.24');
+    const cluster = await start(service);
     await stall(cluster);
     assert.equal(cluster.shown('db'), 'running on h2');
   }
 });
 
-test('shared storage: if its host does not answer, x-on-loss and the defaults decide', async () => {
-  const cases: [SpecOverrides, string, string][] = [
-    [POSTGRES, '0.23', WAITS],
-    [POSTGRES, '0.22', 'running on h2'],
-    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'wait' }] }, '0.22', WAITS],
-    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.23', 'running on h2'],
-    [{ ...POSTGRES, labels: { [ON_LOSS_LABEL]: 'empty' } }, '0.23', 'running on h2'],
-    [SQLITE, '0.23', 'running on h2'],
-    [{ ...SQLITE, labels: { [ON_LOSS_LABEL]: 'wait' } }, '0.23', WAITS],
-    [SQLITE, '0.24', WAITS],
-    [run('flows:1', onNfs('/home/node/.flows')), '0.24', WAITS],
-    [run('flows:1', onNfs('/home/node/.flows')), '0.23', 'running on h2'],
-    [{ ...SQLITE, volumes: [{ source: 'nas', on_loss: 'empty' }] }, '0.24', 'running on h2'],
-    [{ ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } }, '0.24', 'running on h2'],
-    [run('notes:1', { ...onNfs('/data'), read_only: true }), '0.24', 'running on h2'],
-    [run('notes:1', onNfs('/var/cache/notes')), '0.24', 'running on h2'],
-    [run('nginx', onNfs('/usr/share/nginx/html')), '0.24', 'running on h2'],
+test("shared storage: if its host does not answer, x-on-loss decides, or else the swarm's setting", async () => {
+  const cases: [SpecOverrides, string, OnLoss?][] = [
+    [POSTGRES, WAITS],
+    [POSTGRES, WAITS, 'inherit'],
+    [POSTGRES, 'running on h2', 'empty'],
+    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'wait' }] }, WAITS, 'empty'],
+    [{ ...POSTGRES, volumes: [{ source: 'nas', on_loss: 'empty' }] }, 'running on h2'],
+    [{ ...POSTGRES, labels: { [ON_LOSS_LABEL]: 'empty' } }, 'running on h2'],
+    [SQLITE, 'running on h2', 'empty'],
+    [{ ...SQLITE, labels: { [ON_LOSS_LABEL]: 'wait' } }, WAITS, 'empty'],
+    [SQLITE, WAITS],
+    [run('flows:1', onNfs('/home/node/.flows')), WAITS],
+    [{ ...SQLITE, volumes: [{ source: 'nas', on_loss: 'empty' }] }, 'running on h2'],
+    [{ ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } }, 'running on h2'],
+    [run('notes:1', { ...onNfs('/data'), read_only: true }), 'running on h2'],
+    [run('notes:1', onNfs('/var/cache/notes')), 'running on h2'],
+    [run('nginx', onNfs('/usr/share/nginx/html')), 'running on h2'],
   ];
-  for (const [index, [service, defaults, expected]] of cases.entries()) {
-    const cluster = await start(service, defaults);
+  for (const [index, [service, expected, onLoss = 'wait']] of cases.entries()) {
+    const cluster = await start(service);
+    await setOnLoss(cluster, onLoss);
     await setDown(cluster, 'h1');
     assert.equal(cluster.shown('db'), expected, `case ${index}`);
   }
 });
 
 test('shared storage: the wait of an unknown program names the setting that ends it', async () => {
-  const cluster = await start(SQLITE, '0.24');
+  const cluster = await start(SQLITE);
   await setDown(cluster, 'h1');
   assert.match(cluster.task('db').status.err, /"swarm node rm h1"\. If the program can share .*x-multi-writer/);
   await cluster.deploy('db', { ...SQLITE, labels: { [MULTI_WRITER_LABEL]: '/data' } });
@@ -220,12 +221,13 @@ test('shared storage: a successor that was only prepared on a lost node holds no
   assert.equal(cluster.shown('db'), 'running on h3');
 });
 
-test('shared storage: a failover from before the new defaults holds no later task', async () => {
-  const cluster = await start(POSTGRES, '0.22');
+test('shared storage: a failover under an earlier setting holds no later task', async () => {
+  const cluster = await start(POSTGRES);
+  await setOnLoss(cluster, 'empty');
   await setDown(cluster, 'h1');
   const failedOver = { ...cluster.task('db'), running_since: formatRfc3339(cluster.clock.now()) };
   await cluster.change({ action: 'update', kind: 'task', object: failedOver });
-  await setDefaults(cluster, '0.23');
+  await setOnLoss(cluster, 'wait');
   await cluster.deploy('db', NEXT_POSTGRES);
   assert.deepEqual(
     cluster
@@ -267,14 +269,11 @@ test('shared storage: status reports two servers on different hosts, also if one
   assert.match(await readStatus(cluster), /db\.1 on h2 and db\.1 on h1 both run on the volume nas/);
 });
 
-test('host folder: removing the node with its only copy needs consent, under the new defaults', async () => {
+test('host folder: removing the node with its only copy needs consent', async () => {
   const cluster = await VolumeCluster.start('wait', 3);
   await cluster.deploy('db', run('notes:1', { type: 'bind', source: '/srv/notes', target: '/data' }));
   const check = (id: string, request: object) => () =>
     checkRemovalConsent(cluster.view, cluster.view.nodes.get(id)!, { ref: id, force: true, ...request });
-  await setDefaults(cluster, '0.22');
-  assert.doesNotThrow(check('h1', { force: false }));
-  await setDefaults(cluster, '0.23');
   assert.throws(check('h1', { accept_data_risk: false }), { message: /h1 has the only copy of \/srv\/notes\./ });
   assert.doesNotThrow(check('h1', {}), "Docker's clients have only --force");
   assert.doesNotThrow(check('h2', { accept_data_risk: false }));
@@ -292,7 +291,6 @@ test('host folder: removing a lost node needs consent, also if the service that 
   ] satisfies { entry: HostPathInput; isMounted: boolean; asks: boolean }[];
   for (const { entry, isMounted, asks } of cases) {
     const cluster = await VolumeCluster.start('wait', 3);
-    await setDefaults(cluster, '0.23');
     await setDown(cluster, 'h1');
     if (isMounted) await cluster.deploy('db', { ...notes, mode: { replicated: { replicas: 0 } } });
     const view = createStoreDraft(cluster.view);
@@ -343,8 +341,8 @@ test('local volume: replacing its data needs consent while the host of its task 
   assert.doesNotThrow(check);
 });
 
-test('local volume: under the new defaults, that also holds for a host that may only be cut off', async () => {
-  const cluster = await start({}, '0.24');
+test('local volume: that also holds for a host that may only be cut off', async () => {
+  const cluster = await start({});
   const check = () => checkNoDownWriters(cluster.view, cluster.volume('data'));
   assert.doesNotThrow(check);
   await setDown(cluster, 'h1');

@@ -118,9 +118,6 @@ test('tmpfs: a move that fails is not repeated', async () => {
 
 test('tmpfs: two Redis servers run apart, and are not moved onto one directory', async () => {
   const cluster = await start();
-  const stored = cluster.view.cluster()!;
-  const object = { ...stored, spec: { ...stored.spec, defaults: '0.19' } };
-  await cluster.change({ action: 'update', kind: 'cluster', object });
   const server = withTmpfs({ image: 'redis:7' }, ['data']);
   await cluster.deploy('app', server);
   await cluster.deploy('web', server);

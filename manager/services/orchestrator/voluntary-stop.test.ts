@@ -36,15 +36,9 @@ const member = (name: string, image: string, more: SpecOverrides = {}): SpecOver
 const group = (image: string, more: SpecOverrides = {}) =>
   Object.fromEntries(NAMES.map((name) => [name, member(name, image, more)]));
 
-async function setUp(services: Record<string, SpecOverrides>, defaults = '0.21') {
+async function setUp(services: Record<string, SpecOverrides>) {
   const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
   const { view } = cluster;
-  const stored = view.cluster()!;
-  await cluster.change({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...stored, spec: { ...stored.spec, defaults } },
-  });
   const pass = async (ms: Millis = MINUTE): Promise<void> => {
     for (let passed = 0; passed < ms; passed += 1_000) await cluster.settle(1_000);
   };
@@ -111,15 +105,12 @@ test('quorum: replicas with a volume each are updated and rolled back one at a t
   assert.deepEqual([images(), seen.fewest], ['111', 2]);
 });
 
-for (const [what, more, defaults] of [
-  ['x-quorum: false', { quorum: { disabled: true } }, '0.21'],
-  ['earlier defaults', {}, '0.19'],
-] as const)
-  test(`quorum: with ${what}, the parallelism counts`, async () => {
-    const { cluster, seen } = await setUp({ db: replicas('app:1', { ...ALL_AT_ONCE, ...more }) }, defaults);
-    await cluster.deploy('db', replicas('app:2', { ...ALL_AT_ONCE, ...more }));
-    assert.equal(seen.fewest, 0);
-  });
+test('quorum: with x-quorum: false, the parallelism counts', async () => {
+  const more = { ...ALL_AT_ONCE, quorum: { disabled: true } };
+  const { cluster, seen } = await setUp({ db: replicas('app:1', more) });
+  await cluster.deploy('db', replicas('app:2', more));
+  assert.equal(seen.fewest, 0);
+});
 
 test('quorum: services of one group that change in one commit stop one at a time', async () => {
   const { cluster, seen, pass, images, waits } = await setUp(group('app:1'));

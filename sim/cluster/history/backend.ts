@@ -9,7 +9,6 @@ import type * as History from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { toTemplateValue } from '../../../proto/api-json.js';
 import { Cluster } from '../cluster.js';
 import { deriveKeysAtOnce } from '../data/real-time.js';
@@ -168,7 +167,7 @@ class SimulatedBackend implements History.Backend {
         this.clock.after(BOOT_TIME, this.#faults.inject(host, fault));
       });
     },
-    // All simulated hosts run this release with its defaults, so an upgrade only restarts the daemon.
+    // All simulated hosts run this release, so an upgrade only restarts the daemon.
     upgrade: (_app, host) => {
       this.#requireResponsive(host).stop();
       host.start();
@@ -206,7 +205,7 @@ export const createSimulatedBackend =
     const state = { isOver: false };
     process.on('uncaughtException', onUncaught);
     try {
-      backend.cluster.found(LATEST_DEFAULTS);
+      backend.cluster.found();
       const playing = sleep(backend.clock, FOUNDING_TIME).then(() => play(backend));
       playing.catch(onUncaught).finally(() => (state.isOver = true));
       do {

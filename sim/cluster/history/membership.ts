@@ -3,7 +3,6 @@ import { sleep, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { collectPieces, type BufferList } from '../../../lib/pieces.js';
 import { MemoryStore } from '../../../manager/store/memory-store.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
@@ -49,7 +48,7 @@ export class Membership {
   async init(host: Host): Promise<void> {
     this.#checkOutside(host);
     host.enter(this.#createId(host), 'manager', []);
-    this.#cluster.found(LATEST_DEFAULTS, [host]);
+    this.#cluster.found('', [host]);
     await sleep(this.#around.clock, START_TIME);
   }
 

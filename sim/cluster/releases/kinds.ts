@@ -49,8 +49,8 @@ export interface Damage {
   failed: number;
 }
 
-export async function damageOf(setup: Setup, defect: Defect, defaults = ''): Promise<Damage> {
-  const rollout = await Rollout.found(1, defaults);
+export async function damageOf(setup: Setup, defect: Defect): Promise<Damage> {
+  const rollout = await Rollout.found();
   await rollout.deploy('app:1', setup);
   await rollout.pass(45_000);
   const old = rollout.running;

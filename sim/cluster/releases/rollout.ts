@@ -47,10 +47,9 @@ export class Rollout {
   readonly #startedAt = new Map<Container, Millis>();
   #fatal: Error | undefined;
 
-  /** `defaults`: as in `ClusterSpec`. */
-  static async found(managers = 1, defaults = ''): Promise<Rollout> {
+  static async found(managers = 1): Promise<Rollout> {
     const rollout = new Rollout(managers);
-    rollout.cluster.found(defaults);
+    rollout.cluster.found();
     await rollout.pass(3_000);
     return rollout;
   }

@@ -1,8 +1,7 @@
 // Tier: promises
-/** With the latest defaults, the second batch starts during the trial of the first. */
+/** The second batch starts during the trial of the first. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import { TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
 import { damageOf, KINDS, SETUPS } from './kinds.js';
 import { Rollout, type Defect, type Setup } from './rollout.js';
@@ -15,8 +14,8 @@ const withUpdate = (update: object, deploy: object = {}): Setup => ({
 });
 
 /** Deploys a good release. Returns its virtual time, and the most containers that ran at once. */
-async function measure(setup: Setup, defaults: string = LATEST_DEFAULTS) {
-  const rollout = await Rollout.found(1, defaults);
+async function measure(setup: Setup) {
+  const rollout = await Rollout.found();
   await rollout.deploy('app:1', setup);
   await rollout.pass(40_000);
   rollout.failedRequests = 0;
@@ -29,12 +28,12 @@ async function measure(setup: Setup, defaults: string = LATEST_DEFAULTS) {
   return { ms: rollout.clock.now() - began, most };
 }
 
-test('start ahead: it saves more than the trial, unless the parallelism is written or the defaults are older', async () => {
+test('start ahead: it saves more than the trial, unless the parallelism is written', async () => {
   const ahead = await measure(withUpdate({}));
-  const others = [await measure(withUpdate({ parallelism: 1 })), await measure(withUpdate({}), '0.23')];
-  const all = JSON.stringify({ ahead, others });
-  assert.deepEqual([ahead.most, ...others.map(({ most }) => most)], [4, 3, 3], all);
-  assert.ok(ahead.ms + TRIAL_PERIOD_MS < Math.min(...others.map(({ ms }) => ms)), all);
+  const written = await measure(withUpdate({ parallelism: 1 }));
+  const all = JSON.stringify({ ahead, written });
+  assert.deepEqual([ahead.most, written.most], [4, 3], all);
+  assert.ok(ahead.ms + TRIAL_PERIOD_MS < written.ms, all);
 });
 
 test('start ahead: a task with reservations starts only where it leaves room for another', async () => {
@@ -54,14 +53,14 @@ const EARLY: [keyof typeof SETUPS, Defect][] = [
 ];
 for (const [setup, defect] of EARLY) {
   test(`start ahead: ${setup}: a version that crashes after ${defect.after} ms replaces no task`, async () => {
-    const { command, replaced, left, failed } = await damageOf(SETUPS[setup], defect, LATEST_DEFAULTS);
+    const { command, replaced, left, failed } = await damageOf(SETUPS[setup], defect);
     assert.deepEqual([command, replaced, left, failed], ['failed', 0, setup === 'six replicas' ? 6 : 2, 0]);
   });
 }
 
 test('start ahead: during the trial, only the first batch gets requests', async () => {
   const countFailed = async (setup: Setup): Promise<number> => {
-    const rollout = await Rollout.found(1, LATEST_DEFAULTS);
+    const rollout = await Rollout.found();
     await rollout.deploy('app:1', setup);
     await rollout.pass(40_000);
     rollout.failedRequests = 0;

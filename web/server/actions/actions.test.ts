@@ -234,12 +234,8 @@ test('actions: a restore names the risk of a host that is cut off, or of one tha
   const { cluster } = world;
   const tab = await pageOn(t, cluster)();
   await world.backUp();
-  const stored = cluster.view.cluster()!;
   const [task] = cluster.view.tasks.byService('db');
-  await cluster.write(
-    { action: 'update', kind: 'cluster', object: { ...stored, spec: { ...stored.spec, defaults: '0.24' } } },
-    { action: 'create', kind: 'task', object: { ...task!, id: 'old', desired_state: 'shutdown' } },
-  );
+  await cluster.write({ action: 'create', kind: 'task', object: { ...task!, id: 'old', desired_state: 'shutdown' } });
   const setDown = (host_reachable: boolean) => {
     const object = makeNode({ ...cluster.view.nodes.get('h1'), status: { state: 'down', host_reachable } });
     return cluster.write({ action: 'update', kind: 'node', object });

@@ -6,7 +6,7 @@ import { startEditor } from '../testing/editor.js';
 import { pageOn } from '../testing/twins.js';
 
 test('consent: a rollback begins with its loss, and a loss that appears after the plan is not accepted', async (t) => {
-  const world = await Shop.start('0.24');
+  const world = await Shop.start();
   await world.run(app('web', 'first'), 'served');
   await world.run(app('web', 'second'), 'unwritten');
   const tab = await pageOn(t, world.cluster)();
@@ -36,7 +36,7 @@ test('consent: an update may ignore the quorum, and a move may be forced', async
   await tab.ask('action.run', { action, basis });
   assert.equal(world.named('etcd').update_status?.ignores_quorum, true);
 
-  const other = await Shop.start('0.24');
+  const other = await Shop.start();
   await other.run(app('db', 'data'), 'served');
   const volumeTab = await pageOn(t, other.cluster)();
   const move = { kind: 'move-volume', volume: 'data', node: '', force: true } as const;

@@ -75,23 +75,22 @@ test('edit: the stored files deploy as the checkout does, and hold no secret and
   });
 });
 
-for (const [defaults, value] of [
-  ['0.23', '"${DB}"'],
-  ['latest', 'db'],
-])
-  test(`edit: a stack from the defaults ${defaults} keeps its dialect of env files, also in an upload`, async (t) => {
-    const { run, folder, open, plan, deploy, containerOf } = await start(t);
-    await run(`swarm update --defaults ${defaults}`);
+for (const [isOlder, value] of [
+  [true, '"${DB}"'],
+  [false, 'db'],
+] as const)
+  test(`edit: ${isOlder ? 'an older' : 'a new'} stack keeps its dialect of env files, also in an upload`, async (t) => {
+    const { runAsOlderSwarm, folder, open, plan, deploy, containerOf } = await start(t);
     const compose = 'services: {web: {image: "web:1", env_file: app.env, command: one}}';
-    await folder({ 'compose.yaml': compose, '.env': 'DB=db', 'app.env': 'HOST="${DB}"' })('deploy shop');
-    await run('swarm update --defaults latest');
+    const create = () => folder({ 'compose.yaml': compose, '.env': 'DB=db', 'app.env': 'HOST="${DB}"' })('deploy shop');
+    await (isOlder ? runAsOlderSwarm(create) : create());
     await deploy(edit(await open(), 'one', 'two'));
     const { env, args } = containerOf('shop_web');
     assert.deepEqual([env, args], [[`HOST=${value}`], ['two']]);
     const { base: _base, ...upload } = await open();
     const { changes, warnings } = await plan(upload);
     assert.doesNotMatch(JSON.stringify(changes), /HOST/);
-    assert.equal(/other values than in Compose for HOST/.test(warnings.join()), defaults === '0.23');
+    assert.equal(/other values than in Compose for HOST/.test(warnings.join()), isOlder);
   });
 
 test('edit: a checkout is told that it replaces an edit, and the files follow rollbacks and removals', async (t) => {
@@ -169,11 +168,10 @@ test('edit: only who may deploy the stack gets its files, and no other answer ha
 });
 
 test('edit: files that are too large, or for older managers, are not stored, and hide earlier ones', async (t) => {
-  const { run, folder, fetchStored, readMode, world } = await start(t);
-  await run('swarm update --defaults 0.23'); // the test lowers the feature level
+  const { runAsOlderSwarm, folder, fetchStored, readMode, world } = await start(t);
   const withMode = (mode: string, more = '') =>
     folder({ 'compose.yaml': SHOP['compose.yaml'].replace('one', mode) + more });
-  await withMode('one')('deploy shop');
+  await runAsOlderSwarm(() => withMode('one')('deploy shop')); // the test lowers the feature level
   await withMode('large', `\n# ${'x'.repeat(limits.stack_files_bytes_max)}`)('deploy shop');
   assert.equal(await fetchStored(), null);
   await withMode('large')('deploy shop');

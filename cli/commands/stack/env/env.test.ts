@@ -157,7 +157,7 @@ test('an import reads line ends of Windows, and stops at a doubt without quoting
 });
 
 test('a deploy without the .env blanks no running value', async (t) => {
-  const { run, folder, containerOf } = await teamSwarm(t);
+  const { folder, containerOf } = await teamSwarm(t);
   const cases = [
     one('environment: {A: "${KEY}"}'),
     one('environment: [KEY]'),
@@ -180,8 +180,6 @@ test('a deploy without the .env blanks no running value', async (t) => {
   const files = one('environment: {A: "${KEY}", B: "${PORT:-80}"}');
   await folder({ ...files, '.env': 'KEY=k\nPORT=81' })('deploy shop');
   await folder({ ...files, '.env': 'KEY=' })('plan shop');
-  await run('swarm update --defaults 0.17');
-  assert.match(await folder(files)('deploy shop'), /Warning: this deploy loses the running value of environment\.A/);
 });
 
 test('a new password of a database comes with a warning', async (t) => {
@@ -196,11 +194,10 @@ test('a new password of a database comes with a warning', async (t) => {
 });
 
 test('neither an import nor --generate costs a password by a slip', async (t) => {
-  const { run, folder, containerOf } = await teamSwarm(t);
-  await run('swarm update --defaults 0.23'); // for Docker's dialect of env files
+  const { runAsOlderSwarm, folder, containerOf } = await teamSwarm(t);
   const files = one('env_file: .env');
   const ana = folder({ ...files, '.env': 'KEY="quoted"\nMODE=live', 'extra.env': 'NEW=1', 'dev.env': 'KEY=dev' });
-  await ana('deploy shop');
+  await runAsOlderSwarm(() => ana('deploy shop'));
   for (const place of [ana, folder({})])
     assert.match(await place('env set --generate shop KEY', 1), /a different value for KEY/);
   assert.match(await ana('env import shop', 1), /a different value for KEY.*--raw/);

@@ -7,20 +7,18 @@ import test from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { buildTaskFiles } from '../../../../agent/dependencies/task-files.js';
 import { resolveVariableValues, withVariableValues } from '../../../../agent/dependencies/variables.js';
-import { SimClock } from '../../../../lib/clock.js';
 import { must } from '../../../../lib/assert.js';
 import { SeededRandom } from '../../../../lib/random.js';
 import { needsEntryPoint } from '../../../../manager/data/standby/postgres/server.js';
 import { listVariables } from '../../../../manager/services/requests/variables.js';
 import type { StoreView } from '../../../../manager/store/types.js';
-import { localCall } from '../../../../manager/testing/timeline.js';
 import { toWorkload } from '../../../../model/directories/sharing.js';
 import { expandContainerSpec, type TemplateContext } from '../../../../model/template/template.js';
 import { buildFirstSlotTask } from '../../../../model/volume/policy.js';
 import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../../../proto/objects.js';
 import { convertProject } from '../../../../stackfiles/convert/convert.js';
-import { withSwarmDefaults } from '../../../../client/stack/defaults.js';
+import { withDefaultUpdateOrders } from '../../../../stackfiles/convert/default-orders.js';
 import type { LoadInput } from '../../../../stackfiles/load.js';
 import { StackFileError } from '../../../../stackfiles/problems.js';
 import { loadFiles, type Files } from '../../../../stackfiles/testing/files.js';
@@ -54,12 +52,9 @@ async function observeDeploy(
     if (error instanceof StackFileError) return error.message;
     throw error;
   }
-  const cluster = { getCluster: () => Promise.resolve(must(view.cluster(), 'a cluster')) };
-  const context = { cluster, call: localCall(), clock: new SimClock(), random: new SeededRandom(1) };
-  const { services, networks, secrets, configs } = await withSwarmDefaults(
-    context,
-    convertProject(loaded.project, stack),
-  );
+  const specs = convertProject(loaded.project, stack);
+  const cluster = must(view.cluster(), 'a cluster');
+  const { services, networks, secrets, configs } = await withDefaultUpdateOrders(specs, cluster, []);
   const known = {
     secret: (id: string) =>
       view.secrets.get(id) ??
@@ -103,7 +98,7 @@ async function observeDeploy(
 }
 
 test('an import changes nothing of a deploy but what it names', async (t) => {
-  const { world, run, folder } = await teamSwarm(t);
+  const { world, runAsOlderSwarm, folder } = await teamSwarm(t);
   const covered = new Set<string>();
   const counts = { named: 0, silent: 0 };
   for (let seed = FIRST_SEED; seed < FIRST_SEED + PROJECTS; seed++) {
@@ -115,10 +110,9 @@ test('an import changes nothing of a deploy but what it names', async (t) => {
     for (const slot of slots) covered.add(slot);
     const [stack, dotenv] = [`s${seed}`, writeDotenv(lines.values())];
     const envFileDialect = seed % 3 === 0 ? 'docker' : 'compose';
-    await run(`swarm update --defaults ${envFileDialect === 'docker' ? '0.23' : 'latest'}`);
-    const output = await folder({ ...OTHER_FILES, 'compose.yaml': compose, '.env': dotenv })(
-      `env import --stage ${stack}`,
-    );
+    const stage = () =>
+      folder({ ...OTHER_FILES, 'compose.yaml': compose, '.env': dotenv })(`env import --stage ${stack}`);
+    const output = await (envFileDialect === 'docker' ? runAsOlderSwarm(stage) : stage());
     const story = `IMPORT_SEED=${seed}\n${compose.replace(/\n */g, ' ')}\n${dotenv}${output}`;
     const named = Array.from(output.matchAll(/^Warning: (\w+) /gm), ([, name = '']) => name);
     const stored = listVariables(world.store.view, stack);

@@ -15,13 +15,12 @@ async function importedShop(
   t: TestContext,
   files: Record<string, string> = SHOP,
   dotenv = DOTENV,
-  defaults = 'latest',
+  { isOlder = false } = {},
 ) {
   const team = await teamSwarm(t);
-  await team.run(`swarm update --defaults ${defaults}`);
   const ana = team.folder({ ...files, '.env': dotenv });
   await ana('env import shop');
-  await ana('deploy shop');
+  await (isOlder ? team.runAsOlderSwarm(() => ana('deploy shop')) : ana('deploy shop'));
   const shell = (variables: Record<string, string> = {}, more: Record<string, string> = {}) =>
     team.folder({ ...files, ...more }, { env: { ...team.env, ...variables } });
   const storedTag = async () => /^TAG +(\S+)/m.exec(await ana('env ls shop'))?.[1];
@@ -29,7 +28,7 @@ async function importedShop(
 }
 
 test('a tag from the shell is refused after an import, and --set-env deploys it', async (t) => {
-  const { run, world, shell, storedTag, image } = await importedShop(t);
+  const { world, shell, storedTag, image } = await importedShop(t);
   const ci = shell({ TAG: 'abc123' });
   for (const line of ['deploy shop', 'plan shop'])
     assert.match(await ci(line, 1), /--set-env TAG.*unset TAG.*TAG: "abc123" in the shell, but "latest"/s);
@@ -44,10 +43,6 @@ test('a tag from the shell is refused after an import, and --set-env deploys it'
   await ci('deploy --set-env TAG shop');
   assert.equal(world.revisions.length, 2);
   assert.match(await shell()('plan shop'), QUIET);
-
-  await run('swarm update --defaults 0.21');
-  assert.match(await shell({ TAG: 'next' })('deploy shop'), /Warning: .*--set-env TAG.*TAG: "next" in the shell/s);
-  assert.equal(image(), 'web:abc123');
 });
 
 test('a refused deploy stores nothing of --set-env', async (t) => {
@@ -63,7 +58,7 @@ test('a refused deploy stores nothing of --set-env', async (t) => {
 });
 
 test('--set-env is refused while a manager is older, which would drop the value', async (t) => {
-  const { shell, world, image } = await importedShop(t, SHOP, DOTENV, '0.23');
+  const { shell, world, image } = await importedShop(t, SHOP, DOTENV, { isOlder: true });
   await world.store.update((view) => [
     { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level: 20 } },
   ]);

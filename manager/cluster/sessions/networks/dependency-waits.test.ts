@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import { LATEST_DEFAULTS } from '../../../../model/defaults.js';
 import type { ServiceSpecInput } from '../../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task, TaskStatus } from '../../../../proto/types.js';
 import { findTasksToReap, toSlotRef } from '../../../services/orchestrator/reap.js';
@@ -15,12 +14,10 @@ const runs = (image: string) => ({ task_template: { container_spec: { image } } 
 const ROUTE = { host: 'shop.example.com', port: 80 };
 
 /** web needs api, which needs db. */
-async function shop(specs: Partial<Record<'db' | 'api' | 'web', ServiceSpecInput>> = {}, defaults = LATEST_DEFAULTS) {
+async function shop(specs: Partial<Record<'db' | 'api' | 'web', ServiceSpecInput>> = {}) {
   const w = new World();
   const { view } = w.store;
   await w.keepRevisions();
-  const cluster = view.cluster()!;
-  await w.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
   await w.addNode('n1');
   await w.addNetwork('ingress');
   const waits = new DependencyWaits(view);
@@ -63,14 +60,13 @@ test('a site waits from the order to stop an indirect dependency until its succe
   assert.deepEqual([awaited(), interim()], [[], []]);
 });
 
-for (const [name, specs, defaults] of [
+for (const [name, specs] of [
   ['an optional dependency', { api: { depends_on: [needs('db', false)] } }],
   ['a route with hold=false', { web: { routes: [{ ...ROUTE, hold_off: true }] } }],
   ['a dependency with another replica', { db: { mode: { replicated: { replicas: 2 } } } }],
-  ['older defaults', {}, '0.22'],
-] as [string, Parameters<typeof shop>[0], typeof LATEST_DEFAULTS?][])
+] as [string, Parameters<typeof shop>[0]][])
   test(`nothing waits with ${name}`, async () => {
-    const { w, awaited, startSlowly } = await shop(specs, defaults);
+    const { w, awaited, startSlowly } = await shop(specs);
     await w.setService('db', runs('v2'));
     await startSlowly('db');
     assert.ok(w.tasks('db').some(({ status }) => status.state === 'starting'));
@@ -163,8 +159,8 @@ for (const [before, expected] of [
     assert.deepEqual(awaited(), []);
   });
 
-test('services that stop together start in the order of depends_on, also with older defaults', async () => {
-  const { w, stop, startSlowly } = await shop({}, '0.22');
+test('services that stop together start in the order of depends_on', async () => {
+  const { w, stop, startSlowly } = await shop();
   const states = () => ['db', 'api', 'web'].map((id) => w.wanted(id)[0]?.status.state);
   for (const id of ['web', 'api', 'db']) await stop(w.wanted(id)[0]!);
   await startSlowly('db');

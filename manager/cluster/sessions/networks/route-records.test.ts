@@ -246,17 +246,10 @@ test('route records: no task is expected of a service that is stopped, has no re
   assert.equal(await isExpected(), false);
 });
 
-test('proxies learn that a task awaits its signal only once the swarm has the defaults of 0.23', async () => {
+test('proxies learn that a task awaits its signal', async () => {
   const { w, n1 } = await world();
-  const setDefaults = (defaults: string): Promise<void> => {
-    const cluster = w.store.view.cluster()!;
-    return w.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
-  };
-  await setDefaults('0.22');
   const task = w.wanted('web')[0]!;
   await w.write({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } });
-  assert.equal(n1().stopping.size, 0);
-  await setDefaults('0.23');
   assert.deepEqual([...n1().stopping.values()], [{ key: task.id, is_draining: false }]);
   await w.report(w.store.view.tasks.get(task.id)!, 'shutdown');
   assert.equal(n1().stopping.size, 0);

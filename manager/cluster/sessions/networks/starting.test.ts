@@ -16,7 +16,7 @@ const STARTING = { status: { state: 'starting' } } as const;
 const create = (task: TaskInput) => ({ action: 'create', kind: 'task', object: makeTask(task) }) as const;
 
 /** Returns the slots to which the service's address and its hostname lead, on another node than theirs. */
-async function lead(tasks: readonly TaskInput[], defaults = '0.23', hostname = 'm1') {
+async function lead(tasks: readonly TaskInput[], hostname = 'm1') {
   const spec = { container_spec: { hostname }, networks: [{ target: '7' }] };
   const endpoint = { virtual_ips: [{ network_id: '7', addr: '10.0.7.100/24' }] };
   const service = makeService({ id: 'db', spec: { name: 'db', task_template: spec }, endpoint });
@@ -24,7 +24,7 @@ async function lead(tasks: readonly TaskInput[], defaults = '0.23', hostname = '
   const common = { desired_state: 'running', status: { state: 'running' } } as const;
   const own = { ...common, service_id: 'db', service_name: 'db', node_id: 'n1', spec };
   const store = await storeWith(new SimClock(), [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', spec: { defaults } }) },
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) },
     ...[INGRESS, BACK, newNode('n1'), newNode('n2')],
     { action: 'create', kind: 'service', object: service },
     web,
@@ -42,8 +42,7 @@ async function lead(tasks: readonly TaskInput[], defaults = '0.23', hostname = '
 test('names lead to starting tasks only while none serves', async () => {
   assert.deepEqual(await lead([STARTING, STARTING]), ['1,2', '1,2']);
   assert.deepEqual(await lead([STARTING, {}]), ['2', '2']);
-  assert.deepEqual(await lead([STARTING], '0.22'), ['', '']);
-  assert.deepEqual(await lead([{}], '0.23', 'mail.example.com'), ['1', '']);
+  assert.deepEqual(await lead([{}], 'mail.example.com'), ['1', '']);
 });
 
 test('names lead to no task that has failed its check, or must stop', async () => {

@@ -124,8 +124,8 @@ test('a longer grace period lengthens the wait, which still ends with the last r
 });
 
 /** t1 was replaced by t2, and the proxy of n2 reports that its requests take long. */
-async function replaced(defaults: string) {
-  const settings = makeCluster({ id: 'c', feature_level: FEATURE_LEVEL, spec: { defaults } });
+async function replaced() {
+  const settings = makeCluster({ id: 'c', feature_level: FEATURE_LEVEL });
   const { dispatcher, store, clock, join } = await cluster(
     { action: 'create', kind: 'cluster', object: settings },
     network,
@@ -157,7 +157,7 @@ async function replaced(defaults: string) {
 }
 
 test('a replaced task is not told to stop while it drains, also if a node connects again', async () => {
-  const { dispatcher, agents, join, report, stopsWithin, task } = await replaced('0.23');
+  const { dispatcher, agents, join, report, stopsWithin, task } = await replaced();
   assert.ok(!(await stopsWithin(100)));
   assert.ok(isDraining(task()));
   for (const index of [0, 1]) {
@@ -173,16 +173,9 @@ test('a replaced task is not told to stop while it drains, also if a node connec
 });
 
 test('a node cannot keep a task whose draining has ended', async () => {
-  const { dispatcher, store, stopsWithin, task } = await replaced('0.23');
+  const { dispatcher, store, stopsWithin, task } = await replaced();
   assert.ok(!(await stopsWithin(100)));
   await change(store, 't1', { draining: { ...must(task().draining, 'its draining'), has_ended: true } });
   assert.ok(await stopsWithin(46));
-  await dispatcher.stop();
-});
-
-test('with the defaults of 0.22, a replaced task does not drain', async () => {
-  const { dispatcher, stopsWithin, task } = await replaced('0.22');
-  assert.ok(await stopsWithin(46));
-  assert.equal(task().draining, null);
   await dispatcher.stop();
 });

@@ -305,19 +305,14 @@ test('archive: a new database is a problem, and expires no backup, until it is a
 });
 
 test('archive: a new database is no problem if a user has had to accept its folder, but the next one is', async () => {
-  for (const defaults of ['0.23', '0.24']) {
-    const shop = await Shop.open();
-    const cluster = shop.world.cluster.view.cluster()!;
-    const object = { ...cluster, spec: { ...cluster.spec, defaults } };
-    await shop.world.cluster.write({ action: 'update', kind: 'cluster', object });
-    await shop.restart(() => {
-      shop.system = '8';
-      return shop.deploy({ method: 'postgres' }, ['PGDATA=/data/new']);
-    });
-    assert.equal(/it has a different database/.test(shop.problems), defaults === '0.23');
-    await shop.restart(() => (shop.system = '9'));
-    assert.match(shop.problems, /it has a different database/);
-  }
+  const shop = await Shop.open();
+  await shop.restart(() => {
+    shop.system = '8';
+    return shop.deploy({ method: 'postgres' }, ['PGDATA=/data/new']);
+  });
+  assert.doesNotMatch(shop.problems, /it has a different database/);
+  await shop.restart(() => (shop.system = '9'));
+  assert.match(shop.problems, /it has a different database/);
 });
 
 test('archive: a database may take a minute to start, but a wrong image is a problem at once', async () => {
