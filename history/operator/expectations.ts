@@ -26,8 +26,10 @@ function keepsOrder(command: CommandRecord): boolean {
 
 /** The previous release has faults that are fixed by now, and a swarm of two releases may refuse new features. */
 const isUpToDate = ({ topology, commands }: Operator): boolean =>
-  !topology.isOutdated || topology.hosts.every((host) =>
- commands.some((command) => command.args[0] === 'upgrade' && command.host === host && command.outcome === 'ok'));
+  !topology.isOutdated ||
+  topology.hosts.every((host) =>
+    commands.some((command) => command.args[0] === 'upgrade' && command.host === host && command.outcome === 'ok'),
+  );
 
 /** Whether the stack runs as its file says on all hosts, and no earlier command may have left anything behind. */
 export const isInOrder = (operator: Operator): boolean =>

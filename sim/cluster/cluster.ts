@@ -91,9 +91,9 @@ export class Cluster {
 
   /**
    * Starts the hosts. The first founds a cluster, with the others as nodes that have just got a certificate. The
-   * managers of an earlier cluster must be gone. `defaults`: as in `ClusterSpec`.
+   * managers of an earlier cluster must be gone.
    */
-  found(defaults = '', hosts = this.hosts): void {
+  found(hosts = this.hosts): void {
     const { dice } = this.#around;
     const founder = must(hosts[0], 'a founder');
     this.#generation++;
@@ -102,7 +102,6 @@ export class Cluster {
       task_history_retention_limit: dice.pick([0, 1, 5]),
       on_loss: 'wait',
       network_encryption: 'off', // the simulated kernels have no WireGuard
-      defaults,
       raft: { snapshot_interval: 50 },
     } as const;
     const cluster = makeCluster({ id: CLUSTER_ID, feature_level: FEATURE_LEVEL, spec });

@@ -69,17 +69,16 @@ test('create and update set swap and swappiness; swap needs a memory limit', asy
 });
 
 test('create records that no parallelism is written, which lets an update start ahead', async () => {
-  const isUnset = async (defaults: string, flags: string): Promise<boolean | undefined> => {
-    fake.cluster = { ...fake.cluster, feature_level: START_AHEAD_LEVEL, spec: { ...fake.cluster.spec, defaults } };
+  const isUnset = async (flags: string): Promise<boolean | undefined> => {
+    fake.cluster = { ...fake.cluster, feature_level: START_AHEAD_LEVEL };
     const { code, err } = await fake.swarm(`service create --detach --update-order ${flags} nginx:1`.split(' '));
     assert.equal(code, 0, err);
     const { spec } = fake.sent('CreateService').at(-1) as { spec: object };
     return makeServiceSpec(spec).update_config?.parallelism_unset;
   };
-  assert.equal(await isUnset('0.24', 'start-first --name a'), true);
-  assert.equal(await isUnset('0.24', 'start-first --name b --update-parallelism 1'), false);
-  assert.equal(await isUnset('0.24', 'stop-first --name c'), false);
-  assert.equal(await isUnset('0.23', 'start-first --name d'), false);
+  assert.equal(await isUnset('start-first --name a'), true);
+  assert.equal(await isUnset('start-first --name b --update-parallelism 1'), false);
+  assert.equal(await isUnset('stop-first --name c'), false);
 });
 
 test('a wrong flag is refused with the reason, and nothing is sent', async () => {

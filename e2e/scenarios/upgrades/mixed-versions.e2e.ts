@@ -95,7 +95,7 @@ test('mixed versions: a cluster of 0.1.0 is upgraded node by node under load', a
     await upgrade(last);
     await until('the level has risen', async () => (await level(first)) === FEATURE_LEVEL);
   });
-  await during('the volumes of 0.1.0 get records, and the default stays as it was', async () => {
+  await during('the volumes of 0.1.0 get records, and tasks wait for their data', async () => {
     const nodesOf = (service: string) => [...new Set(cluster.running(service).map(({ node_id }) => node_id))];
     const expected = [
       ...nodesOf('cache').map((node) => `cache on ${node} for `),
@@ -106,7 +106,7 @@ test('mixed versions: a cluster of 0.1.0 is upgraded node by node under load', a
       const records = known.map(({ name, node_id, services }) => `${name} on ${node_id} for ${services.join()}`);
       return records.sort().join() === expected.sort().join();
     });
-    assert.match(await cluster.swarm('info'), /On Loss: empty/);
+    assert.match(await cluster.swarm('info'), /On Loss: wait/);
   });
   await chapter('0.1.0 can no longer become a manager, and both commands say why', async () => {
     const why = new RegExp(`^Error[^:]*: .*feature level 0.*needs level ${FEATURE_LEVEL}.*Upgrade`);

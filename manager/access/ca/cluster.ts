@@ -6,12 +6,12 @@ import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import { computeRootDigest } from '../../../proto/join-token.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { splitCertificates } from '../../../proto/rpc/roots.js';
 import type { Cluster } from '../../../proto/types.js';
+import { LAST_DEFAULTS } from '../../rules/objects/levels.js';
 import { createRoot, type RootCaKeyPair } from './issue.js';
 import { rotateJoinToken } from './tokens.js';
 import { isAutolockEnabled, generateUnlockKey } from './unlock-key.js';
@@ -24,9 +24,9 @@ const DEFAULT_TASK_HISTORY_LIMIT = 5;
 
 /**
  * Returns a new cluster that is not stored yet. Values that `spec` leaves out, or sets to zero where zero makes no
- * sense, get their defaults. Three fields that Docker lacks: `on_loss` says whether a task waits for the lost node that
- * has its volume ('wait'), or starts on another node without the data ('empty'). `defaults` names the version of
- * swarm-ts whose default settings apply. `feature_level` is a number that says which options all managers support.
+ * sense, get their defaults. Two fields that Docker lacks: `on_loss` says whether a task waits for the lost node that
+ * has its volume ('wait'), or starts on another node without the data ('empty'). `feature_level` is a number that says
+ * which options all managers support.
  */
 export async function createCluster(options: {
   spec: ClusterSpecInput;
@@ -49,7 +49,7 @@ export async function createCluster(options: {
       node_cert_expiry: spec.node_cert_expiry || DEFAULT_CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
       network_encryption: encryption === 'unset' ? 'required' : encryption,
-      defaults: spec.defaults || LATEST_DEFAULTS,
+      defaults: LAST_DEFAULTS,
     },
     root_ca: {
       certificate: Buffer.from(root.certificatePem),

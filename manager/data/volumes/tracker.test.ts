@@ -192,13 +192,18 @@ async function loseData(source = 'data'): Promise<VolumeStore> {
   await removeH2(world);
   return world;
 }
+/** Only a specification keeps the record of such data. */
+async function loseCache(): Promise<VolumeStore> {
+  const world = await loseData();
+  await world.putService('db', { volumes: [{ source: 'data', on_loss: 'empty' }] });
+  await world.putVolume({});
+  return world;
+}
 const dropRevision = (world: VolumeStore): Promise<void> =>
   world.write({ action: 'remove', kind: 'stack_revision', object: world.view.stackRevisions.get('shop.1')! });
 
 test('volume records: data on a removed node is remembered while the removal of its stack can be undone', async () => {
-  const world = await loseData();
-  await world.putService('db', { volumes: [{ source: 'data', on_loss: 'empty' }] });
-  await world.putVolume({});
+  const world = await loseCache();
   await world.removeService('db');
   const object = makeStackRevision({ id: 'shop.2', stack: 'shop', number: 2, removal: { target: 1 } });
   await world.write({ action: 'create', kind: 'stack_revision', object });
@@ -221,7 +226,7 @@ test('volume records: a renamed service is bound to its data on a removed node',
 });
 
 test('volume records: data on a removed node is remembered while a rollback may mount it again', async () => {
-  const world = await loseData();
+  const world = await loseCache();
   const { spec } = world.view.services.byName('db')!;
   await world.putService('db', { source: 'other' });
   const object = { ...world.view.services.byName('db')!, previous_spec: spec };
@@ -274,8 +279,8 @@ test('volume records: of unused data on removed nodes, the oldest beyond the lim
   );
 });
 
-test('volume records: a service with its own data under that name keeps no record of a removed node', async () => {
-  const world = await loseData();
+test('volume records: a service with its own data under that name keeps no record of a cache on a removed node', async () => {
+  const world = await loseCache();
   await world.putService('other');
   await world.addTask('other', 'h1');
   await world.removeService('db');

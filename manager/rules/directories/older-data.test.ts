@@ -5,7 +5,7 @@ import { checkNoNewerWrites } from '../../../agent/directories/older-data-guard.
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { STACK_LABEL } from '../../../model/labels.js';
+import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
@@ -246,8 +246,10 @@ test('older data: a version that resumes a paused switch has a later epoch than 
   const shop = await Shop.start();
   const { cluster } = shop;
   await shop.run(app('web', 'first'), 'served');
+  // After a failed app upgrade, the earlier version would not go on.
+  const labels = { [CONVERTS_DATA_LABEL]: 'false' };
   cluster.ends = ({ spec }) => (spec.container_spec.image === 'app:broken' ? 'failed' : undefined);
-  await shop.write(app('web', 'second', { image: 'app:broken' }));
+  await shop.write(app('web', 'second', { image: 'app:broken', labels }));
   await cluster.settle(60_000);
   const earlier = cluster.task('web');
   assert.equal(earlier.spec.container_spec.mounts[0]?.source, 'first');

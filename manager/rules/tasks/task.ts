@@ -1,7 +1,6 @@
 /** Whether the task is in a terminal state. */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { hasDefault } from '../../../model/defaults.js';
 import { HOSTNAMES_LEVEL, PORT_CHECKS_LEVEL } from '../../../model/features/levels.js';
 import { needsAddresses, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
@@ -224,15 +223,13 @@ export function createTask(
   return isBlocked ? { ...created, status: { ...created.status, state: 'new', ...AWAITS_ADDRESSES } } : created;
 }
 
-/** A slot keeps the name that it has, even a container's id from before the default, since its data may be under it. */
+/** A slot keeps the name that it has, even a container's id from an older release, since its data may be under it. */
 function chooseDefaultHostname(
   view: StoreView,
   { id, spec, restored_hostnames }: Service,
   { slot = 0, node_id = '' }: Partial<Pick<Task, 'slot' | 'node_id'>>,
 ): string {
-  const cluster = view.cluster();
-  const isEnabled = cluster && hasDefault(cluster, 'stable_hostnames') && getClusterLevel(view) >= HOSTNAMES_LEVEL;
-  if (!isEnabled || !getsDefaultHostname(spec)) return '';
+  if (getClusterLevel(view) < HOSTNAMES_LEVEL || !getsDefaultHostname(spec)) return '';
   return (
     findLastHostname(listSlotTasks(view, { service_id: id, slot, node_id })) ??
     restored_hostnames[getSlotKey({ slot, node_id })] ??

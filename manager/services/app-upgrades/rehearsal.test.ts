@@ -214,8 +214,6 @@ test('rehearsal: it is refused where it would not take place', async () => {
   await assert.rejects(PATHS['the flag'](bare, '2'), refused(/x-backup/));
   await assert.rejects(PATHS['the key in a deploy'](bare, '2'), refused(/x-backup/));
   await assert.rejects(bare.update(createAppSpec('1', { ...REHEARSED, stack_backup: null })), refused(/x-backup/));
-  const old = await UpgradeWorld.open(undefined, '0.23');
-  for (const upgrade of Object.values(PATHS)) await assert.rejects(upgrade(old, '2'), refused(/--defaults latest/));
   const { world } = await open();
   const skipping = world.submit([createAppSpec('2')], { rehearse: true, skip_backup: true });
   await assert.rejects(skipping, refused(/--no-backup/));

@@ -194,6 +194,8 @@ test('shared storage: a renamed sole writer waits for its former task', async ()
   await cluster.deploy('notes', SQLITE);
   assert.equal(cluster.shown('notes'), 'pending: awaits_volume');
   await setDown(cluster, 'h1');
+  assert.equal(cluster.shown('notes'), 'pending: awaits_volume');
+  await removeNode(cluster, 'h1');
   assert.equal(cluster.shown('notes'), 'running on h2');
 });
 
@@ -207,6 +209,8 @@ test('shared storage: a prepared successor waits for a task that has not confirm
   await stall(cluster);
   assert.equal(cluster.shown('db'), 'ready on h2');
   await setDown(cluster, 'h1');
+  assert.equal(cluster.shown('db'), 'ready on h2');
+  await removeNode(cluster, 'h1');
   assert.equal(cluster.shown('db'), 'running on h2');
 });
 
@@ -337,8 +341,6 @@ test('local volume: replacing its data needs consent while the host of its task 
   assert.doesNotThrow(check);
   await stall(cluster);
   assert.throws(check, { code: 'TASK_MAY_WRITE', message: /db\.1 may still write to the volume data on h1/ });
-  await setDown(cluster, 'h1');
-  assert.doesNotThrow(check);
 });
 
 test('local volume: that also holds for a host that may only be cut off', async () => {

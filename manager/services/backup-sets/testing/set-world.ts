@@ -2,7 +2,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { generateId } from '../../../../lib/id.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { STACK_LABEL } from '../../../../model/labels.js';
+import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../../model/labels.js';
 import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { RestoreStackRequest } from '../../../../proto/gen/swarm/v1/RestoreStackRequest.js';
@@ -100,14 +100,15 @@ export class SetWorld {
     return new SetWorld(cluster);
   }
 
-  /** Deploys the services of a stack as a revision, and lets the deploy end or get stuck. */
+  /** Deploys the services of a stack as a revision, which is no app upgrade, and lets the deploy end or get stuck. */
   async release(specs: readonly ServiceSpec[], stack = 'shop'): Promise<void> {
     const request = getCodec<object, DeployStackRequest>('DeployStackRequest').canonical({
       stack,
       id: generateId(this.cluster.options.random),
       follows: findLastRequestedRevision(this.cluster.view.stackRevisions.byStack(stack))?.request_id ?? '',
+      accept_empty_data: true,
       services: specs.map((spec) => ({
-        spec: { ...spec, labels: { [STACK_LABEL]: stack } },
+        spec: { ...spec, labels: { [STACK_LABEL]: stack, [CONVERTS_DATA_LABEL]: 'false' } },
       })),
     });
     await new StackApi(this.cluster.options).deploy(request);
