@@ -4,7 +4,8 @@
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
- * - Writes: the cluster's level, and with it the default encryption; the level of a node, if an older manager has dropped it.
+ * - Writes: the cluster's level, and with it the default encryption and the settings that older clients go by; the
+ *   level of a node, if an older manager has dropped it.
  * - Never: lowers the cluster's level, or raises it while a manager is down.
  */
 import { FEATURE_LEVEL } from '../../../lib/version.js';

@@ -48,7 +48,7 @@ export class Membership {
   async init(host: Host): Promise<void> {
     this.#checkOutside(host);
     host.enter(this.#createId(host), 'manager', []);
-    this.#cluster.found('', [host]);
+    this.#cluster.found([host]);
     await sleep(this.#around.clock, START_TIME);
   }
 
