@@ -44,6 +44,8 @@ export interface StackSpecs {
   gaps?: VariableGap[];
   /** The names of the services that run once, such as migrations, for which the files set no restart policy. */
   defaultRestartJobs?: string[];
+  /** By service name: those of its dependencies that only `links` gives. */
+  linkedDependencies?: Record<string, string[]>;
   /** By service name: its dependencies with `restart: true`, which a deploy does not follow. */
   restartsWith?: Record<string, string[]>;
   /**

@@ -4,6 +4,7 @@ import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
@@ -111,5 +112,20 @@ test('level loop: a swarm without a setting requires encryption once its workers
     assert.equal(getCluster().spec.network_encryption, stored);
     await change('w', UPGRADED);
     assert.equal(getCluster().spec.network_encryption, afterwards);
+  }
+});
+
+test('level loop: older clients see the safe settings once no manager can roll back', async (t) => {
+  for (const [stored, afterwards] of [
+    ['inherit', 'wait'],
+    ['empty', 'empty'],
+  ] as const) {
+    const { change, getCluster } = await running(t, { defaults: '0.17', on_loss: stored });
+    const readSettings = () => [getCluster().spec.defaults, getCluster().spec.on_loss];
+    await change('a', at(FEATURE_LEVEL));
+    await change('b', at(FEATURE_LEVEL - 1));
+    assert.deepEqual(readSettings(), ['0.17', stored]);
+    await change('b', at(FEATURE_LEVEL));
+    assert.deepEqual(readSettings(), ['0.24', afterwards]);
   }
 });
