@@ -11,7 +11,7 @@ const BY_IPTABLES = [
   'iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT',
   'iptables -A INPUT -i lo -j ACCEPT',
   'iptables -A INPUT -p tcp --dport 2377 -j ACCEPT',
-  'iptables -A INPUT -p udp --dport 4789 -j ACCEPT',
+  'iptables -A INPUT -p udp --dport 4789:4790 -j ACCEPT',
   'iptables -P INPUT DROP',
 ].join(' && ');
 const BY_NFTABLES = `nft -f - <<'END'
@@ -21,7 +21,7 @@ table inet host {
     ct state { established, related } accept
     iif lo accept
     tcp dport 2377 accept
-    udp dport 4789 accept
+    udp dport 4789-4790 accept
   }
 }
 END`;

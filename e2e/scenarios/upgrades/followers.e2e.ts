@@ -16,7 +16,7 @@ const IDLE = ['--stop-grace-period', '1s', 'busybox', 'sh', '-c', 'echo up; exec
 test('followers: they serve agents of this version and of 0.1.0, whose sessions outlive the leader', async (t) => {
   const release = await available(t, releaseOf(FIRST_RELEASE));
   if (release === undefined) return;
-  const cluster = await Cluster.up(t, 5, 3, 3);
+  const cluster = await Cluster.up(t, 5, 3, 3, {}, ['--encryption', 'on']); // 0.1.0 cannot encrypt
   const { lab } = cluster;
   lab.install(OLD, release);
   const leader = await cluster.agreed(MANAGERS);
