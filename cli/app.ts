@@ -23,6 +23,8 @@ import { exitCodes, type ExitCode } from './exit-codes.js';
 import { joinLines } from './render/escape.js';
 import { CommandResult } from './result.js';
 import type { TerminalSize, Terminal } from './terminal.js';
+import { adoptWarnings, createWarning } from '../model/warnings/warning.js';
+import { formatWarning, printWarning } from './render/warning.js';
 
 export interface Io {
   out(data: string | Uint8Array): void;
@@ -140,7 +142,7 @@ export class App {
   get endpoint(): Endpoint {
     if (this.#endpoint) return this.#endpoint;
     const warning = this.#isUnattended ? undefined : findUnusedCredentialsWarning(this.target, this.io.env);
-    if (warning !== undefined) this.io.err(`Warning: ${warning}\n`);
+    if (warning !== undefined) printWarning(this.io, createWarning('credentials_unused', warning));
     return (this.#endpoint = new Endpoint(this.target, { ...this.io, isUnattended: this.#isUnattended }));
   }
   /** The daemon's address, for messages. */
@@ -167,7 +169,7 @@ export class App {
   /** Prints warnings, and adds them to the result. */
   warn(warnings: readonly string[]): void {
     this.result.addWarnings(warnings);
-    for (const warning of warnings) this.io.err(joinLines([`Warning: ${warning}`]));
+    this.io.err(joinLines(adoptWarnings(warnings).map(formatWarning)));
   }
   /**
    * Prints an error after which the command continues, and adds it to the result. Returns the exit code for a failure.

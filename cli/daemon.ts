@@ -37,6 +37,8 @@ import {
   type FlagOverrides,
   type SwarmdUnit,
 } from './system-service.js';
+import { createWarning } from '../model/warnings/warning.js';
+import { printWarning } from './render/warning.js';
 
 export const DEFAULT_STATE_DIR = '/var/lib/swarm';
 const PROBE_INTERVAL_MS = 50;
@@ -103,8 +105,12 @@ export function warnAboutIgnoredOptions(io: Io, options: DaemonStartOptions): vo
   ignored.push(...listSetWebUiFlags(options).map(([flag]) => flag));
   if (ignored.length === 0) return;
   const flags = ignored.join(', ');
-  io.err(
-    `Warning: swarmd is already running, so ${flags} had no effect. Change the options of its service, and restart it.\n`,
+  printWarning(
+    io,
+    createWarning(
+      'daemon_flags_unused',
+      `swarmd is already running, so ${flags} had no effect. Change the options of its service, and restart it.`,
+    ),
   );
 }
 
@@ -118,7 +124,7 @@ async function ensureHostIsFit(io: Io, { engine, stateDir, host }: DaemonStartOp
     stateDir,
   );
   for (const finding of findings.filter(({ level }) => level === 'poor'))
-    io.err(`Warning: ${formatFinding(finding)}\n`);
+    printWarning(io, createWarning('host_check_finding', formatFinding(finding)));
   const fatalProblems = findings
     .filter(({ level }) => level === 'bad')
     .map(({ subject, found }) => `${subject}: ${found}`);

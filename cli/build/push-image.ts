@@ -15,6 +15,8 @@ import { exitCodes } from '../exit-codes.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
 import { findLocalImage, type LocalImage } from './local-image.js';
 import type { ImageSender, ImageTransfer } from './sender.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /**
  * Prints the result for each node, and returns whether all nodes have the image. A `build` is the image's variant for
@@ -39,7 +41,13 @@ export async function pushImage(
     if (!choice)
       throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: describePlatformMismatch(platformImages, node.host) });
     if (choice.runs === 'perhaps')
-      io.err(`Warning: node ${node.name} needs an emulator for ${image}, and does not say whether it has one\n`);
+      printWarning(
+        io,
+        createWarning(
+          'emulator_unknown',
+          `node ${node.name} needs an emulator for ${image}, and does not say whether it has one`,
+        ),
+      );
     const imageOnNode = await sender.nodeImages.inspect(node, image);
     if (imageOnNode && isSameImage(imageOnNode, localImage.inspected) && isImageUsable(imageOnNode, node, choice))
       io.out(`${node.name} has ${image} already\n`);

@@ -17,6 +17,8 @@ import { isSameImage } from '../containers/same-image.js';
 import type { BuiltImage, ImageVariant } from './build-image.js';
 import { meetsConstraints } from './platforms.js';
 import type { ImageSender, ImageTransfer } from './sender.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /**
  * The state of one image on one node. `isNeeded` is true if the node is a manager or could run the service. There is no
@@ -66,8 +68,12 @@ export async function sendImages(
       throw swarmError('IMAGE_NOT_SENT', { image: image.name, why: reason });
     }
     for (const imageState of failed)
-      io.err(
-        `Warning: cannot ${imageState.isNeeded ? `copy ${image.name} to` : `check ${image.name} on`} ${describeFailure(imageState)}\n`,
+      printWarning(
+        io,
+        createWarning(
+          'image_not_copied',
+          `cannot ${imageState.isNeeded ? `copy ${image.name} to` : `check ${image.name} on`} ${describeFailure(imageState)}`,
+        ),
       );
   }
 }
@@ -152,8 +158,11 @@ function buildTransfer({ exported, inspected }: ImageVariant, pendingCopies: rea
 function reportCopied(io: Pick<Io, 'out' | 'err'>, { image: { name, build }, node, state }: PendingCopy): void {
   io.out(`Copied ${name} to ${node.name}\n`);
   if (state === 'other content')
-    io.err(
-      `Warning: ${node.name} had other content under the name ${name}. Tasks of ${build.service} that were started ` +
-        'there still run it: replace them with "swarm service update --force"\n',
+    printWarning(
+      io,
+      createWarning(
+        'image_content_replaced',
+        `${node.name} had other content under the name ${name}. Tasks of ${build.service} that were started there still run it: replace them with "swarm service update --force"`,
+      ),
     );
 }

@@ -22,6 +22,8 @@ import { UploadProgress } from '../progress/upload.js';
 import type { ExportedImage } from './exported-image.js';
 import { LayerPreloader } from './preloader.js';
 import type { SpooledFile } from './spool.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /** The size of Node.js's thread pool. A single compression thread would be slower than a fast network. */
 const PARALLEL_COMPRESSIONS = 4;
@@ -84,7 +86,13 @@ export class ImageSender {
       }
     } catch (error) {
       if (!isLayerStorageError(error)) throw error;
-      this.#io.err(`Warning: each node gets the whole image from this machine, because ${getErrorMessage(error)}\n`);
+      printWarning(
+        this.#io,
+        createWarning(
+          'layers_not_stored',
+          `each node gets the whole image from this machine, because ${getErrorMessage(error)}`,
+        ),
+      );
     }
     for (const node of pendingNodes.values())
       yield await this.#sendWholeImage(transfer, node).then(

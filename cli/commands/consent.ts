@@ -8,6 +8,7 @@ import { describeQuestion, isQuestionCode, listAskedQuestions } from '../../mode
 import type { QuestionCode } from '../../model/questions/question.js';
 import type { App } from '../app.js';
 import { confirm, isInteractive } from '../confirm.js';
+import { formatPromptedRisk } from '../render/warning.js';
 
 export const addAcceptOption = (command: Command): Command =>
   command.option(
@@ -47,7 +48,7 @@ export async function runWithConsentPrompts<Result>(
     if (open.length === 0 || !isInteractive(app)) throw error;
     for (const question of open) {
       if (!isQuestionCode(question.code)) throw error;
-      app.io.err(`Warning: ${describeQuestion(question)}\n`);
+      app.io.err(`${formatPromptedRisk(describeQuestion(question))}\n`);
       if (!(await confirm(app, questionErrors[question.code].prompt)))
         throw swarmError('CANCELLED', { why: 'nothing was changed' });
     }

@@ -10,6 +10,7 @@ import type { App } from '../app.js';
 import { createClusterContext } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import type { WaitFlags } from './await-services.js';
+import { createWarning } from '../../model/warnings/warning.js';
 
 /**
  * Runs `change`, which must wait for the end of an action that stops what `scope` names. Reports nothing with
@@ -27,7 +28,7 @@ export async function runAndReportDisruptions(
   if (code === exitCodes.interrupted) return code;
   for (const requests of await collectDisruptions()) {
     const wasUpdated = scope.updated?.some(({ spec }) => spec.name === requests.service) ?? false;
-    app.warn(listFailures(requests));
+    app.warn(listFailures(requests).map((text) => createWarning('requests_failed', text)));
     if (!quiet) for (const line of describeHold(requests, wasUpdated)) app.io.err(`${line}\n`);
   }
   return code;

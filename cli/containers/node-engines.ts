@@ -10,6 +10,8 @@ import { runForEach } from '../commands/shared.js';
 import { getNodeName } from '../../model/node/name.js';
 import type { ExitCode } from '../exit-codes.js';
 import { compareNaturally } from '../../lib/human.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /**
  * A node as the target of an engine request. Other targets have a container's id in `id`. Here it is empty, since the
@@ -39,7 +41,7 @@ export async function findReadyNodes(app: App, refs: readonly string[] = []): Pr
   const nodes = refs.length > 0 ? await Promise.all(refs.map((ref) => findNode(app, ref))) : await listNodes(app);
   return nodes.sort(compareByName).flatMap((node): NodeTarget[] => {
     if (node.status.state === 'ready') return [toNodeTarget(node)];
-    app.io.err(`Warning: node ${getNodeName(node)} does not answer, and is left out\n`);
+    printWarning(app.io, createWarning('node_left_out', `node ${getNodeName(node)} does not answer, and is left out`));
     return [];
   });
 }

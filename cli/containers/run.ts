@@ -10,6 +10,8 @@ import { formatTaskName } from '../../model/task/name.js';
 import { isAtLeast } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /** A normal start takes less than this, and prints no progress. */
 const PROGRESS_DELAY_MS: Millis = 2_000;
@@ -74,7 +76,11 @@ export class OneOffTaskFollower {
     const { cluster, io } = this.#app;
     return (this.#removalRequest ??= cluster.endRun({ id: this.#task.id }, { isIdempotent: true }).then(
       () => undefined,
-      (error: unknown) => io.err(`Warning: ${getErrorMessage(error)}. The swarm removes the task within a minute.\n`),
+      (error: unknown) =>
+        printWarning(
+          io,
+          createWarning('run_removed_later', `${getErrorMessage(error)}. The swarm removes the task within a minute.`),
+        ),
     ));
   }
 

@@ -23,6 +23,8 @@ import {
   writeVolume,
   type VolumeOnNode,
 } from './volume.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /** A volume, as the user names it. `name` is "" if it is the same as on the other side. */
 export interface VolumeArgument {
@@ -91,7 +93,7 @@ export class VolumeCopy {
     if (target) await checkDestination(this.#app, target);
     const labels = (source && (await inspectVolume(engine, source)).Labels) ?? {};
     for (const text of source ? await listSourceWarnings(this.#app, source) : [])
-      this.#app.io.err(`Warning: ${text}\n`);
+      printWarning(this.#app.io, createWarning('stale_copy_source', text));
     const sourceStream = source
       ? await readVolume(engine, source, { live, signal })
       : 'path' in from && from.path !== '-'

@@ -8,6 +8,8 @@ import { hasCode, SwarmError } from '../../lib/errors.js';
 import type { LocalNodeClient } from '../../proto/gen/swarm/v1/LocalNode.js';
 import { createLocalClient, classifyUnansweredCall, unary } from '../../proto/rpc/local-client.js';
 import type { RouteSelection, RouteSelector, DaemonRoute } from './route.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { formatWarning } from '../render/warning.js';
 
 interface ProbedRoute extends RouteSelection {
   hasMajority: boolean;
@@ -105,11 +107,13 @@ export class ManagerSelector implements RouteSelector {
       .filter((route) => !this.#warnedRoutes.has(route));
     for (const route of skipped) {
       this.#warnedRoutes.add(route);
-      this.#print(`Warning: ${reasons.get(route) ?? ''}\n`);
+      this.#print(`${formatWarning(createWarning('manager_skipped', reasons.get(route) ?? ''))}\n`);
     }
     const previous = this.last?.route;
     if (previous && previous !== chosen && !skipped.includes(previous))
-      this.#print(`Warning: ${reasons.get(previous) ?? `${previous.addr} has stopped answering as a manager.`}\n`);
+      this.#print(
+        `${formatWarning(createWarning('manager_lost', `${reasons.get(previous) ?? `${previous.addr} has stopped answering as a manager.`}`))}\n`,
+      );
     if (this.last ? this.last.route !== chosen : skipped.length > 0) this.#print(`Continuing at ${chosen.addr}.\n`);
   }
 }

@@ -2,6 +2,8 @@ import type { Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
 import { SSH_LABEL } from './address.js';
 import { pollUntilHealthy } from './wait.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 const RETRY_TIMEOUT_MS: Millis = 15_000;
 
@@ -18,5 +20,8 @@ export async function storeSshAddress(app: App, id: string, address: string): Pr
   };
   const failure = await pollUntilHealthy(app.io.clock, updateLabel, { timeout: RETRY_TIMEOUT_MS });
   if (failure !== undefined)
-    app.io.err(`Warning: the node did not get the label ${SSH_LABEL}=${address}: ${failure}\n`);
+    printWarning(
+      app.io,
+      createWarning('ssh_label_missing', `the node did not get the label ${SSH_LABEL}=${address}: ${failure}`),
+    );
 }

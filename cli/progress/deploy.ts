@@ -1,7 +1,9 @@
 import { encodeDowntimes } from '../../model/disruption/format.js';
 import type { DeployProgress, DeployReporter } from '../../client/context.js';
 import { formatDeployProgress, type DeployProgressLine } from '../../client/stack/progress-lines.js';
+import { adoptWarnings } from '../../model/warnings/warning.js';
 import type { App } from '../app.js';
+import { printWarning } from '../render/warning.js';
 
 /**
  * Returns a function that prints the progress of a stack deploy: its changes on stdout, and everything else on stderr.
@@ -19,7 +21,8 @@ export function createProgressPrinter({ io, result }: App, { isBrief = false } =
     for (const { kind, text } of isBrief ? formatBriefLines(progress) : formatDeployProgress(progress)) {
       if (kind === 'warning') result.addWarnings([text]);
       if (kind === 'step') io.out(`${text}\n`);
-      else io.err(`${kind === 'warning' ? 'Warning: ' : ''}${text}\n`);
+      else if (kind === 'warning') for (const warning of adoptWarnings([text])) printWarning(io, warning);
+      else io.err(`${text}\n`);
     }
   };
 }

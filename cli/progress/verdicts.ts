@@ -19,6 +19,8 @@ import {
   needsAttention,
   withoutRepeatedErrors,
 } from './verdict-lines.js';
+import { createWarning } from '../../model/warnings/warning.js';
+import { printWarning } from '../render/warning.js';
 
 /** Verdicts, and the names of their services in the same order. */
 export interface NamedVerdicts {
@@ -127,7 +129,7 @@ export class ConvergenceView {
    */
   printResults({ names, verdicts, warnings }: NamedVerdicts & { warnings: readonly string[] }): ExitCode {
     const io = this.#io;
-    for (const line of warnings) io.err(`Warning: ${line}\n`);
+    for (const line of warnings) printWarning(io, createWarning('rollout_report', line));
     const areErrorsPrinted = !io.terminalSize && !this.#isQuiet;
     let code: ExitCode = exitCodes.done;
     verdicts.forEach((verdict, i) => {

@@ -6,6 +6,7 @@ import type { ClusterCall } from '../../model/cluster-api.js';
 import type { HealthContext } from '../../model/health/problem.js';
 import { buildHealthReport } from '../../model/health/report.js';
 import { computeAlertTimes } from '../../model/health/times.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
@@ -67,9 +68,9 @@ function* assessHealth(
   quorumLossReason: string | undefined,
 ): PausableWork<Omit<Health, 'leader_id'>> {
   const health = yield* buildHealthReport(input, quorumLossReason);
-  return quorumLossReason === undefined
-    ? { ...health, notes: [...(yield* findSpreadHints(view)), ...health.notes] }
-    : health;
+  if (quorumLossReason !== undefined) return health;
+  const hints = (yield* findSpreadHints(view)).map((text) => createWarning('tasks_uneven', text));
+  return { ...health, notes: [...hints, ...health.notes] };
 }
 
 function describeQuorumLoss(error: unknown): string {

@@ -1,6 +1,6 @@
 /**
  * What `swarm status` says about encryption between nodes. A node that lacks the required encryption has a problem.
- * Traffic that is unencrypted by the swarm's setting, or takes another route than configured, gets a note. A node's
+ * Traffic that has fallen back to plain text is a risk, and another route than configured gets a note. A node's
  * data path address is the one at which other nodes should send it overlay traffic.
  */
 import { formatShortList } from '../../lib/short-list.js';
@@ -29,13 +29,10 @@ export function findMissingEncryption(node: Node, { view, now }: HealthContext):
   return { title, text, detail, since: now, advice: RUN_CHECK_ADVICE };
 }
 
-export function buildEncryptionNotes(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
-  if (!cluster || nodes.length < 2) return [];
-  const mayFallBack = getClusterEncryptionMode(cluster) === 'on';
-  return [
-    ...(mayFallBack ? [...describeNodesUnableToEncrypt(cluster, nodes), ...describePlainPairs(cluster, nodes)] : []),
-    ...describeDetours(cluster, nodes),
-  ];
+/** With the setting `off`, plain text is what a user has chosen. With `on`, it is a risk. */
+export function describePlainTraffic(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
+  if (!cluster || nodes.length < 2 || getClusterEncryptionMode(cluster) !== 'on') return [];
+  return [...describeNodesUnableToEncrypt(cluster, nodes), ...describePlainPairs(cluster, nodes)];
 }
 
 /** Names the nodes that cannot encrypt, the consequence, and the remedy. */
@@ -64,7 +61,7 @@ function describePlainPairs({ data_path_port }: Cluster, nodes: readonly Node[])
  * Names the WireGuard tunnels that use another address of the peer than its data path address. Addresses that the peer
  * does not have are ignored: behind NAT, a node always answers from such an address.
  */
-function describeDetours({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
+export function describeDetours(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
   const upNodes = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
   const descriptions = [...upNodes.values()]
     .flatMap(({ description }) => description?.encryption?.detours ?? [])
@@ -74,7 +71,7 @@ function describeDetours({ data_path_port }: Cluster, nodes: readonly Node[]): s
       return `${getNodeName(peer)} at ${addr} instead of ${peer.description.data_path_addr || peer.status.addr}`;
     });
   if (descriptions.length === 0) return [];
-  const port = getWireguardPort(data_path_port || DATA_PATH_PORT_DEFAULT);
+  const port = getWireguardPort(cluster?.data_path_port || DATA_PATH_PORT_DEFAULT);
   return [
     `Tunnels have left the data path, and reach ${formatShortList([...new Set(descriptions)].sort())}. They are still encrypted. To move them back, first make sure that UDP port ${port} is open on the data path, and then close the port at the address in use`,
   ];

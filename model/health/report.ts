@@ -10,24 +10,18 @@ import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Trouble as TroubleMessage } from '../../proto/gen/swarm/v1/Trouble.js';
 import type { AlertChannel, Silence } from '../../proto/types.js';
-import { MONITORING_LEVEL } from '../features/levels.js';
 import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
 import { listDataAtRisk } from './data-at-risk.js';
-import { buildDegradationNotes } from './host-faults.js';
-import { buildLostImageNotes } from './images.js';
 import { traceProblems } from './causes.js';
 import { groupProblemsByCause, type ProblemGroup } from './groups.js';
-import { buildEncryptionNotes } from './encryption.js';
 import { buildStandaloneProblem } from './standalone-problem.js';
 import { listActiveSilences, isSilenced, areAlertsDisabled } from './muting.js';
-import { buildRecentOutageNotes } from './outage.js';
+import { listNotes } from './notes.js';
 import type { HealthContext, HealthSubject } from './problem.js';
-import { describeRestrictedProxies } from './proxies.js';
 import { listRisks } from './risks.js';
 import { runHealthRules, type HealthScan } from './rules.js';
 import { findSummaryStart, findProblemsEnd, buildSubjectLabels, summarizeProblems } from './summary.js';
-import { buildSystemImageNotes } from './system-images.js';
 import { summarizeTraffic, summarizeCanaryTrial } from './traffic.js';
 import { describeWorkInProgress } from './in-progress.js';
 
@@ -65,19 +59,7 @@ export function* buildHealthReport(
     risks: quorumLossReason === undefined ? listRisks(context, specs, dataAtRisk) : [],
     silences,
     is_own_copy: quorumLossReason !== undefined,
-    notes:
-      quorumLossReason === undefined
-        ? [
-            ...buildRecentOutageNotes(context),
-            ...buildQuorumNotes(context),
-            ...buildLostImageNotes(context),
-            ...buildSystemImageNotes(view),
-            ...buildEncryptionNotes(view.cluster(), [...view.nodes.values()]),
-            ...buildDegradationNotes([...view.nodes.values()]),
-            ...describeRestrictedProxies([...view.nodes.values()]),
-            ...buildAlertingNotes(context),
-          ]
-        : [],
+    notes: quorumLossReason === undefined ? listNotes(context) : [],
   };
 }
 
@@ -153,18 +135,4 @@ function countObjects(scan: HealthScan, { view }: HealthContext): Health['counts
     tasks_up: services.reduce((sum, { up, wanted }) => sum + Math.min(up, wanted), 0),
     jobs: scan.services.size - services.length,
   };
-}
-
-function buildQuorumNotes({ view }: HealthContext): string[] {
-  if ([...view.nodes.values()].filter(({ manager_status }) => manager_status).length !== 2) return [];
-  return [
-    'With 2 managers, the loss of either ends the quorum. Promote a third with "swarm node promote NODE", or demote one',
-  ];
-}
-
-/** `feature_level` is a version number that all managers have reached. */
-function buildAlertingNotes({ view }: HealthContext): string[] {
-  if ((view.cluster()?.feature_level ?? 0) < MONITORING_LEVEL)
-    return ['There are no alerts, and no changes are named, until all managers are upgraded and up'];
-  return view.alertChannels.size === 0 ? ['Nobody gets alerts. Add a channel with "swarm alert add URL"'] : [];
 }

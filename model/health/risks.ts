@@ -9,6 +9,7 @@ import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
 import { describeAnonymousData } from './anonymous-volumes.js';
+import { describePlainTraffic } from './encryption.js';
 import type { HealthContext } from './problem.js';
 
 export function listRisks(
@@ -21,6 +22,7 @@ export function listRisks(
     ({ volume, protection }) => (protection === 'none' && view.volumes.get(volume)) || [],
   );
   return [
+    ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
     ...describeAnonymousData(context),
     ...describeUnprotectedData(specs, [...view.volumes.values()], unprotected),
     ...describeNameConflicts(specs, {

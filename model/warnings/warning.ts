@@ -1,4 +1,4 @@
-import type { WarningCode } from './reasons.js';
+import type { WarningCode } from './table.js';
 
 declare const hasReason: unique symbol;
 

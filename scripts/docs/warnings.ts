@@ -1,5 +1,5 @@
 /** The reasons of all warnings as a page of the manual. */
-import { WARNING_REASONS } from '../../model/warnings/reasons.js';
+import { WARNING_TABLE } from '../../model/warnings/table.js';
 import { page, paragraph } from './markdown.js';
 
 const INTRODUCTION = `
@@ -12,7 +12,7 @@ export const warningsPage = (): string =>
   page(
     '# Warnings',
     paragraph(INTRODUCTION.trim()),
-    ...Object.entries(WARNING_REASONS).flatMap(([heading, reasons]) => [
+    ...Object.entries(WARNING_TABLE).flatMap(([heading, reasons]) => [
       `## ${heading}`,
       Object.values<string>(reasons).map(formatItem).join('\n'),
     ]),

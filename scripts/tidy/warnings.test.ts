@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { WARNING_REASONS } from '../../model/warnings/reasons.js';
+import { WARNING_TABLE } from '../../model/warnings/table.js';
 import { projectFiles } from './project.js';
 import { checkWarnings } from './warnings.js';
 
 test('each warning has a row with its reason, and each row one warning', () => {
-  const codes = Object.values(WARNING_REASONS).flatMap((reasons) => Object.keys(reasons));
+  const codes = Object.values(WARNING_TABLE).flatMap((reasons) => Object.keys(reasons));
   assert.deepEqual(checkWarnings(projectFiles(), codes), []);
 });
 

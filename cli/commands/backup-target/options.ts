@@ -12,6 +12,8 @@ import type { BackupCredentials } from '../../../proto/gen/swarm/v1/BackupCreden
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { BackupRetention, BackupTargetSpec } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export interface BackupTargetFlags {
   passwordFile?: string;
@@ -136,7 +138,7 @@ export function getTargetEnvironment({ env }: Io, address: string): Io['env'] {
 }
 
 export function printWarnings(io: Io, { warnings }: BackupTargetResponse): void {
-  for (const warning of warnings) io.err(`Warning: ${warning}\n`);
+  for (const warning of warnings) printWarning(io, createWarning('backup_target_report', warning));
 }
 
 const usageError = (why: string): Error => swarmError('USAGE', { why });

@@ -4,6 +4,8 @@
  */
 import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 const OVERRIDING_VARIABLES = ['SWARM_HOST', 'SWARM_CONTEXT', 'SWARM_CREDENTIALS'];
 
@@ -14,7 +16,14 @@ export const addCommand: AddCommand = (command, app) => {
       await new ContextStore(io.env).use(name);
       io.out(`${name}\n`);
       const override = OVERRIDING_VARIABLES.find((variable) => io.env[variable]?.trim());
-      if (override) io.err(`Warning: $${override} is set, and takes precedence. Unset it to use this context.\n`);
+      if (override)
+        printWarning(
+          io,
+          createWarning(
+            'context_overridden',
+            `$${override} is set, and takes precedence. Unset it to use this context.`,
+          ),
+        );
     }),
   );
 };

@@ -11,6 +11,8 @@ import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { joinLines } from '../../render/escape.js';
 import { confirm } from '../../confirm.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 /**
  * `names` are the services' names, and `tasks` are the tasks that they still have. The exit code is `failed` if a node
@@ -40,7 +42,10 @@ export async function purgeLogs(
       ...[...servicesWithContainers].sort().flatMap(describeContainerLogRemoval),
     ]),
   );
-  for (const { message } of pending) io.err(joinLines([`Warning: ${message}. It purges its lines when it is back.`]));
+  for (const { message } of pending)
+    io.err(
+      joinLines([formatWarning(createWarning('purge_pending', `${message}. It purges its lines when it is back.`))]),
+    );
   return pending.length === 0 ? exitCodes.done : exitCodes.failed;
 }
 

@@ -16,6 +16,8 @@ import { resolveReferences } from '../service/prepare.js';
 import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 const BYTES_MAX = limits.saved_swarm_bytes_max;
 
@@ -49,7 +51,7 @@ Examples:
         throw swarmError('FILE_UNREADABLE', { path: file, detail: `it is larger than ${BYTES_MAX} bytes` });
       const saved = decodeSwarm(bytes, file);
       const plan = planMigration(saved, await readClusterState(app));
-      io.err(joinLines(plan.warnings.map((warning) => `Warning: ${warning}`)));
+      io.err(joinLines(plan.warnings.map((warning) => formatWarning(createWarning('migration_difference', warning)))));
       const steps = buildSteps(app, plan, options);
       if (steps.length === 0) io.err('Nothing to create: everything in the file already exists here.\n');
       if (options.plan) {

@@ -20,6 +20,8 @@ import { dryRunLoad } from '../../migrate/trial.js';
 import { writePrivateFile } from '../../private-file.js';
 import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options {
   engine?: string;
@@ -65,11 +67,21 @@ Example:
         else await writePrivateFile(resolve(io.cwd, file), text, '"swarm migrate save -" writes to standard output');
         for (const { Spec } of swarm.secrets)
           if (Spec.Data === undefined)
-            io.err(`Warning: the data of secret ${Spec.Name} is not saved, because it can differ for each task\n`);
+            printWarning(
+              io,
+              createWarning(
+                'secret_not_saved',
+                `the data of secret ${Spec.Name} is not saved, because it can differ for each task`,
+              ),
+            );
         for (const { Spec, UpdateStatus: { State = 'completed' } = {} } of swarm.services)
           if (!/completed$/.test(State))
-            io.err(
-              `Warning: the last update of service ${Spec.Name} is not finished (${State}). In the new swarm, all its tasks start with the new settings\n`,
+            printWarning(
+              io,
+              createWarning(
+                'update_unfinished_at_save',
+                `the last update of service ${Spec.Name} is not finished (${State}). In the new swarm, all its tasks start with the new settings`,
+              ),
             );
         io.err(
           `Saved: ${summarizeContents(swarm)}.\nThe file contains the secrets in plain text. Delete it after the move.\n`,

@@ -13,6 +13,7 @@ import { addUnsupportedFlags } from '../../flags/unsupported.js';
 import { parsePairs } from '../../flags/pairs.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
 import type { AddCommand } from '../shared.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options {
   driver: string;
@@ -74,7 +75,7 @@ Examples:
         ipam: ipam?.driver?.options ?? {},
       });
       for (const warning of [...warnings, ...(await listEncryptionWarnings({ networks: [spec] }, context))])
-        app.io.err(`Warning: ${warning}\n`);
+        printWarning(app.io, warning);
       app.io.out(`${id}\n`);
     }),
   );

@@ -34,6 +34,8 @@ import {
   type AddressFlags,
 } from '../swarm/options.js';
 import { getJoinToken } from '../swarm/token.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options extends AddressFlags {
   role: NodeRole;
@@ -106,7 +108,10 @@ async function addHosts(
     io.out(`${host.name} is already the ${node.spec.role} ${getNodeName(member)}.\n`);
   }
   if (newHosts.length < addresses.length && joinFlags.length > 0)
-    io.err(`Warning: members keep their settings, so ${joinFlags.join(' ')} had no effect there.\n`);
+    printWarning(
+      io,
+      createWarning('join_flags_unused', `members keep their settings, so ${joinFlags.join(' ')} had no effect there.`),
+    );
   if (newHosts.length === 0) return testNetworkPaths(app, members);
 
   const { role } = options;
@@ -140,7 +145,10 @@ async function addHosts(
     io.out(`${host.name} has joined as the ${role} ${getNodeName(node)}, and is ready.\n`);
     const nodeVersion = node.description?.swarm_version ?? '';
     if (nodeVersion !== managerVersion)
-      io.err(`Warning: it runs ${nodeVersion}, while the managers run ${managerVersion}.\n`);
+      printWarning(
+        io,
+        createWarning('new_node_version_differs', `it runs ${nodeVersion}, while the managers run ${managerVersion}.`),
+      );
   }
   await testNetworkPaths(app, members);
 }

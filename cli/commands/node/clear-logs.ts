@@ -12,6 +12,8 @@ import { exitCodes } from '../../exit-codes.js';
 import { createAliasOption, createYesOption } from '../../flags/scripting.js';
 import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -44,8 +46,12 @@ Example: swarm node clear-logs worker-2 shop_web`,
         const cleared = await (node ? engine.post<ClearedLogs>(node, path) : engine.postToDaemon<ClearedLogs>(path));
         app.io.out(`Total reclaimed space: ${formatDockerBytes(cleared.SpaceReclaimed)}\n`);
         for (const name of cleared.Unlimited)
-          app.io.err(
-            `Warning: the log of ${name} has no limit. Use "swarm service update --force ${name}" to give it one\n`,
+          printWarning(
+            app.io,
+            createWarning(
+              'log_unlimited',
+              `the log of ${name} has no limit. Use "swarm service update --force ${name}" to give it one`,
+            ),
           );
         const missingServices = services.filter((name) => !cleared.Services.includes(name));
         for (const name of missingServices)

@@ -15,6 +15,8 @@ import { buildNodeColumns } from '../../render/node.js';
 import { joinLines, toRawOutput } from '../../render/escape.js';
 import { addListOptions, getListFormat, buildListRequest, type AddCommand, type ListOptions } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning, printWarning } from '../../render/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addListOptions(command).action(
@@ -34,15 +36,25 @@ export const addCommand: AddCommand = (command, app) => {
          */
         const reason = getNodeReason(node.status);
         if (reason === 'refused' || reason === 'copied' || reason === 'in_another_swarm')
-          app.io.err(joinLines([`Warning: ${getNodeName(node)} is ${node.status.message}`]));
-        else if (notice !== '') app.io.err(joinLines([`Warning: ${getNodeName(node)}: ${notice}`]));
+          app.io.err(
+            joinLines([formatWarning(createWarning('node_refused', `${getNodeName(node)} is ${node.status.message}`))]),
+          );
+        else if (notice !== '')
+          app.io.err(joinLines([formatWarning(createWarning('node_notice', `${getNodeName(node)}: ${notice}`))]));
         const proxyProblem = findProxyProblem(node);
         if (proxyProblem)
-          app.io.err(joinLines([`Warning: ${getNodeName(node)}: ${describeProxyProblem(proxyProblem)}`]));
+          app.io.err(
+            joinLines([
+              formatWarning(
+                createWarning('node_proxy_problem', `${getNodeName(node)}: ${describeProxyProblem(proxyProblem)}`),
+              ),
+            ]),
+          );
       }
       if (rows.some(({ description }) => description?.proxy)) await warnAboutCertificates(app);
       const versions = describeVersionSkew(rows);
-      if (versions !== '') app.io.err(`Warning: nodes run different versions of swarm-ts: ${versions}\n`);
+      if (versions !== '')
+        printWarning(app.io, createWarning('versions_differ', `nodes run different versions of swarm-ts: ${versions}`));
     }),
   );
 };
@@ -63,7 +75,14 @@ async function warnAboutCertificates(app: App): Promise<void> {
     );
     if (hosts.size > 0)
       app.io.err(
-        joinLines([`Warning: the certificate of ${formatShortList([...hosts])} is ${state}: see "swarm route ls"`]),
+        joinLines([
+          formatWarning(
+            createWarning(
+              'site_certificate_state',
+              `the certificate of ${formatShortList([...hosts])} is ${state}: see "swarm route ls"`,
+            ),
+          ),
+        ]),
       );
   }
 }

@@ -12,6 +12,8 @@ import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { followVolumeOperations, type FollowFlags, type StartedVolumeOperation } from '../volume/follow.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 /**
  * Warns about data that does not move: the tasks follow the node's volumes to another node, and may leave other data
@@ -26,7 +28,8 @@ export async function warnAboutMoves(app: App, node: Node): Promise<void> {
    * long the service may be stopped for the move.
    */
   const requests = volumes.map((volume) => ({ ref: formatExactVolumeRef(volume), node: '', max_pause: 0 }));
-  for (const warning of await fetchMoveWarnings(context, requests)) app.io.err(`Warning: ${warning}\n`);
+  for (const warning of await fetchMoveWarnings(context, requests))
+    printWarning(app.io, createWarning('drain_move_effect', warning));
 }
 
 export async function waitForVolumeMoves(

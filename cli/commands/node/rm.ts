@@ -17,6 +17,8 @@ import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning, formatPromptedRisk } from '../../render/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -27,7 +29,7 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<{ force?: boolean }>(async (refs, { force = false }) => {
         let isAnyNodeUp = false;
         const warn = (warnings: readonly string[]): void =>
-          warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
+          warnings.forEach((text) => printWarning(app.io, createWarning('node_removal_effect', text)));
         /** For nodes whose removal was refused: what --force would lose. Printed after the errors. */
         const forceWarnings: string[] = [];
         const code = await runForEach(app, refs, async (ref) => {
@@ -55,7 +57,7 @@ async function removeWithConsent(app: App, ref: string, force: boolean): Promise
     await app.cluster.removeNode({ ref, force, accept_data_risk: app.assumesYes });
   } catch (error) {
     if (!hasCode(error, 'NODE_HAS_DATA')) throw error;
-    if (!(await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)))
+    if (!(await confirm(app, formatPromptedRisk(`${getErrorMessage(error)}. Continue?`))))
       throw swarmError('NODE_REMOVAL_UNCONFIRMED', { node: ref });
     await app.cluster.removeNode({ ref, force, accept_data_risk: true });
   }

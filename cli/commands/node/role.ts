@@ -20,6 +20,8 @@ import { poll, type PollOutcome } from '../../progress/poll.js';
 import { announceDowntimes } from '../downtime.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 /** A new manager must first receive the whole cluster state, which takes seconds for a few megabytes. */
 const ROLE_TIMEOUT_MS = 60_000;
@@ -55,7 +57,7 @@ export async function updateNode(
   if (spec.availability === 'drain')
     announceDowntimes(app, await forecastDrain(createClusterContext(app), node, drainTime));
   for (const warning of await listDataLeftWarnings(createClusterContext(app), node, spec))
-    app.io.err(`Warning: ${warning}\n`);
+    printWarning(app.io, createWarning('node_change_effect', warning));
   const request = { ref: node.id, version: node.version.index, spec, force };
   if (drainTime === undefined) await app.cluster.updateNode(request);
   else

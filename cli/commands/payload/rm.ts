@@ -9,6 +9,8 @@ import { fetchRevisionNeeds } from '../../../client/history.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import type { PayloadClient } from './kind.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export function addPayloadRm(client: PayloadClient): AddCommand {
   return (command, app) => {
@@ -23,8 +25,12 @@ export function addPayloadRm(client: PayloadClient): AddCommand {
             .find((payload) => payload.id === id)
             ?.revisions.map(describeRevisions);
           if (affectedRevisions)
-            app.io.err(
-              `Warning: without ${client.noun} ${ref}, no rollback can restore ${affectedRevisions.join('; ')}\n`,
+            printWarning(
+              app.io,
+              createWarning(
+                'revision_loses_payload',
+                `without ${client.noun} ${ref}, no rollback can restore ${affectedRevisions.join('; ')}`,
+              ),
             );
         });
       }),

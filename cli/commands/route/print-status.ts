@@ -2,6 +2,8 @@ import { SwarmError } from '../../../lib/errors.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { listDeployRouteNotes } from '../../render/route.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 /**
  * After a change: prints the addresses at which the cluster's reverse proxy serves the routes (host names and paths) of
@@ -22,6 +24,6 @@ export async function printRouteStatus(
   } catch (error) {
     // Only warn, because the change itself has succeeded.
     if (!(error instanceof SwarmError)) throw error;
-    app.io.err(`Warning: cannot tell the state of the routes: ${error.message}\n`);
+    printWarning(app.io, createWarning('route_state_unknown', `cannot tell the state of the routes: ${error.message}`));
   }
 }

@@ -19,6 +19,8 @@ import {
   type AddCommand,
   type ListOptions,
 } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 export interface PsOptions extends ListOptions {
   resolve: boolean;
@@ -82,5 +84,5 @@ export async function printTasks(
     ...listEngineWarnings(tasks, (id) => nodes.get(id) ?? id),
     ...listReadinessWarnings(tasks, hasAllTasks),
   ];
-  app.io.err(joinLines(warnings.map((line) => `Warning: ${line}`)));
+  app.io.err(joinLines(warnings.map((line) => formatWarning(createWarning('task_report', line)))));
 }

@@ -32,6 +32,8 @@ import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
 import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 interface Options {
   target?: string;
@@ -136,8 +138,8 @@ async function describeBackupStatus(app: App, stack: string): Promise<string[]> 
         ...listRetainedUpgradeSets(record, io.clock.now()).map(
           (set) => `${id}: the set ${set.id} is from before an app upgrade, and outlives "keep"`,
         ),
-        ...listStackBackupProblems(record, stackServices, io.clock.now()).map(
-          (problem) => `Warning: ${id}: ${formatBackupProblem(problem)}`,
+        ...listStackBackupProblems(record, stackServices, io.clock.now()).map((problem) =>
+          formatWarning(createWarning('set_problem', `${id}: ${formatBackupProblem(problem)}`)),
         ),
       ];
     });
@@ -165,7 +167,10 @@ async function deleteBackups(
   io.err(joinLines(kept));
   const subject = `the stack ${stack}${cluster_id && ` of the cluster ${cluster_id}`}`;
   if (repositories.length === 0) io.err(joinLines([`There are no backups of ${subject} to delete.`]));
-  else if (cluster_id !== '') app.warn(['if that cluster still runs the stack, these are its current backups']);
+  else if (cluster_id !== '')
+    app.warn([
+      createWarning('backups_of_other_cluster', 'if that cluster still runs the stack, these are its current backups'),
+    ]);
   if (repositories.length === 0 || dryRun) return;
   if (!(await confirm(app, `Delete these backups of ${subject}? This cannot be undone.`)))
     throw swarmError('DELETION_UNCONFIRMED', {});

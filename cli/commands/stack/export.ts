@@ -18,6 +18,7 @@ import { planExport } from './export-layout.js';
 import { requireStackServices } from './load.js';
 import { PROJECT_STACK_HELP, resolveStackName } from './project-name.js';
 import { parseRevision, withStackExistenceCheck } from './revisions.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 interface ExportFlags {
   output?: string;
@@ -73,7 +74,7 @@ async function checkRevisionExists(app: App, stack: string, revision: number): P
 function printPatch(app: App, { edit, content }: StoredStackFiles, what: string): void {
   if (!edit) throw swarmError('EDIT_NOT_RECORDED', { what });
   const { text, warnings } = createStackPatch(edit, content);
-  app.warn(warnings);
+  app.warn(warnings.map((text) => createWarning('patch_incomplete', text)));
   app.result.add({ patch: text });
   if (app.result.isJsonRequested) return;
   if (text === '' && warnings.length === 0) app.io.err(`The files of ${what} have no edit from the web UI\n`);
@@ -86,5 +87,5 @@ function writeFolder(app: App, stored: StoredStackFiles, folder: string): void {
   const paths = files.map(({ path }) => path);
   app.result.add({ files: paths });
   app.io.out(joinLines([`Wrote ${formatCount(paths.length, 'file')} into ${folder}: ${formatShortList(paths, 10)}`]));
-  app.warn(warnings);
+  app.warn(warnings.map((text) => createWarning('export_incomplete', text)));
 }

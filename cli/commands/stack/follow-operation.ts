@@ -20,6 +20,7 @@ import { poll, type PollResult } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
 import { runAndReportDisruptions } from '../disruptions.js';
 import { createOperationError, toOperationFields, type FollowFlags } from '../volume/follow.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 /**
  * Shows progress until the operation has finished, and then its result. After Ctrl-C, the operation continues in the
@@ -54,7 +55,7 @@ async function waitForResult(app: App, stack: string, id: string, flags: FollowF
     return flags.detach ? exitCodes.done : exitCodes.interrupted;
   }
   const summary = describeStackOperationOutcome(result.kind === 'test' ? result.set.stack : stack, result);
-  app.warn(result.warnings);
+  app.warn(result.warnings.map((text) => createWarning('set_report', text)));
   if (result.state !== 'succeeded') return app.fail(createOperationError(result, summary));
   if (result.kind === 'backup') app.result.add({ set: id });
   if (result.kind === 'backup' && isPartialSet(result.set)) {

@@ -16,6 +16,7 @@ import { waitForCommit } from '../../follow/await-commit.js';
 import { addSettingOptions, buildFollowRequest, hasSettings, type FollowSettingFlags } from '../../follow/settings.js';
 import { renderFollow, renderFollowList, renderFollowSetup, toFollowJson } from '../../render/follow.js';
 import type { AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 interface Flags extends FollowSettingFlags {
   now?: boolean;
@@ -125,7 +126,8 @@ async function configure(
     return void app.io.err('Nothing was stored.\n');
   }
   app.io.out(renderFollowSetup(follow, stored));
-  if (follow.pause) return app.warn([swarmError('FOLLOW_PAUSED', { stack }).message]);
+  if (follow.pause)
+    return app.warn([createWarning('following_stays_paused', swarmError('FOLLOW_PAUSED', { stack }).message)]);
   if (flags.detach || (follow.deploy_key !== '' && follow.deploy_key !== stored?.deploy_key))
     return app.result.add({ status: 'running' });
   return waitForCommit(app, follow);

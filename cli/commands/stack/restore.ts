@@ -23,6 +23,7 @@ import { confirm } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followStackOperation } from './follow-operation.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 interface Options extends FollowFlags, ConsentOptions {
   set?: string;
@@ -107,7 +108,7 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   const plan = await app.cluster.restoreStack(request, callOptions);
   const backupSet = must(plan.set, 'the set of a plan');
   if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, backupSet, io.clock.now()));
-  app.warn(plan.warnings);
+  app.warn(plan.warnings.map((text) => createWarning('restore_plan_report', text)));
   if (!request.test) announceDowntimes(app, plan.downtimes);
   const { stack, steps: operations, replaces } = plan;
   app.result.add({

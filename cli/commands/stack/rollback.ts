@@ -23,6 +23,7 @@ import { printPlan } from './plan.js';
 import { createCredentialsLookup } from './request.js';
 import { withStackExistenceCheck, parseRevision } from './revisions.js';
 import { printDeployTarget } from './target.js';
+import { formatPromptedRisk } from '../../render/warning.js';
 
 type Options = DeployFlags & PlanFormatFlags & { dryRun?: boolean; withRegistryAuth?: boolean };
 
@@ -81,7 +82,7 @@ async function confirmRolledBackTarget(app: App, { plan, history: { revisions } 
   const target = revisions.find(({ number }) => number === plan.restores);
   const warning = target && describeUndoneRollback(target, revisions);
   if (warning === undefined || !isInteractive(app)) return true;
-  app.io.err(`Warning: ${warning}\n`);
+  app.io.err(`${formatPromptedRisk(warning)}\n`);
   if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
   app.io.err('Nothing was changed.\n');
   return false;

@@ -35,6 +35,8 @@ import {
   type AddressPoolFlags,
 } from './options.js';
 import { formatUnlockInstructions } from './unlock-key.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning, printWarning } from '../../render/warning.js';
 
 interface Options extends DaemonFlags, AddressFlags, AddressPoolFlags {
   dataPathPort?: string;
@@ -96,7 +98,8 @@ export const addCommand: AddCommand = (command, app) => {
       const isAddressExplicit = force || request.advertise_addr !== '';
       const manager = { advertised: advertise_addr, dataPathPort: request.data_path_port, ssh, env: app.io.env };
       const addressWarnings = isAddressExplicit ? [] : await listNatWarnings(manager);
-      for (const warning of [...response.warnings, ...addressWarnings]) app.io.err(`Warning: ${warning}\n`);
+      for (const warning of [...response.warnings, ...addressWarnings])
+        printWarning(app.io, createWarning('init_report', warning));
       if (ssh)
         app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
       app.io.err(`${ssh ? formatContextAdvice(app) : await buildDockerAdvice(socket, node_id)}\n`);
@@ -117,7 +120,12 @@ const formatContextAdvice = ({ target, host }: App): string =>
 async function buildDockerAdvice(host: string, nodeId: string): Promise<string> {
   const addr = `unix://${getDockerSocketPath(parseSocketPath(host))}`;
   if (await isForeignServer(addr, nodeId))
-    return `Warning: another program answers at ${addr}, so swarmd cannot serve the Docker API there. The docker command, "swarm exec", "swarm events" and others need it. Start swarmd with a --host in a folder of its own.`;
+    return formatWarning(
+      createWarning(
+        'docker_socket_taken',
+        `another program answers at ${addr}, so swarmd cannot serve the Docker API there. The docker command, "swarm exec", "swarm events" and others need it. Start swarmd with a --host in a folder of its own.`,
+      ),
+    );
   return `The docker command works with this swarm too: DOCKER_HOST=${shellQuote(addr)} docker node ls`;
 }
 

@@ -15,6 +15,8 @@ import {
   type AddressFlags,
   type DaemonFlags,
 } from './options.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options extends DaemonFlags, AddressFlags {
   token?: string;
@@ -52,7 +54,7 @@ export const addCommand: AddCommand = (command, app) => {
               (role === 'worker' ? `To make it a manager, run "swarm node promote ${node_id}" on a manager.\n` : '')
           : `This node joined a swarm as a ${role}.\n`,
       );
-      for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
+      for (const warning of warnings) printWarning(app.io, createWarning('join_report', warning));
     }),
   );
 };

@@ -6,6 +6,8 @@ import { findUnitBySocket } from '../../system-service.js';
 import type { AddCommand } from '../shared.js';
 import { resolveTargetMachine } from './machine.js';
 import { JOIN_TIMEOUT_MS } from './options.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 /**
  * One day, so effectively no limit. `followStoppingTasks` enforces the real timeout, which depends on the tasks' grace
@@ -26,7 +28,8 @@ export const addCommand: AddCommand = (command, app) => {
         callUnary(app.local, 'Leave', { force: force === true }, options),
         followStoppingTasks(app, JOIN_TIMEOUT_MS, finished.signal),
       ]).finally(() => finished.abort());
-      for (const warning of [...(notice ? [notice] : []), ...warnings]) app.io.err(`Warning: ${warning}\n`);
+      for (const warning of [...(notice ? [notice] : []), ...warnings])
+        printWarning(app.io, createWarning('leave_report', warning));
       app.io.out('Node left the swarm.\n');
       /** The systemd unit of the local swarmd, if there is one. The user is told how to remove it. */
       const unit = ssh || app.io.unitFolder === undefined ? undefined : findUnitBySocket(app.io.unitFolder, socket);

@@ -30,6 +30,8 @@ const MASK_LENGTH_MAX = 29; // Docker's limit
 import type { Machine } from '../../endpoint/route.js';
 import { resolveTargetMachine } from './machine.js';
 import { ENCRYPTION_MODES } from '../../../model/network/encryption.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export interface DaemonFlags extends WebUiFlags {
   stateDir: string;
@@ -290,8 +292,12 @@ function setLogRetention(spec: ClusterSpec, change: Partial<LogRetention>): void
  */
 export function warnAboutMaxSnapshots({ io }: App, { raft }: ClusterSpec): void {
   if (!raft?.keep_old_snapshots) return;
-  io.err(
-    'Warning: --max-snapshots has no effect: managers keep one snapshot. To save the state, use "swarm manager backup".\n',
+  printWarning(
+    io,
+    createWarning(
+      'max_snapshots_ignored',
+      '--max-snapshots has no effect: managers keep one snapshot. To save the state, use "swarm manager backup".',
+    ),
   );
 }
 

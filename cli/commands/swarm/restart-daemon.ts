@@ -10,6 +10,8 @@ import type { AddCommand } from '../shared.js';
 import { resolveTargetMachine } from './machine.js';
 import { checkApiName } from '../../../proto/rpc/address.js';
 import { validateApiAddress, validateApiName } from './options.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -32,8 +34,9 @@ export const addCommand: AddCommand = (command, app) => {
         await restartDaemon(io, socket, { changed });
         const { version, state, error } = await callUnary(local, 'GetStatus', {});
         io.out(`swarmd ${version} runs.\n`);
-        if (state === 'locked') io.err('Warning: its manager is locked: run "swarm unlock".\n');
-        if (state === 'error') io.err(`Warning: ${error}\n`);
+        if (state === 'locked')
+          printWarning(io, createWarning('manager_locked', 'its manager is locked: run "swarm unlock".'));
+        if (state === 'error') printWarning(io, createWarning('daemon_error', error));
         return exitCodes.done;
       }),
     );

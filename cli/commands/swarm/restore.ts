@@ -25,6 +25,8 @@ import {
   type DaemonFlags,
 } from './options.js';
 import { mentionStackCommand } from './stack-hint.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options extends DaemonFlags, AddressFlags {
   dataPathPort?: string;
@@ -78,7 +80,7 @@ export const addCommand: AddCommand = (command, app) => {
     await startDaemonIfNeeded(app, 'manager restore', options);
     const response = await sendBackup(app.local, request, bytes);
     io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${formatNextSteps(response)}`);
-    for (const warning of response.warnings) io.err(`Warning: ${warning}\n`);
+    for (const warning of response.warnings) printWarning(io, createWarning('manager_restore_report', warning));
     if (response.set_aside)
       io.err(
         `The damaged state that was on this host is in ${response.set_aside}, with its keys: delete the folder when you no longer need it.\n`,

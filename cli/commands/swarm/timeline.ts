@@ -20,6 +20,8 @@ import { parseTemplate } from '../../render/template.js';
 import { formatLocalTime, toTimelineRow, TimelineRenderer } from '../../render/timeline.js';
 import { joinLines, toRawOutput } from '../../render/escape.js';
 import { buildListRequest, fetchNodeNames, type AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 interface Options {
   since?: string;
@@ -158,13 +160,23 @@ async function explainMissingEntries(app: App, summary: TimelineQuerySummary): P
   const formatTime = (time: string): string => formatLocalTime(parseTime(time), getTimeZone(app.io));
   if (!hasMajority) {
     printNote(
-      'Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.',
+      formatWarning(
+        createWarning(
+          'timeline_outdated',
+          'this manager has no contact with a majority of the managers. Its copy may lack the latest entries.',
+        ),
+      ),
     );
   } else {
     const { feature_level: featureLevel = 0 } = await app.cluster.getCluster({});
     if (featureLevel < MONITORING_LEVEL)
       printNote(
-        `Warning: the swarm has feature level ${featureLevel}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
+        formatWarning(
+          createWarning(
+            'timeline_incomplete',
+            `the swarm has feature level ${featureLevel}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
+          ),
+        ),
       );
   }
   const period = until === '' ? `since ${formatTime(since)}` : `from ${formatTime(since)} to ${formatTime(until)}`;

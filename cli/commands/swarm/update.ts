@@ -37,6 +37,8 @@ import {
 } from './options.js';
 import { renewSystemImages } from './renew-images.js';
 import { formatUnlockInstructions } from './unlock-key.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning, printWarning } from '../../render/warning.js';
 
 interface UpdateOptions extends AddressPoolFlags {
   externalCa?: string[];
@@ -147,12 +149,24 @@ async function updateSettings(app: App, command: Command, options: UpdateOptions
 
 function warnAboutMissingAcmeEmail(app: App, { acme }: ClusterSpec): void {
   if (!acme?.eab_id || acme.email !== '') return;
-  app.io.err('Warning: some authorities, such as Google, refuse an external account without --acme-email\n');
+  printWarning(
+    app.io,
+    createWarning(
+      'acme_email_missing',
+      'some authorities, such as Google, refuse an external account without --acme-email',
+    ),
+  );
 }
 
 async function warnAboutNodesWithoutEncryption(app: App, cluster: Cluster): Promise<void> {
   const { nodes } = await app.cluster.listNodes({});
-  app.io.err(joinLines(describeNodesUnableToEncrypt(cluster, nodes).map((text) => `Warning: ${text}`)));
+  app.io.err(
+    joinLines(
+      describeNodesUnableToEncrypt(cluster, nodes).map((text) =>
+        formatWarning(createWarning('encryption_unavailable', text)),
+      ),
+    ),
+  );
 }
 
 /**
@@ -165,5 +179,11 @@ async function warnAboutFailingBackups(app: App): Promise<void> {
   );
   if (failing.length === 0) return;
   const names = formatShortList(failing.map(({ id }) => id));
-  app.io.err(`Warning: the backups of ${names} will fail, since --exec=off forbids the commands of x-backup\n`);
+  printWarning(
+    app.io,
+    createWarning(
+      'exec_off_fails_backups',
+      `the backups of ${names} will fail, since --exec=off forbids the commands of x-backup`,
+    ),
+  );
 }

@@ -27,6 +27,8 @@ import { confirm } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
 import type { AddCommand } from '../shared.js';
 import { renewSystemImages } from './renew-images.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 interface Options {
   dryRun?: boolean;
@@ -124,7 +126,16 @@ async function renewPinnedImages(app: App): Promise<ExitCode> {
     return exitCode === exitCodes.interrupted ? exitCode : exitCodes.done;
   } catch (error) {
     const reason = getExpectedErrorMessage(error);
-    app.io.err(joinLines([`Warning: HAProxy and restic were not renewed: ${reason}. Run "${RENEW_COMMAND}".`]));
+    app.io.err(
+      joinLines([
+        formatWarning(
+          createWarning(
+            'images_not_renewed',
+            `HAProxy and restic were not renewed: ${reason}. Run "${RENEW_COMMAND}".`,
+          ),
+        ),
+      ]),
+    );
     return exitCodes.done;
   }
 }

@@ -16,6 +16,8 @@ import { createClusterClient } from '../../cluster-client.js';
 import { createDockerClient } from '../../containers/engine.js';
 import { onEnter } from './enter.js';
 import { LOOPBACK_ADDRESS, listenOnVerifiedPort, PortOwnershipMonitor } from './own-port.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 /**
  * Serves on the first of `ports` that is free, until the command is stopped. Prints a one-time link that signs the user
@@ -81,7 +83,11 @@ async function checkManager({ cluster, io }: App): Promise<void> {
   const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
   });
-  if (is_own_copy) io.err("Warning: the managers have no majority. The web UI shows this manager's own copy.\n");
+  if (is_own_copy)
+    printWarning(
+      io,
+      createWarning('web_ui_outdated', "the managers have no majority. The web UI shows this manager's own copy."),
+    );
 }
 
 /**

@@ -19,6 +19,8 @@ import type { AddCommand } from '../shared.js';
 import { listTargets } from '../backup-target/ls.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { fetchVolumeDoubts } from './records.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 interface Options {
   target?: string;
@@ -66,7 +68,11 @@ async function showBackupStates(app: App, format: string): Promise<void> {
   const problems = states.flatMap(({ name, problems }) =>
     problems.map((problem) => `${name}: ${formatBackupProblem(problem)}`),
   );
-  app.io.err(joinLines([...doubts.map(formatDoubt), ...problems].map((line) => `Warning: ${line}`)));
+  app.io.err(
+    joinLines(
+      [...doubts.map(formatDoubt), ...problems].map((line) => formatWarning(createWarning('backup_problem', line))),
+    ),
+  );
 }
 
 /**

@@ -9,6 +9,8 @@ import { VolumeCopy, type VolumeCopySide } from '../../containers/volume-copy.js
 import { ARCHIVE_FILE_NAME } from '../../containers/volume.js';
 import { exitCodes } from '../../exit-codes.js';
 import type { AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Options {
   live?: boolean;
@@ -59,7 +61,7 @@ Save a volume, and restore it while the service is stopped:
         /** If the destination is only "NODE:", the volume keeps its name, which the message then appends. */
         const impliedVolumeName = 'node' in to && to.name === '' && 'node' in from ? from.name : '';
         if (!quiet) app.io.err(`Copied ${copy.size} to ${destination}${impliedVolumeName}\n`);
-        for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
+        for (const warning of warnings) printWarning(app.io, createWarning('copy_report', warning));
         return exitCodes.done;
       } catch (error) {
         if (signal.aborted) {

@@ -14,6 +14,7 @@ import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 /** Adds the command. The error MOVE_NEEDLESS means that the volume is already on that node, which counts as success. */
 export const addVolumeMove: AddCommand = (command, app) => {
@@ -52,11 +53,12 @@ Example:
           const preview = await app.cluster.previewMove(request);
           const { to_node, volumes, tasks, warnings } = preview;
           announceDowntimes(app, preview.downtimes);
-          app.warn(warnings);
+          app.warn(warnings.map((text) => createWarning('move_preview_effect', text)));
           return showPreview(app, renderMovePreview(preview), { node: to_node, volumes, tasks });
         }
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewMove(request)));
-        app.warn(await fetchMoveWarnings(createClusterContext(app), [request]));
+        const effects = await fetchMoveWarnings(createClusterContext(app), [request]);
+        app.warn(effects.map((text) => createWarning('move_effect', text)));
         const volume = await app.cluster.moveVolume(request);
         return await followVolumeOperation(app, { volume, ref }, flags);
       } catch (error) {

@@ -24,6 +24,7 @@ import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, followVolumeOperation, showPreview, type FollowFlags } from './follow.js';
 import { formatWithUtcOffset, parsePastTime } from './times.js';
 import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
+import { formatPromptedRisk } from '../../render/warning.js';
 
 interface Options extends FollowFlags {
   node?: string;
@@ -110,7 +111,8 @@ Examples:
           app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, callOptions);
         const volume = await requestRestore(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES') && !hasCode(error, 'TASK_MAY_WRITE')) throw error;
-          if (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) return requestRestore(true);
+          if (await confirm(app, formatPromptedRisk(`${getErrorMessage(error)}. Continue?`)))
+            return requestRestore(true);
           throw swarmError('RESTORE_UNCONFIRMED', {});
         });
         return followVolumeOperation(app, { volume, ref }, options);

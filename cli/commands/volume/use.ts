@@ -19,6 +19,7 @@ import { confirm } from '../../confirm.js';
 import { fetchNodeNames, type AddCommand } from '../shared.js';
 import { followVolumeOperation } from './follow.js';
 import { VOLUME_OPERAND_HELP } from './records.js';
+import { formatPromptedRisk } from '../../render/warning.js';
 
 interface Options {
   empty?: boolean;
@@ -77,7 +78,7 @@ async function requestWithConsent(app: App, request: (force: boolean) => Promise
     return await request(app.assumesYes);
   } catch (error) {
     if (!hasCode(error, 'TASK_MAY_WRITE')) throw error;
-    return (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) ? request(true) : undefined;
+    return (await confirm(app, formatPromptedRisk(`${getErrorMessage(error)}. Continue?`))) ? request(true) : undefined;
   }
 }
 

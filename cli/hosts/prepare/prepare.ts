@@ -13,6 +13,8 @@ import { joinLines } from '../../render/escape.js';
 import { describeStep, isRequiredStep } from './plan.js';
 import { runStep } from './steps.js';
 import type { HostPlan } from './survey.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning, printWarning } from '../../render/warning.js';
 
 export interface PreparationJob extends HostPlan {
   /** Installs swarm-ts after the steps. Unset for an existing node that only opens its firewall. */
@@ -41,7 +43,13 @@ export async function prepareHosts(app: App, jobs: readonly PreparationJob[]): P
 
   if (withRequiredSteps.length > 0)
     throw hostLacksError(withRequiredSteps, ['To carry out the plan without the question, add --yes.']);
-  app.io.err('Warning: going on without these changes. To make them without the question, add --yes.\n');
+  printWarning(
+    app.io,
+    createWarning(
+      'optional_steps_skipped',
+      'going on without these changes. To make them without the question, add --yes.',
+    ),
+  );
   const installs = jobs.filter(({ install }) => install).map((job) => ({ ...job, steps: [] }));
   return runJobs(app.io, installs);
 }
@@ -70,7 +78,8 @@ async function runJobs(io: Io, jobs: readonly PreparationJob[]): Promise<void> {
   const failures = await mapConcurrently(jobs, limits.hosts_at_once_max, async (job) => {
     const { host, steps, install } = job;
     const report = (text: string): void => display.show([...lines.set(job, `${host.name}: ${text}`).values()]);
-    const warn = (text: string): void => void warnings.push(`Warning: on ${host.name}, ${text}.`);
+    const warn = (text: string): void =>
+      void warnings.push(formatWarning(createWarning('preparation_step_skipped', `on ${host.name}, ${text}.`)));
     try {
       for (const step of steps) await runStep({ host, clock: io.clock, showProgress: report, warn }, step);
       if (install) report('installing swarm-ts');

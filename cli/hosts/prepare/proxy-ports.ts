@@ -19,6 +19,8 @@ import type { App, Io } from '../../app.js';
 import { confirm } from '../../confirm.js';
 import { joinLines } from '../../render/escape.js';
 import type { HostShell } from './survey.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { formatWarning } from '../../render/warning.js';
 
 interface BlockedHost {
   host: HostShell;
@@ -64,7 +66,7 @@ export async function offerLocalProxyPorts(app: App): Promise<void> {
       : ', so visitors cannot reach routes here. To let them in, run';
     const save = canOpenPermanently(blocked) ? '' : `, and ${SAVE_RULE_ADVICE}`;
     const warning = `${describeBlockedPorts(blocked)}${advice} on this host${save}: ${formatOpenCommand(blocked)}`;
-    io.err(joinLines([`Warning: ${warning}`]));
+    io.err(joinLines([formatWarning(createWarning('proxy_ports_closed', warning))]));
   }
 }
 
@@ -107,7 +109,12 @@ async function openPorts(io: Io, { host, blocked }: BlockedHost): Promise<Blocke
   const line =
     code === 0
       ? `On ${host.name}, opened TCP ${blocked.ports.join(' and ')} to everybody: ${command}`
-      : `Warning: on ${host.name}, "${command}" has failed: ${stdout.trim().split('\n').at(-1) ?? ''}`;
+      : formatWarning(
+          createWarning(
+            'proxy_ports_not_opened',
+            `on ${host.name}, "${command}" has failed: ${stdout.trim().split('\n').at(-1) ?? ''}`,
+          ),
+        );
   io.err(joinLines([line]));
   return code === 0 ? [] : [blocked];
 }

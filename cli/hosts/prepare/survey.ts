@@ -20,6 +20,8 @@ import { FACTS_SCRIPT, parseHostFacts, type HostPreparationFacts } from './facts
 import { formatPortRange, type FirewallPorts } from './firewalls.js';
 import { listJoiningHostAddresses, listNodeAddresses, needsNat, type JoinAddressFlags } from './peers.js';
 import { planFirewallRules, planPreparation, type FirewallPeers, type PreparationPlan } from './plan.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export type HostShell = Pick<ManagedHost, 'name' | 'shell'>;
 
@@ -96,8 +98,12 @@ export async function planJoin(
   };
   if (unreachable.length > 0 && [...joining, ...inspected].some(({ facts }) => facts.firewall)) {
     const portList = `${ports.map((entry) => `${formatPortRange(entry)}/${entry.protocol}`).join(', ')} for ${peers.addresses.join(', ')}`;
-    app.io.err(
-      `Warning: if these nodes have a firewall too, open ${portList} there: ${formatShortList(unreachable)}\n`,
+    printWarning(
+      app.io,
+      createWarning(
+        'firewall_not_inspected',
+        `if these nodes have a firewall too, open ${portList} there: ${formatShortList(unreachable)}`,
+      ),
     );
   }
   const nodePlans = inspected.map(({ host, facts }) => ({

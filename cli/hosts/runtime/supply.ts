@@ -26,6 +26,8 @@ import {
 import { NodejsMirror, LATEST_CHECKSUMS_PATH, parseChecksums, type MirrorIo } from './mirror.js';
 import { isNodejsMirrorOff, NODEJS_MIRROR_OFF } from './origin.js';
 import { PINNED } from './pinned.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import { printWarning } from '../../render/warning.js';
 
 export interface NodejsBinary {
   version: string;
@@ -163,7 +165,7 @@ export class NodejsProvider {
     if (!(error instanceof SwarmError)) throw error;
     if (isNodejsMirrorOff(this.#sources.origin) || this.#warned.has(fallback)) return;
     this.#warned.add(fallback);
-    this.#io.err(`Warning: ${fallback}: ${error.message}\n`);
+    printWarning(this.#io, createWarning('nodejs_source_failed', `${fallback}: ${error.message}`));
   }
 }
 
