@@ -17,12 +17,20 @@ export const createQuestion = (code: QuestionCode, objects: readonly string[], t
   text,
 });
 
+/** The first sentence of a text is its finding. The others are advice, of which each is needed only once. */
+function joinTexts(texts: readonly string[]): string {
+  const sentences = mergeSentences(texts).map((text) => text.split(/\. (?=[A-Z])/));
+  const said = new Set<string>();
+  const isNew = (sentence: string): boolean => said.size < said.add(sentence).size;
+  return sentences.flatMap(([finding = '', ...advice]) => [finding, ...advice.filter(isNew)]).join('. ');
+}
+
 /** Returns one question for each code. What several services have in common is said once. */
 export const mergeQuestions = (questions: readonly Question[]): Question[] =>
   [...Map.groupBy(questions, ({ code }) => code)].map(([code, group]) => ({
     code,
     objects: [...new Set(group.flatMap(({ objects }) => objects))],
-    text: mergeSentences(group.map(({ text }) => text)).join('. '),
+    text: joinTexts(group.map(({ text }) => text)),
   }));
 
 /** Returns the question's text, and how to answer it. A newer manager may ask what this program has no flag for. */

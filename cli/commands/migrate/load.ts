@@ -2,6 +2,8 @@
 import { Option } from 'commander';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { encodeConsent } from '../../../model/questions/consent.js';
+import { QUESTION_CODES } from '../../../model/questions/question.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -25,6 +27,9 @@ interface Options extends WaitFlags {
   plan?: boolean;
   withRegistryAuth?: boolean;
 }
+
+/** The services have run with these settings in the Docker Swarm. Only their data may be another here. */
+const UNCHANGED_SETTINGS = { accept: QUESTION_CODES.filter((code) => code !== 'OLDER_DATA' && code !== 'EMPTY_DATA') };
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -114,7 +119,13 @@ function buildSteps(app: App, plan: MigrationPlan, options: Options): MigrationS
     ...plan.services.map(({ spec, host }): MigrationStep => {
       const { image } = spec.task_template.container_spec;
       const details = host === undefined ? image : `${image}, on ${host} with its data`;
-      const run = async () => (await cluster.createService({ spec: await resolveSpec(app, spec, options) })).id;
+      const run = async () =>
+        (
+          await cluster.createService({
+            spec: await resolveSpec(app, spec, options),
+            ...encodeConsent(UNCHANGED_SETTINGS),
+          })
+        ).id;
       return { kind: 'service', name: spec.name, details, run };
     }),
   ];
