@@ -16,6 +16,7 @@ import { captureStackFiles } from './capture.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
 import { removeResetValues } from './combine/merge.js';
+import { checkEncryptedObjects } from './check/encrypted-uses.js';
 import { checkContents } from './convert/objects.js';
 import type { EnvFileDialect } from './variables/env-file.js';
 import { addEnvFiles, toDisplayPath } from './variables/env-files.js';
@@ -282,7 +283,10 @@ export function examineStack(input: LoadInput): ExaminedStack {
     checkProject(project, { ...context, ...purpose, stack: nameToCheck });
   }
   const builds = input.toBuild && tree && isComplete ? readBuilds(tree, project, context) : [];
-  if (input.toDeploy) checkContents(project, problems);
+  if (input.toDeploy) {
+    checkContents(project, problems);
+    checkEncryptedObjects(project, builds, problems);
+  }
   const sortedProblems = problems.listSorted(reader.files);
   const isSameWith = (env: Environment): boolean => {
     const other = examineStack({ ...input, env: { ...input.env, ...env }, readData: project.source.readData });

@@ -16,6 +16,10 @@ export interface VariableScope {
   /** Collects the names of the variables that the files refer to. */
   used?: Set<string>;
 }
+
+/** The key of the diagnostic for all variables without a value, which an encrypted env file may define. */
+export const ANY_UNSET_VARIABLE = '*';
+
 export interface VariableDiagnostic {
   message: string;
   /** The variable's value cannot be read, so using it is an error. */
@@ -49,7 +53,7 @@ export function createVariableLookup(
     // An env file may have computed the value from variables that the cluster stores. The value then has placeholders
     // for them, and they count as used too.
     for (const usedName of [name, ...listPlaceholderNames(value ?? '')]) used?.add(usedName);
-    const diagnostic = diagnostics.get(name);
+    const diagnostic = diagnostics.get(name) ?? (value === undefined ? diagnostics.get(ANY_UNSET_VARIABLE) : undefined);
     if (diagnostic?.unreadable) return { error: diagnostic.message };
     if (diagnostic) warnings.add(createWarning('env_value_incomplete', diagnostic.message));
     return value;

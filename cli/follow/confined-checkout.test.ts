@@ -13,11 +13,14 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { decodeText } from '../../lib/decode-text.js';
+import { swarmError } from '../../lib/errors.js';
 import { toFileError } from '../../lib/files.js';
 import type { CommitDeployJob } from '../../model/follow/job.js';
 import { makeStackFollow } from '../../proto/follow-objects.js';
 import type { FollowSpec } from '../../proto/types.js';
 import { liveSwarm } from '../testing/live-swarm.js';
+import { withFiles } from '../testing/stack-files.js';
 
 const PRIVATE = 'only-on-the-manager';
 const IMAGE = `web@sha256:${'1'.repeat(64)}`;
@@ -71,7 +74,11 @@ async function createCheckout(t: TestContext) {
     return run('swarm stack deploy-commit', {
       env: { ...env, OF_THE_DAEMON: PRIVATE },
       readStdinBytes: () => Promise.resolve(Buffer.from(JSON.stringify(job))),
-      readFile: (path) => open(path, () => readFileSync(path, 'utf8')),
+      readFile: (path) => {
+        const decoded = decodeText(open(path, () => readFileSync(path)));
+        if ('text' in decoded) return decoded.text;
+        throw swarmError('FILE_UNREADABLE', { path, detail: decoded.error });
+      },
       readBytes: (path) => open(path, () => readFileSync(path)),
       isFolder: (path) => open(path, () => statSync(path).isDirectory()),
     });
@@ -208,3 +215,53 @@ test("an export gives a commit's files their paths in the repository", async (t)
   assert.deepEqual(paths, ['app', 'app/.env', 'app/Dockerfile', 'app/compose.yaml', 'common.env']);
   assert.deepEqual([readFileSync(join(folder, 'app/.env'), 'utf8'), err], ['TAG=1\n', '']);
 });
+
+const ENCRYPTED_VALUE = 'ENC[AES256_GCM,data:c2VjcmV0,iv:aXY=,tag:dGFn,type:str]';
+const ENCRYPTED = {
+  'git-crypt': '\0GITCRYPT\0\u0001ciphertext',
+  SOPS: `PW=${ENCRYPTED_VALUE}\nsops_mac=${ENCRYPTED_VALUE}\nsops_version=3.9.0\n`,
+};
+
+for (const [tool, content] of Object.entries(ENCRYPTED)) {
+  const createEncryptedCheckout = async (t: TestContext) => {
+    const checkout = await createCheckout(t);
+    for (const path of ['.env', 'key', 'app/key', 'more.yaml'])
+      writeFileSync(join(checkout.root, 'checkout', path), content);
+    return checkout;
+  };
+
+  test(`a file that ${tool} has encrypted is refused if the stack needs it`, async (t) => {
+    const { deploy, world } = await createEncryptedCheckout(t);
+    for (const [compose, remedy] of [
+      [web('environment: ["PW=${PW:-none}"]'), 'swarm stack env import'],
+      [web('environment: [PW]'), 'swarm stack env import'],
+      [web('env_file: key'), 'swarm stack env import'],
+      [`${web('secrets: [key]')}secrets: {key: {file: key}}`, 'swarm stack env set'],
+      [`${web('configs: [key]')}configs: {key: {file: key}}`, 'swarm stack env set'],
+      [`${web('build: {context: app, secrets: [key]}')}secrets: {key: {file: key}}`, 'pipeline'],
+      [web('volumes: ["./key:/key:ro"]'), 'swarm stack env set'],
+      [web('volumes: ["./app:/app"]'), '.swarmignore'],
+      ['include: [more.yaml]', 'swarm stack env set'],
+      [content, 'swarm stack env set'],
+    ] as const) {
+      const { code, err } = await deploy(compose);
+      assert.ok(code === 1 && err.includes(`is encrypted by ${tool}`) && err.includes(remedy), `${compose}: ${err}`);
+    }
+    assert.deepEqual(world.revisions, []);
+  });
+
+  test(`a file that ${tool} has encrypted is left alone if nothing needs it, or the app decrypts it`, async (t) => {
+    const { deploy, run } = await createEncryptedCheckout(t);
+    const secrets = 'secrets: {key: {file: key}}';
+    const expectDeployed = async (compose: string): Promise<void> => {
+      const { code, err } = await deploy(compose);
+      assert.equal(code, 0, `${compose}: ${err}`);
+    };
+    await expectDeployed(web('init: true') + secrets);
+    await expectDeployed(web('secrets: [{source: key, target: key.enc}]') + secrets);
+    await expectDeployed(web(`secrets: [key], command: "${tool.toLowerCase()} decrypt"`) + secrets);
+    assert.match((await run('swarm stack env import shop key', withFiles({ key: content }))).err, /is encrypted by/);
+    assert.equal((await run('swarm stack env import shop', withFiles({ '.env': 'PW=hunter22' }))).code, 0);
+    await expectDeployed(web('env_file: .env, environment: ["A=${PW}", "B=${OTHER:-none}"]'));
+  });
+}

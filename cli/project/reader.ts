@@ -38,6 +38,7 @@ import {
   type ManifestEntry,
   type FileEntry,
 } from '../../model/project/manifest.js';
+import { findEncryptionTool, type EncryptedFile } from '../../stackfiles/encrypted-files.js';
 import { getSubpath } from '../../stackfiles/project-files/paths.js';
 import type { MountListing, LocalFileset, ProjectReader, FileTracking } from '../../stackfiles/project-files/reader.js';
 import type { Io } from '../app.js';
@@ -124,14 +125,17 @@ class MountScan implements MountListing {
   }
 
   read(): LocalFileset {
-    const { path } = this.#options;
+    const { path, absolute } = this.#options;
     if (this.#exceededLimit !== undefined)
       throw swarmError('PROJECT_FILES_TOO_LARGE', { path, limit: this.#exceededLimit });
     const readContent = (innerPath: string, from: string | undefined): Buffer =>
       from === undefined ? Buffer.alloc(0) : this.#withFileError(innerPath, () => readFileSync(from));
+    const encrypted: EncryptedFile[] = [];
     const entries = [...this.#entries].map(([innerPath, entry]): [string, ManifestEntry] => {
       if (entry.kind !== 'file') return [innerPath, entry];
       const content = readContent(innerPath, entry.from);
+      const tool = findEncryptionTool(content);
+      if (tool) encrypted.push({ path: this.file === '' ? join(absolute, innerPath) : absolute, tool });
       return [
         innerPath,
         {
@@ -158,7 +162,12 @@ class MountScan implements MountListing {
         entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(throwChanged) : Buffer.alloc(0);
       return hashContent(content) === hash ? content : throwChanged();
     };
-    return { digest: computeManifestDigest(manifest), manifest, pack: () => packFileset(manifest, readUnchanged) };
+    return {
+      digest: computeManifestDigest(manifest),
+      manifest,
+      encrypted,
+      pack: () => packFileset(manifest, readUnchanged),
+    };
   }
 
   /**

@@ -8,6 +8,7 @@ import { defineError } from './row.js';
 export const cliErrors = {
   // Errors about stack files and the revisions of stacks.
   FILE_UNREADABLE: defineError('cannot read {path}: {detail}', 'NOT_FOUND'),
+  FILE_ENCRYPTED: defineError('service {service} mounts a file that it cannot read: {why}', 'INVALID_ARGUMENT'),
   STACK_FILE_INVALID: defineError('{problems}', 'INVALID_ARGUMENT'),
   SECRET_NOT_FOUND: defineError('secret not found: {name}', 'NOT_FOUND'),
   CONFIG_NOT_FOUND: defineError('config not found: {name}', 'NOT_FOUND'),

@@ -2,6 +2,7 @@
  * The interface through which a deploy reads the local files and folders that the services of a Compose project mount,
  * in order to upload them. Paths are relative to the project's folder, such as "./conf".
  */
+import type { EncryptedFile } from '../encrypted-files.js';
 
 export interface ProjectReader {
   exists(path: string): boolean;
@@ -53,6 +54,8 @@ export interface LocalFileset {
    * `deployed` are the digests of these two parts.
    */
   parts?: { packed: string; deployed: string };
+  /** The files that git-crypt or SOPS has encrypted, by their absolute paths. */
+  encrypted?: readonly EncryptedFile[];
   /** Yields the archive to upload. Throws PROJECT_FILE_CHANGED. */
   pack(): AsyncIterable<Buffer>;
 }

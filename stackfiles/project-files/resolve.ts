@@ -21,6 +21,7 @@ import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
+import { checkEncryptedMounts } from '../check/encrypted-uses.js';
 import { convertProject } from '../convert/convert.js';
 import type { Project } from '../project.js';
 import type { StackSpecs } from '../stack-specs.js';
@@ -201,7 +202,10 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
     contentInput: MountContentInput,
     isWritable: boolean,
     content: MountContent,
-  ): Promise<MountContent> => withKeptFiles(access, { ...contentInput, stack, isWritable }, content);
+  ): Promise<MountContent> => {
+    checkEncryptedMounts(project, content.fileset?.encrypted ?? []);
+    return withKeptFiles(access, { ...contentInput, stack, isWritable }, content);
+  };
   for (const [root, contentInput] of contentInputByRoot)
     rootContents.set(root, await completeContent(contentInput, true, resolveContent(root, contentInput)));
   const copies = new Map(listCopiedPaths(project, layout).map((source) => [source, createInput(source)]));

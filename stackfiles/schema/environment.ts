@@ -8,6 +8,7 @@ import { listPlaceholderNames } from '../../model/variables/placeholders.js';
 import { createWarning } from '../../model/warnings/warning.js';
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile, type EnvFile, type EnvFileUse } from '../variables/env-file.js';
+import { describeEncryptedEnvFile, findEncryptionTool } from '../encrypted-files.js';
 import { createVariableLookup, type Environment } from '../origin.js';
 import type { StackNode } from '../yaml/parse.js';
 import { describeReadError } from '../problems.js';
@@ -233,6 +234,12 @@ function readVariables(
     content = context.readFile(toAbsolutePath(path, node, context));
   } catch (error) {
     context.problems.add('ENV_FILE', node.at, `${node.path}: ${describeReadError(path, error)}`);
+    return new Map();
+  }
+  const tool = findEncryptionTool(content);
+  if (tool) {
+    const file = context.stored.toProjectFile(toAbsolutePath(path, node, context));
+    context.problems.add('ENV_FILE', node.at, `${node.path}: ${describeEncryptedEnvFile({ path: file, tool }, file)}`);
     return new Map();
   }
   const { variables, errors, warnings } = parse(content, { ...own, ...node.origin.env }, earlier);

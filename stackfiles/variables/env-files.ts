@@ -2,9 +2,11 @@
 import { join, relative } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { pluralize } from '../../lib/format.js';
+import { DEFAULT_ENV_FILE } from '../../model/variables/names.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { parseDotenv } from './dotenv.js';
-import type { VariableDiagnostic, VariableScope } from '../origin.js';
+import { describeEncryptedEnvFile, findEncryptionTool, SOPS_VALUE_PREFIX } from '../encrypted-files.js';
+import { ANY_UNSET_VARIABLE, type VariableDiagnostic, type VariableScope } from '../origin.js';
 import type { StackFile } from '../problems.js';
 
 /** How many line numbers a warning lists. Further lines are only counted. */
@@ -12,14 +14,22 @@ const LINES_LISTED_MAX = 5;
 
 /**
  * Returns `base` with the variables of the files. A variable of `base` takes precedence over the files, and a later
- * file over an earlier one. A mistake in a variable's line is recorded in `diagnostics`, and is an error only if a
- * stack file refers to that variable. Returns `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file
- * that cannot be read to its end.
+ * file over an earlier one. A mistake in a variable's line, or an encrypted value, is recorded in `diagnostics`, and
+ * is an error only if a stack file refers to that variable. Returns `base` itself if the files add nothing. Throws
+ * FILE_UNREADABLE for a file that cannot be read to its end.
  */
 export function addEnvFiles(base: VariableScope, files: readonly StackFile[], warnings: Set<Warning>): VariableScope {
   const values = new Map<string, string>();
   const diagnostics = new Map<string, VariableDiagnostic>();
   for (const { name: path, text } of files) {
+    const tool = findEncryptionTool(text);
+    const encrypted = tool && { message: describeEncryptedEnvFile({ path, tool }, DEFAULT_ENV_FILE), unreadable: true };
+    if (encrypted && tool === 'git-crypt') {
+      // It hides the names too, so it may define or override any variable.
+      values.clear();
+      diagnostics.set(ANY_UNSET_VARIABLE, encrypted);
+      continue;
+    }
     const { variables, errors, warnings: lineWarnings } = parseDotenv(text, base.env, values);
     const limitError = errors.find(({ cause }) => cause === 'limit');
     if (limitError)
@@ -27,6 +37,9 @@ export function addEnvFiles(base: VariableScope, files: readonly StackFile[], wa
     for (const [name, value] of variables) {
       values.set(name, value);
       diagnostics.delete(name);
+      if (!encrypted || !value.startsWith(SOPS_VALUE_PREFIX)) continue;
+      values.delete(name);
+      diagnostics.set(name, encrypted);
     }
     for (const { line, name, message } of lineWarnings) {
       if (variables.has(name)) diagnostics.set(name, { message: `${path}:${line}: ${message}`, unreadable: false });

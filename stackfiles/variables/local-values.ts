@@ -5,6 +5,7 @@
  */
 import { join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE, formatVariableName } from '../../model/variables/names.js';
+import { findEncryptionTool } from '../encrypted-files.js';
 import { getVariable, type Environment } from '../origin.js';
 import type { Project } from '../project.js';
 import { findDerivations, parseDotenv } from './dotenv.js';
@@ -114,12 +115,13 @@ export function findLocalValues(input: LocalValueInput, project: Project): Local
 }
 
 /**
- * Returns the file's text, or "" if it is missing or unreadable. That is no error, since a deploy does not need a file
- * that has been imported.
+ * Returns the file's text, or "" if it is missing, unreadable or encrypted. That is no error, since a deploy does not
+ * need a file that has been imported.
  */
 function readIfPresent({ readFile, fileExists }: LocalValueInput, path: string): string {
   try {
-    return fileExists?.(path) ? readFile(path) : '';
+    const text = fileExists?.(path) ? readFile(path) : '';
+    return findEncryptionTool(text) ? '' : text;
   } catch {
     return '';
   }

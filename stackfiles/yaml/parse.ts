@@ -5,6 +5,7 @@
 import { isAlias, isMap, isScalar, isSeq, Scalar as YamlScalar } from 'yaml';
 import type { Alias, Pair, YAMLMap } from 'yaml';
 import { limits } from '../../lib/limits.js';
+import { describeEncryptedStackFile, findEncryptionTool } from '../encrypted-files.js';
 import type { FileOrigin } from '../origin.js';
 import { parsePlainScalar, type ScalarValue } from './plain-scalar.js';
 import type { SourcePosition, ProblemCode, ProblemCollector, StackFile } from '../problems.js';
@@ -56,7 +57,11 @@ export type StackNode = ScalarNode | ListNode | MapNode;
  * and returns an empty list.
  */
 export function parseStackFile(file: StackFile, origin: FileOrigin, problems: ProblemCollector): MapNode[] {
-  const yaml = readYaml(file, problems);
+  const tool = findEncryptionTool(file.text);
+  const start = { file: file.name, line: 1, column: 1 };
+  const yaml = tool
+    ? problems.add('FILE', start, describeEncryptedStackFile({ path: file.name, tool }))
+    : readYaml(file, problems);
   if (!yaml) return [];
   try {
     const builder = new TreeBuilder(yaml, origin, problems);

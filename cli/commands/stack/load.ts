@@ -11,6 +11,7 @@ import { suggestWord } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { validateStackName, deriveStackName } from '../../../model/stack/name.js';
 import type { Service } from '../../../proto/types.js';
+import { readTextOrHeader } from '../../../stackfiles/encrypted-files.js';
 import {
   loadStack,
   loadStackWithCluster,
@@ -76,7 +77,7 @@ export async function createLoadInput(
   // same file.
   const texts = new Map<string, string>();
   const readFile = (path: string): string => {
-    const text = texts.get(toAbsolute(path)) ?? io.readFile(path);
+    const text = texts.get(toAbsolute(path)) ?? readTextOrHeader(io, path);
     texts.set(toAbsolute(path), text);
     return text;
   };

@@ -13,6 +13,11 @@ import { validateStackName } from '../../../../model/stack/name.js';
 import { DEFAULT_ENV_FILE, parseEnvFilePath, formatVariableName } from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import { findDerivations, parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
+import {
+  describeEncryptedEnvFile,
+  findEncryptionTool,
+  readTextOrHeader,
+} from '../../../../stackfiles/encrypted-files.js';
 import { parseEnvFile } from '../../../../stackfiles/variables/env-file.js';
 import type { Io } from '../../../app.js';
 import { collectValues } from '../../../flags/define.js';
@@ -56,7 +61,7 @@ Examples:
       const { io } = app;
       const { plain = [] } = options;
       const stack = validateStackName(operand);
-      const text = path === '-' ? await io.readStdin() : io.readFile(path);
+      const text = path === '-' ? await io.readStdin() : readTextOrHeader(io, path);
       const { variables, derivations } = parseImportedFile(path, text, io, options);
       for (const key of plain)
         if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
@@ -90,7 +95,9 @@ Examples:
  * errors, because nobody can read a sealed value back to check it. No message quotes a line, which may contain a
  * secret. Throws USAGE.
  */
-function parseImportedFile(path: string, content: string, { env }: Io, { raw }: Options) {
+function parseImportedFile(path: string, content: string, { env }: Io, { raw, as = DEFAULT_ENV_FILE }: Options) {
+  const tool = findEncryptionTool(content);
+  if (tool) throw swarmError('USAGE', { why: describeEncryptedEnvFile({ path, tool }, as) });
   const text = content.replace(/\r\n?/g, '\n');
   const shellVariables = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));
   const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, shellVariables);
