@@ -24,6 +24,14 @@ test('variables: the field has the syntax of .env, keeps odd values, and hides p
   });
   assert.deepEqual(containerOf('shop_web').env, ['DB_PASSWORD=s3cret', 'PORT=8080', 'TITLE=My site', 'URL=x:s3cret']);
   await assert.rejects(plan({ ...upload, variables: 'OTHER=(hidden)' }), /OTHER has no hidden value/);
+
+  const rest = 'DB_PASSWORD=(hidden)\nTITLE=Shop\nPORT=80\n';
+  await assert.rejects(
+    plan({ ...(await open()), variables: `${rest}URL=postgres://u:(hidden)@db/two` }),
+    /line 4 of the variables: URL: \(hidden\) can only stand for a whole value/,
+  );
+  await deploy({ ...(await open()), variables: `${rest}URL=\${DB_PASSWORD}` });
+  assert.ok(containerOf('shop_web').env.includes('URL=s3cret'));
 });
 
 test('variables: an edit of the --env-file changes its uses in the Compose file too', async (t) => {

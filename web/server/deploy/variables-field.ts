@@ -17,6 +17,15 @@ export const formatVariablesField = (variables: Readonly<Record<string, string>>
     )
     .join('\n');
 
+/** Returns the variables whose own line says HIDDEN, and not those that only refer to such a variable. */
+function listHiddenNames(text: string): string[] {
+  const isLiteral = new Map<string, boolean>();
+  const { variables } = parseDotenv(text, {}, undefined, ({ name, expanded }) =>
+    isLiteral.set(name, expanded.length === 0),
+  );
+  return [...variables].flatMap(([name, value]) => (value === HIDDEN && isLiteral.get(name) ? name : []));
+}
+
 /** `deployed`: the variables of the stored files that the user edits. */
 export function parseVariablesField(
   text: string,
@@ -25,13 +34,23 @@ export function parseVariablesField(
 ): { env: Map<string, string>; diagnostics: UploadDiagnostic[] } {
   const stored = new StoredVariables(storedList, '/');
   const placeholders = stored.getPlaceholders(DEFAULT_ENV_FILE);
-  const hiddenNames = [...parseDotenv(text, {}, placeholders).variables].flatMap(([name, value]) =>
-    value === HIDDEN ? name : [],
+  const hidden = Object.fromEntries(listHiddenNames(text).map((name) => [name, getVariable(deployed, name)]));
+  const lineNumbers = new Map<string, number>();
+  const {
+    variables: env,
+    errors,
+    warnings,
+  } = parseDotenv(text, hidden, placeholders, ({ name, line }) => lineNumbers.set(name, line));
+  const partlyHidden = [...env].flatMap(([name, value]) =>
+    value.includes(HIDDEN) && !Object.hasOwn(hidden, name) && value !== getVariable(deployed, name)
+      ? {
+          line: lineNumbers.get(name) ?? 1,
+          message: `${name}: ${HIDDEN} can only stand for a whole value. Type the password, or refer to a variable that has it, as in \${DB_PASSWORD}`,
+        }
+      : [],
   );
-  const hidden = Object.fromEntries(hiddenNames.map((name) => [name, getVariable(deployed, name)]));
-  const { variables: env, errors, warnings } = parseDotenv(text, hidden, placeholders);
   const diagnostics = [
-    ...errors.map((error) => ({ ...error, severity: 'error' as const })),
+    ...[...errors, ...partlyHidden].map((error) => ({ ...error, severity: 'error' as const })),
     ...warnings.map((warning) => ({ ...warning, severity: 'warning' as const })),
   ].map(({ severity, line, message }): UploadDiagnostic => ({
     severity,
