@@ -70,6 +70,31 @@ export const tour: Tour = async (stage) => {
     }
   });
 
+  await stage.step('a new stack gets an empty form, and the edit of another stack is kept for that one', async () => {
+    const { page } = tab;
+    const [editor, name] = [page.getByRole('textbox', { name: /^Text of / }), page.getByLabel('Name')];
+    const goToStacks = () => tab.navigation.getByRole('link', { name: 'Stacks', exact: true }).click();
+    await tab.open(`/deploy?stack=${SHOP.stack}`);
+    await tab.sees(`Edit ${SHOP.stack}`);
+    await editor.fill('services: { edited: { image: busybox } }');
+    await tab.sees('1 service, no problems');
+
+    await goToStacks();
+    await page.getByRole('link', { name: 'Deploy a stack' }).click();
+    await editor.waitFor();
+    assert.equal(await name.inputValue(), '');
+    assert.doesNotMatch(await editor.innerText(), /edited/);
+    await editor.fill('{ name: other, services: { web: { image: busybox } } }');
+    await tab.sees('This will be a new stack');
+    await page.getByRole('button', { name: 'Start over' }).click();
+
+    await goToStacks();
+    await page.getByRole('link', { name: SHOP.stack, exact: true }).click();
+    await page.getByRole('link', { name: 'Edit and deploy' }).click();
+    await tab.sees('edited', editor);
+    await page.getByRole('button', { name: 'Start over' }).click();
+  });
+
   await stage.step('the plan follows the field, and is made again if the service changes before Enter', async () => {
     const service = stage.name('web');
     const idle = ['--detach', '--replicas', '0', '--init', 'busybox', 'sleep', '1d'];

@@ -64,7 +64,8 @@ export const tour: Tour = async (stage) => {
 
   await stage.step('the draft outlives a visit to another view, and a dropped file completes it', async () => {
     await page.getByRole('link', { name: 'Stacks', exact: true }).click();
-    await page.getByRole('link', { name: 'Deploy a stack' }).click();
+    await page.getByRole('link', { name: 'Deploy a stack' }).waitFor();
+    await page.goBack();
     await page.getByRole('button', { name: 'Choose ../web.env' }).waitFor();
     const dataTransfer = await page.evaluateHandle(`{
       const data = new DataTransfer();

@@ -7,7 +7,7 @@ import './deploy.css';
 import type { Signal } from '@preact/signals';
 import { ArrowRight, FileDiff, FileLock } from 'lucide-preact';
 import type { Ref } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { formatShortList } from '../../../lib/short-list.js';
 import { HIDDEN } from '../../../lib/hidden.js';
 import type { StackUpload, UploadDiagnostic } from '../../protocol/deploy.js';
@@ -49,8 +49,8 @@ export function DeployView() {
   const variablesField = useRef<HTMLTextAreaElement>(null);
   const isDragOver = useFileDrop(openDialog === undefined && patchUpload === undefined);
   const stackParam = getQueryParam('stack');
-  // Without a stack in the URL, the user wants a new one, and not the files that were opened last.
-  useEffect(() => void (stackParam || draft.hasChanges.value || draft.clear()), [stackParam]);
+  // Before the first paint, so that the draft of another stack is never shown.
+  useLayoutEffect(() => draft.open(stackParam), [stackParam]);
   /** Counts the clicks on "Start over", each of which loads the stored files again. */
   const [restarts, setRestarts] = useState(0);
   const startOver = (): void => {

@@ -1,8 +1,9 @@
 /**
  * The draft of a deploy: the files, variables and options that the user has entered. It survives navigation to other
- * views, but is kept only in the tab's memory, since it may contain secrets.
+ * views, but is kept only in the tab's memory, since it may contain secrets. Each stack has its own draft, and so has
+ * the form for a new stack: otherwise one stack's name and options would apply to the files of another.
  */
-import { batch, computed, effect, signal } from '@preact/signals';
+import { batch, computed, effect, signal, type Signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import type { EditableStack, UploadCheckResult, UploadLocation, StackUpload } from '../../protocol/deploy.js';
 import { followCall } from '../link/calls.js';
@@ -147,7 +148,8 @@ export function load({ upload, ...details }: EditableStack): void {
  * Notes that a deploy has stored the draft under this id, so that the next edit starts from there. If the deploy may
  * roll back, the draft still counts as changed, since the earlier files would otherwise replace it unasked.
  */
-export function markStored(id: string, { mayRollBack }: { mayRollBack: boolean }): void {
+export function markStored(stack: string, id: string, { mayRollBack }: { mayRollBack: boolean }): void {
+  openStack = stack;
   if (id === '') return;
   if (base.value !== undefined) base.value = id;
   if (!mayRollBack) savedContent.value = { files: files.value, variables: variables.value };
@@ -164,13 +166,53 @@ export function clear(): void {
   });
 }
 
-// Clear the draft when the user loses the role `deploy`, as on sign-out, so that the next user of this tab cannot see
-// it.
-effect(() => void (hasRole('deploy') || clear()));
+/** The stack whose draft is open. "" for the form of a new stack. */
+let openStack = '';
+/** The other drafts that have changes, by their stacks. Each is a function that makes it the open draft again. */
+const closedDrafts = signal<ReadonlyMap<string, () => void>>(new Map());
+
+/** Opens the draft of a stack, or with "" that of a new stack. It is empty unless the user has left changes in it. */
+export function open(stack: string): void {
+  const drafts = new Map(closedDrafts.value);
+  if (hasChanges.value) drafts.set(openStack, captureDraft());
+  batch(() => {
+    clear();
+    drafts.get(stack)?.();
+    drafts.delete(stack);
+    closedDrafts.value = drafts;
+  });
+  openStack = stack;
+}
+
+function captureDraft(): () => void {
+  const fields: Signal<unknown>[] = [
+    files,
+    folders,
+    origin,
+    name,
+    variables,
+    prune,
+    rollbackOnFailure,
+    skipBackup,
+    base,
+    savedContent,
+    editorTarget,
+  ];
+  const values = fields.map((field) => field.value);
+  return () => fields.forEach((field, index) => (field.value = values[index]));
+}
+
+// Clear the drafts when the user loses the role `deploy`, as on sign-out, so that the next user of this tab cannot see
+// them.
+effect(() => {
+  if (hasRole('deploy')) return;
+  clear();
+  closedDrafts.value = new Map();
+});
 
 // The draft is only in memory, so have the browser ask before a reload discards it.
 effect(() => {
-  if (!hasChanges.value) return undefined;
+  if (!hasChanges.value && closedDrafts.value.size === 0) return undefined;
   const warn = (event: BeforeUnloadEvent): void => event.preventDefault();
   addEventListener('beforeunload', warn);
   return () => removeEventListener('beforeunload', warn);

@@ -71,7 +71,7 @@ function createDeployFlow({ stack, deployment }: DeployDialogProps) {
     isClosed: boolean,
   ): void => {
     // After the dialog was closed, the user may have changed the draft again.
-    if (result && !isClosed) markStored(result.base, { mayRollBack: deployment.rollbackOnFailure });
+    if (result && !isClosed) markStored(stack, result.base, { mayRollBack: deployment.rollbackOnFailure });
     if (!isClosed) return;
     const text = runFailure
       ? `the deploy of stack ${stack}: ${runFailure.message}`
