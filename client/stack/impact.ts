@@ -53,6 +53,8 @@ export async function predictPlanImpact(
   /** `restores` is the number of the earlier revision that a rollback returns to. */
   const is_rollback = plan.restores !== undefined;
   const orphans = { values: listServicesNotInFiles(plan, existing) };
+  /** The volumes into which this deploy copies host folders (`--convert-folders`). */
+  const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
   const request = {
     specs,
     remove_services: removed,
@@ -61,6 +63,7 @@ export async function predictPlanImpact(
     skips_jobs: is_rollback,
     is_rollback,
     stack: plan.stack,
+    ...(filledVolumes.length > 0 && { populated_volumes: { values: filledVolumes } }),
     ...(sources && { sources }),
     ...(plan.inactive && { inactive_services: { values: plan.inactive } }),
     ...encodeSkipBackup(options),
@@ -86,12 +89,19 @@ export async function predictPlanImpact(
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
   const questions = mergeQuestions(forecast.questions);
   const { appUpgrade = null } = forecast;
-  /** The volumes into which this deploy copies host folders (`--convert-folders`). */
-  const filledVolumes = (plan.converted ?? []).map(({ volume }) => volume);
   const configs = plan.operations.flatMap((operation) => (operation.kind === 'config' && operation.spec) || []);
   const findRegistryAuth = ({ task_template }: ServiceSpec) => credentials(task_template.container_spec.image);
   const warnings = await collectWarnings(
-    { services, removed, populatedVolumes: filledVolumes, networks, configs, forecast, findRegistryAuth },
+    {
+      services,
+      removed,
+      isDeploy: true,
+      populatedVolumes: filledVolumes,
+      networks,
+      configs,
+      forecast,
+      findRegistryAuth,
+    },
     access,
   );
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);

@@ -16,6 +16,34 @@ export const questionErrors = {
     '{changes}. To continue without that data, run swarm with --accept-empty-data',
     'Go on without that data?',
   ),
+  ANONYMOUS_DATA: defineQuestion(
+    '{changes}. To go on without keeping that data, run swarm with --accept anonymous-data',
+    'Go on without keeping that data?',
+  ),
+  SPLIT_DATA: defineQuestion(
+    '{changes}. To go on with separate copies, run swarm with --accept split-data',
+    'Go on with separate copies?',
+  ),
+  FOREIGN_DATA: defineQuestion(
+    '{changes}. To share that data, run swarm with --accept foreign-data',
+    'Share that data?',
+  ),
+  INCOMPATIBLE_DATA: defineQuestion(
+    '{changes}. To give it the data anyway, run swarm with --accept incompatible-data',
+    'Give it the data anyway?',
+  ),
+  COMPOSE_RUNNING: defineQuestion(
+    '{changes}. To run both at once, run swarm with --accept compose-running',
+    'Run both at once?',
+  ),
+  ROUTE_EXPOSED: defineQuestion(
+    '{changes}. To go on without that protection, run swarm with --accept route-exposed',
+    'Go on without that protection?',
+  ),
+  AMBIGUOUS_NAME: defineQuestion(
+    '{changes}. To go on with that name, run swarm with --accept ambiguous-name',
+    'Go on with that name?',
+  ),
   PORT_TAKEOVER: defineQuestion(
     '{changes}. To take the port anyway, run swarm with --accept port-takeover',
     'Take the port anyway?',

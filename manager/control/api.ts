@@ -177,7 +177,7 @@ async function syncAndAuthorize(
 
 /** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
 const createQuestionFinder =
-  (options: ClusterApiOptions, { signal }: ClusterCall): QuestionFinder =>
+  (options: ClusterApiOptions, { signal, caller }: ClusterCall): QuestionFinder =>
   (proposal) =>
     collectQuestions(proposal, {
       view: options.store.view,
@@ -188,6 +188,7 @@ const createQuestionFinder =
             createMethod(options, callInfo)(...args),
       ),
       call: { caller: { kind: 'local' }, signal },
+      isRestricted: findRestrictedHolder(caller) !== undefined,
       callNode: options.callNode,
     });
 

@@ -60,7 +60,7 @@ export function describeNameConflicts(
   ];
 }
 
-function findAmbiguousNames(
+export function findAmbiguousNames(
   specs: readonly ServiceSpec[],
   { getNetworkName, readConfig }: NameConflictLookups,
 ): AmbiguousDnsName[] {

@@ -11,6 +11,8 @@ export interface ChangeProposal {
   services: readonly { spec: ServiceSpec; before: ServiceSpec | null }[];
   /** The names of the services that are removed. */
   removed: readonly string[];
+  /** The new volumes that get their data before any task starts. */
+  populatedVolumes?: readonly string[];
   isRollback: boolean;
   skipsBackup: boolean;
   /** Set if the change is a deploy or a rollback of a stack. */

@@ -16,7 +16,7 @@ import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } 
  * Returns a key of the settings that determine which DNS names a service has and sees. `usesMesh` says whether the
  * service is attached to the ingress network.
  */
-function computeNamingKey(spec: ServiceSpec): string {
+export function computeNamingKey(spec: ServiceSpec): string {
   const { labels, task_template: template } = spec;
   return JSON.stringify([
     readStackLabel(labels),

@@ -1,5 +1,5 @@
 /**
- * Warns, in the plan (dry run) of a stack's deploy, about what Docker Compose projects have on the nodes: containers
+ * Finds, for a stack's deploy, what Docker Compose projects have on the nodes: containers
  * that still run, and their data.
  */
 import { SwarmError } from '../../lib/errors.js';
@@ -8,12 +8,16 @@ import { formatShortList } from '../../lib/short-list.js';
 import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
 import type { Mount, ServiceSpec } from '../../proto/types.js';
+import { recognizeContainerServer } from '../directories/servers.js';
 import { findHostFolder } from '../directories/storage.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { isWithin, mayHaveData } from '../host-paths/binds.js';
 import { stripStackPrefix, STACK_LABEL } from '../labels.js';
-import { listComposeDataWarnings, type ComposeWarningContext } from './compose-data.js';
+import { createQuestion } from '../questions/question.js';
+import { listComposeDataRisks, type ComposeWarningContext } from './compose-data.js';
 import type { ProposedChanges } from './proposal.js';
+import type { Risk } from './risk.js';
+import { createWarning } from './warning.js';
 
 /** A resource that a service and a Compose container cannot both use. */
 interface UsedResource {
@@ -22,37 +26,37 @@ interface UsedResource {
   isReadOnly: boolean;
 }
 
-/**
- * Each service has its new `spec` and its spec `before` (null if it is new). `filled` are the new volumes that get
- * their data before any task starts. `forecast` is set only in a dry run. Returns no warnings without it, or if the
- * request fails because the manager is older or the caller is not an administrator.
- */
-export async function listComposeWarnings(
-  { services, forecast, populatedVolumes = [] }: ProposedChanges,
-  { cluster, call }: ClusterAccess<'findComposeProjects'>,
-): Promise<string[]> {
+/** Finds nothing if the request fails, since the caller is not an administrator. */
+export async function listComposeRisks(
+  { services, isDeploy, hidesHostPaths = false, populatedVolumes = [] }: ProposedChanges,
+  { cluster, call }: ClusterAccess<'findComposeProjects' | 'listVolumes'>,
+): Promise<Risk[]> {
   const stack = services[0]?.spec.labels[STACK_LABEL];
-  if (!forecast || stack === undefined) return [];
+  if (!isDeploy || stack === undefined) return [];
   const resources = services.flatMap(({ spec }) => listUsedResources(spec));
   const previousResources = new Set(
     services.flatMap(({ before }) => (before ? listUsedResources(before) : [])).map(formatResource),
   );
   const addedResources = resources.filter((resource) => !previousResources.has(formatResource(resource)));
   const hasNewService = services.some(({ before }) => !before);
-  if (resources.length === 0 && !hasNewService) return [];
+  if (addedResources.length === 0 && !hasNewService) return [];
   const volumes = [...new Set(addedResources.filter(({ kind }) => kind === 'volume').map(({ name }) => name))];
   try {
-    /** If nothing is new, the managers wait only briefly for the nodes' answers. */
-    const is_quick = addedResources.length === 0 && !hasNewService;
-    const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
+    const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick: false }, call);
+    if (projects.length === 0) return [];
     const missing = volumes.filter((name) => !existing_volumes.includes(name) && !populatedVolumes.includes(name));
-    const context: ComposeWarningContext = { stack, services, projects, added: volumes, missing };
-    // The Compose project with the stack's name is checked against all resources that the services use. Another project
-    // may share a folder on purpose, so it is checked only against the resources that this deploy adds.
-    const running = projects.flatMap((project) =>
-      listRunningProjectWarnings(project, project.name === stack ? resources : addedResources, context),
-    );
-    return [...running, ...listComposeDataWarnings(context)];
+    const adopted = (await cluster.listVolumes({}, call)).volumes.map(({ name }) => name);
+    const context: ComposeWarningContext = {
+      stack,
+      services,
+      projects,
+      added: volumes,
+      missing,
+      adopted,
+      hidesHostPaths,
+    };
+    const running = projects.flatMap((project) => listRunningProjectRisks(project, addedResources, context));
+    return [...running, ...listComposeDataRisks(context)];
   } catch (error) {
     if (error instanceof SwarmError) return [];
     throw error;
@@ -96,25 +100,25 @@ function doResourcesConflict(a: UsedResource, b: UsedResource): boolean {
   return covers(a, b) || covers(b, a);
 }
 
-function listRunningProjectWarnings(
+/** `resources` are those that the deploy adds. */
+function listRunningProjectRisks(
   project: ComposeProject,
   resources: readonly UsedResource[],
-  { stack, services }: ComposeWarningContext,
-): string[] {
+  { stack, services, hidesHostPaths }: ComposeWarningContext,
+): Risk[] {
   const { name, node, folder, containers } = project;
   const running = containers.filter(({ is_running }) => is_running);
   const composeResources = running.flatMap(({ mounts, ports }) => [
     ...mounts.flatMap(toMountResources),
     ...ports.map(toPortResource),
   ]);
-  const conflictingResources = [
-    ...new Set(
-      resources
-        .filter((resource) => composeResources.some((other) => doResourcesConflict(resource, other)))
-        .map(formatResource),
-    ),
-  ];
-  const serviceNames = name === stack ? services.map(({ spec }) => stripStackPrefix(stack, spec.name)) : [];
+  const conflicts = resources.filter((resource) =>
+    composeResources.some((other) => doResourcesConflict(resource, other)),
+  );
+  const conflictingResources = [...new Set(conflicts.map(formatResource))];
+  const serviceNames = services.flatMap(({ spec, before }) =>
+    name === stack && !before ? stripStackPrefix(stack, spec.name) : [],
+  );
   const duplicates = serviceNames.filter((key) => running.some(({ service }) => service === key));
   if (conflictingResources.length + duplicates.length === 0) return [];
   const what =
@@ -122,8 +126,24 @@ function listRunningProjectWarnings(
       ? `which also uses ${formatShortList(conflictingResources)}`
       : `so ${formatShortList(duplicates)} would run twice`;
   const downCommand =
-    folder === '' ? `"docker compose -p ${shellQuote(name)} down"` : `"docker compose down" in ${folder}`;
-  return [
-    `Docker Compose still runs the project ${name} on ${node}, ${what}. First run ${downCommand} on that host, without -v, which would delete its volumes`,
-  ];
+    folder === '' || hidesHostPaths
+      ? `"docker compose -p ${shellQuote(name)} down"`
+      : `"docker compose down" in ${folder}`;
+  const text = `Docker Compose still runs the project ${name} on ${node}, ${what}. First run ${downCommand} on that host, without -v, which would delete its volumes`;
+  // Another project may share a folder of files on purpose, as with a media library. Ports have their own question.
+  const databaseResources = services
+    .filter(({ spec }) => recognizeContainerServer(spec.task_template.container_spec))
+    .flatMap(({ spec }) => listUsedResources(spec).map(formatResource));
+  const isOwnData = (resource: UsedResource): boolean =>
+    name === stack ||
+    databaseResources.includes(formatResource(resource)) ||
+    (resource.kind === 'volume'
+      ? project.volumes.some((volume) => volume.name === resource.name)
+      : folder !== '' && isWithin(resource.name, folder));
+  const writesSameData = conflicts.some(
+    (resource) => resource.kind !== 'port' && !resource.isReadOnly && isOwnData(resource),
+  );
+  return writesSameData || duplicates.length > 0
+    ? [createQuestion('COMPOSE_RUNNING', [name], text)]
+    : [createWarning('compose_shares_resource', text)];
 }

@@ -4,8 +4,8 @@ import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.
 import { makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 import { deriveHostname } from '../task/hostname.js';
-import { listHostnameWarnings, listRestoredHostnameWarnings } from './hostnames.js';
-import { accessTo, named, taskOf } from './testing/cluster.js';
+import { listHostnameRisks, listRestoredHostnameWarnings } from './hostnames.js';
+import { accessTo, formatRisks, named, taskOf } from './testing/cluster.js';
 
 const define = (more: ContainerSpecInput = {}, name = 'mq'): ServiceSpec =>
   makeServiceSpec({
@@ -22,7 +22,7 @@ async function warn(spec: ServiceSpec, ...tasks: Task[]): Promise<string> {
   const access = { cluster: { ...cluster, listTasks: () => Promise.resolve({ tasks }) }, call };
   const before = tasks[0] && spec.name === MQ.name ? define(tasks[0].spec.container_spec) : null;
   const removed = spec.name === MQ.name ? [] : [MQ.name];
-  return (await listHostnameWarnings({ services: [{ spec, before }], removed }, access)).join('\n');
+  return formatRisks(await listHostnameRisks({ services: [{ spec, before }], removed }, access));
 }
 
 test('RabbitMQ is not warned if its name does not matter', async () => {
@@ -31,18 +31,24 @@ test('RabbitMQ is not warned if its name does not matter', async () => {
     assert.equal(await warn(define(more), makeTask({ ...OLD, spec: define(more).task_template })), '');
 });
 
-test('it is warned only of an inherited name, and of a rename', async () => {
+test('it is warned only of an inherited name, and asked about a rename', async () => {
   assert.equal(await warn(MQ), '');
   assert.equal(await warn(MQ, NAMED), '');
   assert.match(await warn(MQ, OLD), /if the service is removed.*'0123456789ab'/);
-  assert.match(await warn(define({}, 'broker'), NAMED), /with the service's name.*'mq-1-[0-9a-f]{6}'/);
+  assert.match(await warn(define({}, 'broker'), NAMED), /^EMPTY_DATA .* with the service's name.*'mq-1-[0-9a-f]{6}'/);
 });
 
-test('a hostname that is set, changed or removed is warned of, unless it is the present name', async () => {
+test('a hostname that is set, changed or removed is a question, unless it is the present name', async () => {
   const explicit = taskOf(define({ hostname: 'rabbit' }));
   for (const hostname of ['', 'other'])
-    assert.match(await warn(define({ hostname }), explicit), /with this update.*Set "hostname: 'rabbit'"/);
-  assert.match(await warn(define({ hostname: 'rabbit' }), NAMED), /with this update.*'mq-1-[0-9a-f]{6}'/);
+    assert.match(
+      await warn(define({ hostname }), explicit),
+      /^EMPTY_DATA .* with this update.*Set "hostname: 'rabbit'"/,
+    );
+  assert.match(
+    await warn(define({ hostname: 'rabbit' }), NAMED),
+    /^EMPTY_DATA .* with this update.*'mq-1-[0-9a-f]{6}'/,
+  );
   assert.equal(await warn(define({ hostname: 'rabbit' }), explicit), '');
   assert.equal(await warn(define({ hostname: '0123456789ab' }), OLD), '');
   assert.equal(await warn(define({ hostname: 'rabbit', mounts: [named('new')] }), NAMED), '');

@@ -1,9 +1,12 @@
-/** Warns about programs that keep their data under their host name, if that name can change. */
+/** Finds programs that keep their data under their host name, if that name can change. */
 import { collectItems } from '../../lib/listing.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { withoutDigest } from '../image/reference.js';
+import { createQuestion } from '../questions/question.js';
 import { listSlotHostnames, getsDefaultHostname, hasOwnHostname, outlastsTask } from '../task/hostname.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import type { Risk } from './risk.js';
+import { createWarning } from './warning.js';
 
 /** Bitnami's image calls its node rabbit@localhost. */
 const RABBITMQ_IMAGE = /(?<!bitnami\w*\/)(?<![^/])rabbitmq(:[^/]*)?$/;
@@ -25,17 +28,19 @@ const adviseKeeping = (hostname: string): string => `Set "hostname: '${hostname}
 const hasInheritedHostname = (tasks: readonly Task[]): boolean =>
   listSlotHostnames(tasks).some(({ isInherited }) => isInherited);
 
-export async function listHostnameWarnings(
+export async function listHostnameRisks(
   { services, removed = [] }: ProposedChanges,
   { cluster: api, call }: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Risk[]> {
   const affected = services.filter(
     ({ spec, before }) =>
       keepsDataUnderHostname(spec) && (getHostname(spec) === '' || getHostname(spec) !== getHostname(before ?? spec)),
   );
   if (affected.length === 0) return [];
   const tasks = await collectItems((await api.listTasks({ filters: {} }, call)).tasks);
-  return affected.flatMap(({ spec, before }) => {
+  return affected.flatMap(({ spec, before }): Risk | Risk[] => {
+    const ask = (risk: string, remedy: string) =>
+      createQuestion('EMPTY_DATA', [spec.name], describeRisk(spec, risk, remedy));
     const isPredecessor = (task: Task): boolean =>
       (before ? [spec.name] : removed).includes(task.service_name) && sharesData(task, spec);
     const predecessors = tasks.filter(isPredecessor);
@@ -45,12 +50,18 @@ export async function listHostnameWarnings(
       const present = getHostname(before) || names.join();
       if (predecessors.length === 0 || present === '' || present === getHostname(spec)) return [];
       const advice = getHostname(before) ? adviseKeeping(present) : remedy;
-      return describeRisk(spec, 'with this update', advice ?? 'Leave the hostname unset to keep its present data');
+      return ask('with this update', advice ?? 'Leave the hostname unset to keep its present data');
     }
+    const advice = remedy ?? 'Set a hostname';
     const isKept = getsDefaultHostname(spec);
-    if (isKept && (before ? !hasInheritedHostname(predecessors) : names.length === 0)) return [];
-    const lossOfName = before ? 'if the service is removed' : "with the service's name";
-    return describeRisk(spec, isKept ? lossOfName : 'with each new task', remedy ?? 'Set a hostname');
+    if (!isKept)
+      return before && keepsDataUnderHostname(before) && !getsDefaultHostname(before)
+        ? []
+        : ask('with each new task', advice);
+    if (!before) return names.length > 0 ? ask("with the service's name", advice) : [];
+    return hasInheritedHostname(predecessors)
+      ? createWarning('inherited_hostname', describeRisk(spec, 'if the service is removed', advice))
+      : [];
   });
 }
 

@@ -1,5 +1,5 @@
 /**
- * Warns if a new PostgreSQL image cannot read the data files of the old image, or uses a different text collation
+ * Asks if a new PostgreSQL image cannot read the data files of the old image, or uses a different text collation
  * (which depends on the image's C library). An image's version is `floating` if its tag names no major version, as with
  * "latest".
  */
@@ -8,6 +8,7 @@ import type { ImageSummaries } from '../image/config.js';
 import { formatLibcWarning } from '../image/libc.js';
 import { POSTGRES_HOME, inferPostgresLibc, isOfficialPostgres, parsePostgresMajor } from '../image/postgres.js';
 import { getImageDigest, withoutDigest } from '../image/reference.js';
+import { createQuestion, type Question } from '../questions/question.js';
 import { listPlaceholderNames } from '../variables/placeholders.js';
 import { normalizeMountTarget } from '../volume/anonymous.js';
 import { isWithinFolder } from '../volume/shadows.js';
@@ -40,7 +41,16 @@ function findImageChange(
   return source === undefined ? undefined : { old, next, source };
 }
 
-export function listPostgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
+export const listPostgresImageQuestions = (
+  spec: ServiceSpec,
+  before: ServiceSpec,
+  images: ImageSummaries,
+): Question[] =>
+  [...describeVersionChange(spec, before, images), ...describeCollationChange(spec, before, images)].map((text) =>
+    createQuestion('INCOMPATIBLE_DATA', [spec.name], text),
+  );
+
+function describeVersionChange(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
   const change = findImageChange(spec, before, images);
   if (!change) return [];
   const { old, next, source } = change;
@@ -61,7 +71,7 @@ export function listPostgresVersionWarnings(spec: ServiceSpec, before: ServiceSp
 }
 
 /** A dump into another major version builds new indexes anyway. */
-export function listCollationWarnings(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
+function describeCollationChange(spec: ServiceSpec, before: ServiceSpec, images: ImageSummaries): string[] {
   const change = findImageChange(spec, before, images);
   if (!change) return [];
   const { old, next } = change;

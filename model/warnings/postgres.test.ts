@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { named, warnings } from './testing/cluster.js';
+import { named, risks } from './testing/cluster.js';
 
 const [HOME, DATA] = ['/var/lib/postgresql', '/var/lib/postgresql/data'];
 const OFFICIAL_17 = { Env: ['PG_MAJOR=17', `PGDATA=${DATA}`], Volumes: { [DATA]: {} } };
@@ -14,7 +14,7 @@ function database(image: string, targets: string[], more: object = {}) {
 }
 /** Without `config`, the image cannot be read. */
 const plan = (image: string, config: object | undefined, targets: string[], more: object = {}): Promise<string> =>
-  warnings(database(image, targets, more), { images: config ? { [image]: config } : {} });
+  risks(database(image, targets, more), { images: config ? { [image]: config } : {} });
 
 test('PostgreSQL 18 with the old mount is told to move it, under any name', async () => {
   for (const image of ['postgres:18', 'postgres', 'postgres:alpine', 'example/own:1'])
@@ -36,7 +36,10 @@ test('the working forms of PostgreSQL 18 get no warning, whether or not its imag
 test('a namesake of the official image is judged by its own configuration, or not at all', async () => {
   for (const image of ['dhi.io/postgres:17', 'kartoza/postgis:17-3.5'])
     for (const config of [HARDENED_17, {}, undefined]) assert.equal(await plan(image, config, [HOME]), '', image);
-  assert.match(await plan('dhi.io/postgres:17', HARDENED_17, [DATA]), /Mount v0 at \S+ql instead of \S+data$/);
+  assert.match(
+    await plan('dhi.io/postgres:17', HARDENED_17, [DATA]),
+    /^ANONYMOUS_DATA .* Mount v0 at \S+ql instead of \S+data$/,
+  );
   assert.equal(await plan('dhi.io/postgres:17', HARDENED_17, [DATA], { args: ['-c', `data_directory=${DATA}`] }), '');
   assert.equal(await plan('dhi.io/postgres:18', undefined, [DATA]), '');
 });
@@ -52,15 +55,15 @@ test('an official image that cannot be read gets a warning, but no advice to mov
 test('under a floating tag, the images say whether the major version changes', async () => {
   const [old, next] = ['postgres:latest@sha256:a', 'postgres:latest@sha256:b'];
   const change = (config: object) =>
-    warnings(database(next, [DATA]), { before: database(old, [DATA]), images: { [old]: OFFICIAL_17, [next]: config } });
+    risks(database(next, [DATA]), { before: database(old, [DATA]), images: { [old]: OFFICIAL_17, [next]: config } });
   assert.equal(await change(OFFICIAL_17), '');
   assert.match(
     await change(OFFICIAL_18),
-    /^db: PostgreSQL 18 cannot read data that version 17 .* mounted at \S+ql: .*$/,
+    /^INCOMPATIBLE_DATA db: PostgreSQL 18 cannot read data that version 17 .* mounted at \S+ql: .*$/,
   );
 });
 
 test('a tag that counts the versions of another product names no major version', async () => {
   const appwrite = (tag: string) => database(`appwrite/postgres:${tag}`, [DATA]);
-  assert.equal(await warnings(appwrite('1.0.0'), { before: appwrite('0.1.0') }), '');
+  assert.equal(await risks(appwrite('1.0.0'), { before: appwrite('0.1.0') }), '');
 });

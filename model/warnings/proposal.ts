@@ -25,8 +25,12 @@ export interface ProposedChanges {
    * only run if this is set.
    */
   forecast?: ChangeForecast;
-  /** These two matter only without a `forecast`. */
+  /** Whether the changes are those of a stack's deploy or rollback. */
+  isDeploy?: boolean;
+  /** Whether the user may not learn the paths of hosts. */
+  hidesHostPaths?: boolean | undefined;
   isRollback?: boolean;
+  /** Matters only without a `forecast`. */
   skipsBackup?: boolean | undefined;
   /** Returns the credentials for the service's registry, if the specifications lack them, as those of a plan do. */
   findRegistryAuth?: (spec: ServiceSpec) => Promise<string>;

@@ -43,6 +43,8 @@ export const WARNING_REASONS = {
     proxy_port_taken: 'A program has the port of the proxy. It keeps that port, and `route ls` shows the failure.',
     ready_check_speaks_http: 'A readiness check asks an HTTPS port by HTTP. The deploy then fails visibly.',
     inherited_maintenance_page: 'A host name still has a maintenance page. Visitors see it, and no request is served.',
+    rate_limit_bypassed: 'A published port goes around a rate limit. The route is public, so no page is exposed.',
+    rate_limit_dropped: 'A route loses its rate limit. Who may see its pages does not change.',
     proxy_too_old:
       "A node's proxy does not know an option. It refuses the requests, and serves none without its rules.",
   },
@@ -50,12 +52,15 @@ export const WARNING_REASONS = {
     new_anonymous_volume:
       'A service gets an anonymous volume, which is empty yet. An update asks before it leaves written data. After a crash, that data is set aside for some days, and `status` names it.',
     shadowed_volume:
-      'A `VOLUME` of the image hides a folder of a named volume. It is an anonymous volume like any other, and backups fail instead of lacking it.',
+      'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. An update asks before it leaves data there, and backups fail instead of lacking it.',
+    volume_per_node:
+      'Replicas each use the volume of their own node, as in Docker Swarm. It is not known yet that they write to it. A change asks before it splits or leaves a volume that has been written to.',
     unpinned_folder:
       'Tasks on several nodes each use the folder of their own host, as in Docker Swarm. The swarm cannot know whether the hosts have the same files, and it deletes none.',
     folder_writer_stays: 'Another service stays with a folder that a task leaves. The folder stays as it is.',
     rival_folder_copies: 'A folder was written on several hosts. The copy that was used last is taken, and all stay.',
-    task_leaves_volume: 'A task moves away from a volume whose data is declared dispensable, or that it only reads.',
+    task_leaves_volume:
+      'A task moves away from a volume that is declared dispensable, or of which each replica has its own. The files stay.',
     constraints_exclude_volume: 'Constraints exclude the node with the data. The task waits, and does not start empty.',
     constraints_exclude_shared_volume: 'Constraints exclude the node with a shared volume. The tasks wait for it.',
     sharers_have_no_node: 'No node suits all users of a shared volume. Some wait, and none gets a second copy.',
@@ -68,11 +73,16 @@ export const WARNING_REASONS = {
     invalid_on_loss_label: 'The label for a lost host has an invalid value. The setting of the swarm applies.',
     tmpfs_users_apart: 'No node suits all users of a tmpfs volume. Such a volume holds nothing that lasts.',
     restore_has_no_node: 'No other node could run a task after a restore. It waits for its host, with its data.',
+    postgres_refuses_mount: 'PostgreSQL 18 will not start with the mount of older versions. It then writes nothing.',
+    inherited_hostname: 'RabbitMQ has its data under the host name of an earlier task. The change keeps that name.',
     sealed_data_location:
       'A sealed variable hides where a database has its data. The data is mounted as written, and a deploy that would end its WAL archive is refused.',
+    compose_shares_resource:
+      'Another Compose project uses the same port, or files that no database owns, such as a media library. Projects do that on purpose. A port that would be taken away has its own question.',
+    compose_anonymous_volume: 'Compose has an anonymous volume that no database uses. It stays on its host.',
     compose_volume_taken_over: 'A stack goes on with a volume of Compose. That is the data which it should have.',
     compose_volume_elsewhere:
-      'A Compose project with an unrelated name has a volume with the same key. That is usually chance, and its data stays.',
+      'A Compose project that still runs, or has an unrelated name, has a volume with the same key. Nothing suggests that the stack replaces it, and its data stays.',
     backup_needs_exec: 'A backup needs commands that are forbidden. It fails, and `status` and an alert say so.',
     freeze_refused: 'A service cannot be frozen for a backup. The backup fails, and `status` and an alert say so.',
     data_outside_backup:

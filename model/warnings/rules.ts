@@ -6,27 +6,24 @@
 import type { ServiceSpec } from '../../proto/types.js';
 import { listAlertLabelWarnings } from '../health/labels.js';
 import { listAmbiguousNameWarnings } from './ambiguous-names.js';
-import { listAnonymousVolumeWarnings } from './anonymous-volumes.js';
 import { listAppUpgradeWarnings } from './app-upgrades.js';
 import { listBindMountWarnings } from './bind-mounts.js';
 import { listFirstVersionWarnings } from './canary.js';
-import { listComposeWarnings } from './compose.js';
 import { listDataDirectoryWarnings } from './data-directories.js';
 import { listDatabasePasswordWarnings } from './database-password.js';
 import { listDependencyWarnings } from './dependencies.js';
 import { listDockerSocketWarnings } from './docker-socket.js';
 import { listEncryptionWarnings } from './encryption.js';
 import { listHostPortWarnings } from './host-ports.js';
-import { listHostnameWarnings } from './hostnames.js';
 import { fetchChangedImages } from './images.js';
-import { listKeycloakWarnings } from './keycloak.js';
 import { listInheritedMaintenanceWarnings } from './maintenance.js';
 import { listMonitorWarnings } from './monitor.js';
 import { listOverlayWarnings } from './overlay.js';
 import { listPlacementWarnings, listRebalanceHints } from './placement.js';
-import { listPostgresWarnings } from './postgres.js';
 import type { InspectedChanges, ProposedChanges, WarningRuleAccess } from './proposal.js';
-import { listRuleBypassWarnings, listDroppedRuleWarnings, listOldProxyWarnings } from './route-rules.js';
+import { collectRisks } from './risk-rules.js';
+import { selectWarnings } from './risk.js';
+import { listOldProxyWarnings } from './route-rules.js';
 import {
   listHttpsCheckWarnings,
   listIngressShortageWarnings,
@@ -40,8 +37,7 @@ import {
 import { listSealedVariableWarnings } from './sealed-variables.js';
 import { listOnLossLabelWarnings } from './shared-storage.js';
 import { listSharedVolumeWarnings } from './shared-volumes.js';
-import { listUnsharedVolumeWarnings } from './unshared-volumes.js';
-import { listDroppedOptionWarnings, listVolumePolicyWarnings } from './volume-settings.js';
+import { listVolumePolicyWarnings } from './volume-settings.js';
 import { listVolumeWarnings } from './volumes.js';
 import { listEndedArchiveWarnings } from './wal-archives.js';
 import { listWriteGapWarnings } from './write-gaps.js';
@@ -58,7 +54,7 @@ type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: Warnin
  * its access rules. A sealed variable is a secret value that the cluster stores for a stack.
  */
 const RULES = {
-  compose: listComposeWarnings,
+  risks: async (proposal, access) => selectWarnings(await collectRisks(proposal, access)),
   following: ({ forecast }) =>
     forecast?.followWarning ? [createWarning('following_paused', forecast.followWarning)] : [],
   settings: applyToEachService([
@@ -78,8 +74,6 @@ const RULES = {
   overlay: listOverlayWarnings,
   proxies: listProxyPortWarnings,
   routes: listRoutedNetworkWarnings,
-  bypasses: applyToEachService([listRuleBypassWarnings]),
-  rules: listDroppedRuleWarnings,
   checks: applyToEachService([listHttpsCheckWarnings]),
   versions: listOldProxyWarnings,
   labels: applyToEachService([listRouteLabelWarnings]),
@@ -88,16 +82,10 @@ const RULES = {
   reserved: listReservedRouteWarnings,
   maintenance: listInheritedMaintenanceWarnings,
   ingress: listIngressShortageWarnings,
-  unshared: listUnsharedVolumeWarnings,
   shared: listSharedVolumeWarnings,
   directories: listDataDirectoryWarnings,
   upgrades: listAppUpgradeWarnings,
-  drivers: applyToEachUpdate(listDroppedOptionWarnings),
   volumes: listVolumeWarnings,
-  anonymous: listAnonymousVolumeWarnings,
-  hostnames: listHostnameWarnings,
-  postgres: listPostgresWarnings,
-  keycloak: applyToEachUpdate(listKeycloakWarnings),
   archives: listEndedArchiveWarnings,
   sealed: applyToEachService([listSealedVariableWarnings]),
   password: applyToEachUpdate(listDatabasePasswordWarnings),

@@ -1,13 +1,16 @@
 /**
- * Warns if a service's tasks seem to share a volume, as they would on a single host, although each node gives them a
+ * Finds out if a service's tasks seem to share a volume, as they would on a single host, although each node gives them a
  * separate copy. That happens to a local volume of a service with several tasks. A service with one task, or whose
  * stack file gives the volume `x-shared`, is instead "bound" to one copy: its tasks run on the node that has it.
  * `x-on-loss: empty` declares that the data is dispensable.
  */
 import { formatShortList } from '../../lib/short-list.js';
-import type { ServiceSpec } from '../../proto/types.js';
+import type { Node, ServiceSpec } from '../../proto/types.js';
 import { toWorkload } from '../directories/sharing.js';
+import { holdsData } from '../directories/state.js';
+import { isWritten } from '../directories/write-records.js';
 import { getNodeName } from '../node/name.js';
+import { createQuestion, type Question } from '../questions/question.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isBoundToVolume, isSharedBy } from '../volume/binding.js';
@@ -15,7 +18,9 @@ import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
 import { resolveNodeIndependentVolumeName, listNodeIndependentVolumeNames, writesToVolume } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
+import type { Risk } from './risk.js';
 import { hasLocalData, listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
+import { createWarning, type Warning } from './warning.js';
 
 /** A volume that several tasks of a service mount, each on its own node. */
 interface UnsharedVolume {
@@ -25,10 +30,7 @@ interface UnsharedVolume {
   name: string;
 }
 
-export async function listUnsharedVolumeWarnings(
-  proposal: ProposedChanges,
-  access: WarningRuleAccess,
-): Promise<string[]> {
+export async function listUnsharedVolumeRisks(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Risk[]> {
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
   /**
@@ -42,21 +44,44 @@ export async function listUnsharedVolumeWarnings(
   const needsOtherSpecs =
     context && localVolumes.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
   const specs = needsOtherSpecs ? await fetchSpecsAfterChanges(proposal, access) : [];
-  return localVolumes.flatMap((unshared) =>
-    toWarnings(
-      unshared,
+  return localVolumes.flatMap((unshared): Risk | Risk[] => {
+    const question = context && findQuestion(unshared, context);
+    if (question) return question;
+    const text =
       describeLostBinding(unshared) ??
-        (context && (describeExcludedData(unshared, context) ?? describeDivergence(unshared, specs, context))),
-    ),
-  );
+      (context && (describeExcludedData(unshared, context) ?? describeDivergence(unshared, specs, context)));
+    return toWarnings(unshared, text);
+  });
 }
 
 /** For a change of only the number of replicas, which needs no query of the cluster. */
-export const listScaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): string[] =>
+export const listScaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): Warning[] =>
   listUnsharedVolumes(spec, before).flatMap((unshared) => toWarnings(unshared, describeLostBinding(unshared)));
 
-const toWarnings = ({ spec }: UnsharedVolume, risk: string | undefined): string[] =>
-  risk ? [`${spec.name}: ${risk}`] : [];
+const toWarnings = ({ spec }: UnsharedVolume, text: string | undefined): Warning[] =>
+  text ? [createWarning('volume_per_node', `${spec.name}: ${text}`)] : [];
+
+/** Asks only if tasks have written to the volume, and the change is what lets others start without those files. */
+function findQuestion(unshared: UnsharedVolume, context: VolumeWarningContext): Question | undefined {
+  const { spec, before, source, name } = unshared;
+  const isWrittenOn = ({ description }: Node): boolean =>
+    description?.write_records.some((record) => record.volume === name && isWritten(record)) ?? false;
+  const writtenNodes = context.nodes.filter(isWrittenOn);
+  if (writtenNodes.length === 0 || isDispensable(spec, source) || isCache(spec, source)) return undefined;
+  const reachesEmptyNode = listAllowedNodes(spec, context).some((node) => !writtenNodes.includes(node));
+  const split = reachesEmptyNode ? describeLostBinding(unshared) : undefined;
+  if (split) return createQuestion('SPLIT_DATA', [spec.name], `${spec.name}: ${split}`);
+  const wasExcluded = before && describeExcludedData({ ...unshared, spec: before }, context) !== undefined;
+  const excluded = wasExcluded ? undefined : describeExcludedData(unshared, context);
+  return excluded ? createQuestion('EMPTY_DATA', [spec.name], `${spec.name}: ${excluded}`) : undefined;
+}
+
+function isCache(spec: ServiceSpec, source: string): boolean {
+  const task = buildFirstSlotTask(spec);
+  return !task.spec.container_spec.mounts.some(
+    (mount) => mount.source === source && holdsData(task, mount.target, false),
+  );
+}
 
 /** Ignores global services, whose purpose is to have something on each node. */
 function listUnsharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): UnsharedVolume[] {

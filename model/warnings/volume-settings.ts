@@ -5,21 +5,21 @@
  * the data. Neither works for an "untracked" volume: one with a driver, or with a name that depends on the node or
  * task. On-loss also works on shared storage.
  */
-import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
+import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isBoundToVolume } from '../volume/binding.js';
 import { getBackupMethod } from '../volume/methods/table.js';
 import { buildFirstSlotTask, findUntrackedReason, listOnLossVolumes } from '../volume/policy.js';
-import { createWarning } from './warning.js';
+import { createWarning, type Warning } from './warning.js';
 
-export function listVolumePolicyWarnings(spec: ServiceSpec): string[] {
+export function listVolumePolicyWarnings(spec: ServiceSpec): Warning[] {
   return spec.volumes.flatMap((policy) =>
     [listSharedWarnings, listOnLossWarnings, listBackupMethodWarnings].flatMap((rule) => rule(spec, policy)),
   );
 }
 
-function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: VolumePolicy): string[] {
+function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: VolumePolicy): Warning[] {
   const reason = shared_by_tasks ? (findUntrackedReason(spec, source) ?? explainUnbound(spec, source)) : undefined;
   return reason === undefined
     ? []
@@ -31,7 +31,7 @@ function listSharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: Volu
       ];
 }
 
-function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
+function listOnLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): Warning[] {
   // `inherit` (unset) and `empty` (start without the data) need no binding. A job runs on the node of the service that
   // has the data, so its own setting does not matter.
   if (on_loss === 'inherit' || on_loss === 'empty' || isJob(spec)) return [];
@@ -61,24 +61,7 @@ const formatPerSlotAdvice = (source: string): string =>
  * Returns the warnings of the volume's backup method: the way in which its data is read, such as by a database dump.
  * `backup.service` names the service that runs the backup, and "" means this one.
  */
-function listBackupMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
+function listBackupMethodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): Warning[] {
   if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings
   return getBackupMethod(backup).listWarnings?.(spec, source, backup) ?? [];
-}
-
-/**
- * Warns if an update removes the driver options from a mount. The existing volume then stays in use with its old
- * options: a mount without options accepts any existing volume of its name, since somebody may have created that volume
- * by hand.
- */
-export function listDroppedOptionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
-  const hasOptions = ({ volume_options: options }: Mount): boolean =>
-    Object.keys(options?.driver_config?.options ?? {}).length > 0;
-  const sourcesWithOptions = before.task_template.container_spec.mounts.filter(hasOptions).map(({ source }) => source);
-  return listLocalVolumes(spec.task_template)
-    .filter((source) => sourcesWithOptions.includes(source))
-    .map(
-      (source) =>
-        `${spec.name}: nodes that have the volume ${source} keep its driver options, and other nodes create an empty one. To use a local volume everywhere, give it another name`,
-    );
 }

@@ -141,9 +141,3 @@ test('commands of a backup that are forbidden, or lack a check, get a warning', 
     /the label swarm\.exec=off forbids/,
   );
 });
-
-test('driver options that are taken away stay in force on nodes that have the volume', async () => {
-  const before = db({ mount: { volume_options: { driver_config: { options: { device: ':/data' } } } } });
-  assert.match(await warnings(db(), { before }), /keep its driver options/);
-  assert.equal(await warnings(before, { before }), '');
-});

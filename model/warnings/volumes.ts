@@ -4,20 +4,16 @@
  * and is undefined if they keep none. A service's "required" volumes are those that tie its tasks to a node, and it is
  * "stranded" if its constraints forbid the node with its data.
  */
-import { SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { hasStackPrefix } from '../access/volume-owners.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
-import { listMountedVolumes } from '../stack/own-volumes.js';
 import { isSharedBy } from '../volume/binding.js';
 import { runsCommands } from '../volume/methods/table.js';
 import { listMovedVolumeWarnings, listStrandedWarnings } from './moved-volumes.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
-import { listRenamedStackWarnings, type VolumeRenameWarning } from './renamed-stacks.js';
 import { listReplacedVolumeWarnings } from './replaced-volumes.js';
 import {
   listRequiredVolumes,
@@ -25,9 +21,9 @@ import {
   fetchVolumeContext,
   type VolumeWarningContext,
 } from './volume-context.js';
-import { createWarning } from './warning.js';
+import { createWarning, type Warning } from './warning.js';
 
-export async function listVolumeWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<string[]> {
+export async function listVolumeWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Warning[]> {
   const services = proposal.services.filter(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   if (services.length === 0) return [];
   const context = await fetchVolumeContext(access);
@@ -36,54 +32,18 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   const specs = services.map(({ spec }) => spec);
   const perService = services.flatMap(({ spec, before }) => [
     ...(before ? listReplacedVolumeWarnings(spec, before, context) : []),
-    ...listOtherCreatorWarnings(spec, before, context),
     ...listStrandedWarnings(spec, context),
     ...listSeparateDataWarnings(spec, before, specs.slice(0, specs.indexOf(spec)), context),
     ...listExecOffWarnings(spec, context),
   ]);
-  const renames = services.flatMap(({ spec, before }) => (before ? [] : listRenamedStackWarnings(spec, context)));
-  return [...movedWarnings, ...(await dropWarningsForExistingVolumes(renames, access)), ...new Set(perService)];
-}
-
-/**
- * `renames` warn that a new service may get a new, empty volume. Drops those whose volume an engine already has, for
- * example from Docker Compose.
- */
-async function dropWarningsForExistingVolumes(
-  renames: readonly VolumeRenameWarning[],
-  { cluster, call }: WarningRuleAccess,
-): Promise<string[]> {
-  if (renames.length === 0) return [];
-  const volumes = renames.map(({ source }) => source);
-  const response = await cluster.findComposeProjects({ volumes, is_quick: false }, call).catch((error: unknown) => {
-    if (!(error instanceof SwarmError)) throw error; // a SwarmError means an older manager, or no permission
-  });
-  return renames.filter(({ source }) => !response?.existing_volumes.includes(source)).map(({ text }) => text);
-}
-
-/**
- * Warns once if a stack's volume has the same name in the engine as another stack's, as with "shop" + "db_data" and
- * "shop_db" + "data".
- */
-function listOtherCreatorWarnings(
-  spec: ServiceSpec,
-  before: ServiceSpec | null,
-  { volumes }: VolumeWarningContext,
-): string[] {
-  const previous = new Set(before ? listMountedVolumes(before).map(([name]) => name) : []);
-  return listMountedVolumes(spec).flatMap(([name, stack]) => {
-    if (previous.has(name) || !hasStackPrefix(name, stack)) return [];
-    const other = volumes.find((volume) => volume.name === name && volume.creator !== '' && volume.creator !== stack);
-    if (!other) return [];
-    return `volume ${name} belongs to the stack ${other.creator}, which has created it, so both stacks get the same data. Give it another name, or declare it as external`;
-  });
+  return [...movedWarnings, ...new Set(perService)];
 }
 
 /**
  * Warns if a volume's backup policy (`x-backup`) must run commands in a task, although the cluster or the service
  * forbids exec.
  */
-function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeWarningContext): string[] {
+function listExecOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeWarningContext): Warning[] {
   if (!cluster.spec.exec_off && !isExecOff(labels)) return [];
   const cause = cluster.spec.exec_off ? '"swarm update --exec=off"' : `the label ${EXEC_LABEL}=off`;
   return volumes
@@ -106,7 +66,7 @@ function listSeparateDataWarnings(
   before: ServiceSpec | null,
   earlier: readonly ServiceSpec[],
   context: VolumeWarningContext,
-): string[] {
+): Warning[] {
   if (isJob(spec)) return []; // a job waits for the other service's data
   const allowedNodes = listAllowedNodes(spec, context);
   const isDisjoint = (ids: readonly string[]): boolean =>

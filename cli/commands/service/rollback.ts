@@ -12,7 +12,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { listAppUpgradeWarnings } from '../../../model/warnings/app-upgrades.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
-import { listDroppedRuleWarnings } from '../../../model/warnings/route-rules.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
 import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { App } from '../../app.js';
@@ -77,8 +76,6 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   app.io.out(`${ref}\n`);
   if (!options.quiet)
     app.io.err(joinLines(describeRollback({ from: spec, to: updatedService.spec, history, networks })));
-  for (const text of listDroppedRuleWarnings({ services: [{ spec: updatedService.spec, before: spec }] }))
-    app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
   const waitOptions = { services: [{ id, name: spec.name }], hint, rollback: true };
   return runAndReportDisruptions(app, { updated: [service] }, options, () =>

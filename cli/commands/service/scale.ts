@@ -2,6 +2,7 @@
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isAnyAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';
 import { listScaledVolumeWarnings } from '../../../model/warnings/unshared-volumes.js';
 import { updateServiceWithRetry } from '../../../client/change-service.js';
@@ -12,17 +13,19 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { splitPair } from '../../flags/pairs.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
+import { addAcceptOption, runWithConsentPrompts } from '../consent.js';
 import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service=replicas...>').addHelpText('after', '\nExample:\n  swarm service scale web=5 worker=2');
   command.addOption(new Option('-d, --detach', 'Exit immediately instead of waiting for the service to converge'));
+  addAcceptOption(command);
   command.action(
-    app.action<WaitFlags>(async (operands, options) => {
+    app.action<WaitFlags & ConsentOptions>(async (operands, options) => {
       const requests = parseScaleOperands(operands);
       const services: { id: string; name: string }[] = [];
       const scaleAndPrint = async ({ ref, replicas }: ScaleRequest): Promise<void> => {
-        services.push(await scaleService(app, ref, replicas));
+        services.push(await scaleService(app, { ref, replicas }, options));
         app.io.out(`${ref} scaled to ${Number(replicas)}\n`);
       };
       const getErrorPrefix = ({ ref }: ScaleRequest, error: unknown): string =>
@@ -78,15 +81,21 @@ async function orderScaleRequests(app: App, requests: readonly ScaleRequest[]): 
   return [...first, ...requests.filter((request) => !first.has(request))];
 }
 
-async function scaleService(app: App, ref: string, replicas: string): Promise<{ id: string; name: string }> {
+async function scaleService(
+  app: App,
+  { ref, replicas }: ScaleRequest,
+  options: ConsentOptions,
+): Promise<{ id: string; name: string }> {
   const count = Number(replicas);
   if (!/^\d+$/.test(replicas) || !Number.isSafeInteger(count)) {
     throw swarmError('USAGE', { why: `invalid replicas value ${replicas}: a whole number, zero or more` });
   }
   const service = await app.cluster.getService({ ref });
   const spec = buildScaledSpec(service.spec, count);
-  await updateServiceWithRetry(createClusterContext(app), service, spec);
-  for (const text of listScaledVolumeWarnings(spec, service.spec)) app.io.err(`Warning: ${text}\n`);
+  await runWithConsentPrompts(app, options, async (consent) => {
+    await updateServiceWithRetry(createClusterContext(app), service, spec, consent);
+    if (!isAnyAccepted(consent, 'SPLIT_DATA')) app.warn(listScaledVolumeWarnings(spec, service.spec));
+  });
   await warnIfFollowPaused(app, spec.labels[STACK_LABEL]);
   return { id: service.id, name: service.spec.name };
 }

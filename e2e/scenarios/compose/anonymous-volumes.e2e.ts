@@ -21,7 +21,7 @@ test('data in an anonymous volume is announced, named by status, and kept after 
   const layers = [await layerOf([...(await base()), ...defaults])];
   await loadImage(cluster.lab, { name: 'notes', config: { Volumes: { '/data': {}, '/defaults': {} } }, layers });
 
-  const deploy = async (release: number, { volumes = '', labels = '' } = {}): Promise<string> => {
+  const deploy = async (release: number, { volumes = '', labels = '', accepts = false } = {}): Promise<string> => {
     const file = write(
       'compose.yaml',
       'services:',
@@ -34,7 +34,14 @@ test('data in an anonymous volume is announced, named by status, and kept after 
       `    deploy: { update_config: { monitor: 100ms }, labels: [${labels}] }`,
       'volumes: { data: {} }',
     );
-    const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, 'notes');
+    const { code, stdout, stderr } = await cluster.trySwarm(
+      'stack',
+      'deploy',
+      '-c',
+      file,
+      ...(accepts ? ['--accept', 'anonymous-data'] : []),
+      'notes',
+    );
     assert.equal(code, 0, stderr);
     return stdout + stderr;
   };
@@ -46,7 +53,7 @@ test('data in an anonymous volume is announced, named by status, and kept after 
   await chapter('the first deploy says so, and an unchanged one does not', async () => {
     const said = await deploy(1, { labels });
     assert.match(said, /new anonymous volume at \/data \(a VOLUME of its image\), \/defaults \(a VOLUME/);
-    assert.doesNotMatch(await deploy(1, { labels }), /anonymous/);
+    assert.doesNotMatch(await deploy(1, { labels }), /Warning|Note|Downtime/);
     first = await onEngine();
     assert.equal(first.length, 3);
   });
@@ -63,8 +70,10 @@ test('data in an anonymous volume is announced, named by status, and kept after 
     },
   );
 
-  await chapter('after an update, only that volume outlasts the container', async () => {
-    const said = await deploy(2, { labels });
+  await chapter('an update asks, and afterwards only that volume outlasts the container', async () => {
+    await assert.rejects(deploy(2, { labels }), /--accept anonymous-data/);
+    assert.equal(await cluster.swarm('exec', 'notes_app', 'cat', '/data/note'), 'precious\n');
+    const said = await deploy(2, { labels, accepts: true });
     assert.match(
       said,
       /start without the data \(9 ?B\) in the anonymous volume at \/data, which stays on h1 for 7 days/,

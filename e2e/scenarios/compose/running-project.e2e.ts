@@ -37,20 +37,22 @@ test('a plan notices the project of the real Docker Compose on another node', as
   const otherName =
     /photos_db empty, but the Compose project photos-app on h2 has photos-app_db\..* under the name photos-app, or give the volume db "name: photos-app_db"/;
 
-  await chapter('while it runs, the plan says to take it down first', async () => {
+  await chapter('while it runs, a deploy is refused, and says to take it down first', async () => {
     await compose('h2', project, 'up', '--detach');
     await compose('h2', project, 'exec', '-T', 'web', 'sh', '-c', 'echo holiday > /db/album');
     const plan = await stack('plan');
     const shared = 'the volume photos-app_db, the folder /var/lib/docker/uploads, the port 8080/tcp';
     assert.ok(plan.includes(`on h2, which also uses ${shared}. First run "docker compose down" in ${project} `), plan);
+    await assert.rejects(stack('deploy'), /--accept compose-running/);
     assert.match(await stack('plan', 'photos'), otherName);
   });
 
-  await chapter('when it is down, the plan still warns of another name', async () => {
+  await chapter('when it is down, a deploy under a similar name asks', async () => {
     await compose('h2', project, 'down');
     const plan = await stack('plan', 'photos');
     assert.match(plan, otherName);
     assert.doesNotMatch(plan, /still runs/);
+    await assert.rejects(stack('deploy', 'photos'), /--accept-empty-data/);
   });
 
   await chapter("under the folder's name, the stack takes over the data", async () => {

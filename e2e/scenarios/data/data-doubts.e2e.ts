@@ -39,7 +39,7 @@ const scaled: Story = async (db, cluster) => {
   await cluster.lab.powerOff('h3');
   await isDown(cluster, 'h3');
   const before = db.confirmed;
-  await cluster.swarm('service', 'scale', '--detach', `${db.name}=2`);
+  await cluster.swarm('service', 'scale', '--detach', '--accept', 'split-data', `${db.name}=2`);
   await db.writes();
   await cluster.swarm('service', 'scale', '--detach', `${db.name}=1`);
   // The command returns before the leader has stopped the second replica.

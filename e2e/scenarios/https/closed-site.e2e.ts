@@ -32,14 +32,24 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
   const path = write('stack.yml');
   const shell = (script: string): Promise<string> =>
     lab.must('h1', ['bash', '-ec', `cd "$(dirname "$0")"\n${script}`, path]);
-  const deploy = (...more: string[]) => {
+  const deploy = (more: string[] = [], ...flags: string[]) => {
     const printed = printedIn('https.md', '## Restrict access', 'yaml');
     const own = ['x-ready: /health', 'deploy: {update_config: {monitor: 1s}}', ...more].map((line) => `\n    ${line}`);
     write(
       'stack.yml',
       printed.replace('shop/web:2', PROBE_IMAGE + own.join('')).replace('port: 8080', '$&, tls: internal'),
     );
-    return cluster.trySwarm('stack', 'deploy', '-c', path, '--resolve-image', 'never', '--rollback-on-failure', 'shop');
+    return cluster.trySwarm(
+      'stack',
+      'deploy',
+      '-c',
+      path,
+      '--resolve-image',
+      'never',
+      '--rollback-on-failure',
+      ...flags,
+      'shop',
+    );
   };
   let login: string[] = [];
 
@@ -51,9 +61,12 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
     );
     await shell(printedIn('https.md', '## Restrict access'));
     login = ['--user', (await shell('cat users.txt')).trim()];
-    const { code, stderr, stdout } = await deploy(`ports: ["8000:${HTTP}"]`);
+    const port = [`ports: ["8000:${HTTP}"]`];
+    const refusal = await deploy(port);
+    assert.notEqual(refusal.code, 0);
+    assert.match(refusal.stderr, /its published port 8000 bypasses the rules of staging\.example\.com/);
+    const { code, stderr } = await deploy(port, '--accept', 'route-exposed');
     assert.equal(code, 0, stderr);
-    assert.match(stdout + stderr, /its published port 8000 bypasses the rules of staging\.example\.com/);
     await curl.until(200, SITE, ...login);
     await shell('docker -H unix:///run/swarm/docker.sock service update -d --label-add a=b shop_web');
     assert.match(await cluster.swarm('route', 'ls'), /^staging\.example\.com .* users=shop_team/m);
@@ -66,7 +79,7 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
       .split('\n');
     await shell(on);
     await curl.until(503, SITE);
-    const deployed = deploy('environment: {VERSION: 2}', 'stop_grace_period: 1s');
+    const deployed = deploy(['environment: {VERSION: 2}', 'stop_grace_period: 1s']);
     const over = deployed.then(() => true);
     for (let visits = 0; visits < 50 || !(await Promise.race([over, Promise.resolve(false)])); visits++)
       assert.match((await curl.get(SITE, ...login)).body, /Back at 14:00/);

@@ -61,6 +61,8 @@ test('route rules: older nodes and commands never open a closed site', async (t)
       fileWith(...shop),
       '--resolve-image',
       'never',
+      '--accept',
+      'route-exposed',
       's',
     );
     assert.equal(code, 0, stderr);
@@ -93,7 +95,7 @@ test('route rules: older nodes and commands never open a closed site', async (t)
     assert.equal(await present.status(`${SHOP}admin`), 401);
     assert.match(await deploy(''), /shop\.test\/admin is served without "users" from now on/);
     await refusals('stack', 'rollback', 's', '2');
-    await cluster.swarm('stack', 'rollback', 's', '2');
+    await cluster.swarm('stack', 'rollback', '--accept', 'route-exposed', 's', '2');
     await present.until(401, `${SHOP}admin`);
   });
 

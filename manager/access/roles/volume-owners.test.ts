@@ -3,7 +3,6 @@ import test from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { collectWarnings } from '../../../model/warnings/rules.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -131,16 +130,3 @@ for (const origin of ['an administrator', 'an earlier version'])
     assert.deepEqual(find().confinement?.inherited_volumes, ['shop_db_data']);
     await assert.rejects(ask(CI, 'createService', { spec: { ...makeApp('shop'), name: 'shop_other' } }), FOREIGN);
   });
-
-test("an administrator is warned once if a stack's volume is the data of another stack", async () => {
-  const { api, record } = await setUp();
-  await record('shop_db_data', 'shop');
-  const spec = makeApp('shop_db');
-  const cluster = { ...api, findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: [] }) };
-  const plan = async (before: ServiceSpec | null): Promise<string> => {
-    const warnings = await collectWarnings({ services: [{ spec, before }] }, { cluster, call: callAs('admin') });
-    return warnings.map(({ text }) => text).join();
-  };
-  assert.match(await plan(null), /volume shop_db_data belongs to the stack shop, which has created it/);
-  assert.doesNotMatch(await plan(spec), /belongs to/);
-});

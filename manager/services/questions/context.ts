@@ -13,6 +13,8 @@ export interface QuestionContext {
   cluster: ClusterMethods;
   call: ClusterCall;
   callNode: CallNode;
+  /** Whether the user has a role such as `deploy`, and so may not learn the paths of hosts. */
+  isRestricted?: boolean;
 }
 
 export type QuestionRule = (proposal: ChangeProposal, context: QuestionContext) => Question[] | Promise<Question[]>;

@@ -17,6 +17,7 @@ const compareWithStored = (view: StoreView, specs: readonly ServiceSpecInput[]):
 export const toPreviewProposal = (view: StoreView, request: PreviewRequest): ChangeProposal => ({
   services: compareWithStored(view, request.specs),
   removed: request.remove_services,
+  populatedVolumes: request.populated_volumes?.values ?? [],
   isRollback: request.is_rollback ?? false,
   skipsBackup: request.skip_backup ?? false,
   ...(request.stack !== undefined && {
@@ -34,6 +35,7 @@ export const toDeployProposal = (view: StoreView, request: DeployStackRequest): 
     request.services.flatMap(({ spec }) => spec ?? []),
   ),
   removed: request.remove_services,
+  populatedVolumes: request.convert_folders.map(({ volume }) => volume),
   isRollback: request.restores !== 0,
   skipsBackup: request.skip_backup ?? false,
   deploy: {

@@ -1,14 +1,36 @@
 /** The table of the rules that ask about a change of services (model/questions/README.md). */
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import type { Question } from '../../../model/questions/question.js';
+import { collectRiskQuestions } from '../../../model/warnings/risk-rules.js';
+import { findNewAmbiguousNames } from './ambiguous-names.js';
+import { findLeftAnonymousData } from './anonymous-data.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findDumpPipes } from './dump-pipe.js';
+import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
 import { findPortTakeovers } from './port-takeover.js';
+import { findRenamedStack } from './renamed-stack.js';
+import { findDroppedVolumeOptions, findForeignVolumes } from './volumes.js';
 
 /** In the order in which users read the questions. */
-const RULES: readonly QuestionRule[] = [findIgnoredSnapshots, findDumpPipes, findPortTakeovers, findOpenDatabases];
+const RULES: readonly QuestionRule[] = [
+  findIgnoredSnapshots,
+  findDumpPipes,
+  findPortTakeovers,
+  findOpenDatabases,
+  (proposal, context) =>
+    collectRiskQuestions(
+      { ...proposal, isDeploy: proposal.deploy !== undefined, hidesHostPaths: context.isRestricted },
+      context,
+    ),
+  findLeftAnonymousData,
+  findRenamedStack,
+  findForeignVolumes,
+  findDroppedVolumeOptions,
+  findKeycloakOverlaps,
+  findNewAmbiguousNames,
+];
 
 export async function collectQuestions(proposal: ChangeProposal, context: QuestionContext): Promise<Question[]> {
   return (await Promise.all(RULES.map(async (rule) => rule(proposal, context)))).flat();

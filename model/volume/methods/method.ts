@@ -2,6 +2,7 @@
  * The user-facing definition of a backup method, which users choose in a volume's `x-backup` in a stack file: its keys,
  * validation and texts. The managers have the implementations. A `BackupPolicy` is the stored form of `x-backup`.
  */
+import type { Warning } from '../../warnings/warning.js';
 import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 
 export type BackupMethodName = Exclude<BackupPolicy['method'], 'unset'>;
@@ -38,7 +39,7 @@ export interface BackupMethod {
   /** Returns why the method cannot work with the service in whose task it runs. */
   findProblem?(spec: ServiceSpec, policy: BackupPolicy): string | undefined;
   /** Returns warnings about the service in whose task the method runs. `source` is the source of the volume's mount. */
-  listWarnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): string[];
+  listWarnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): Warning[];
   /** Describes what the method changes in the service. Shown in the plan of the deploy that first uses the method. */
   describeEffects?(policy: BackupPolicy): string;
 }

@@ -12,6 +12,8 @@ import { VOLUMES_LEVEL } from '../../features/levels.js';
 import { summarizeImageConfig } from '../../image/config.js';
 import { EMPTY_FORECAST, type ChangeForecast } from '../../service/forecast.js';
 import type { WarningRuleAccess } from '../proposal.js';
+import { collectRiskQuestions } from '../risk-rules.js';
+import type { Risk } from '../risk.js';
 import { collectWarnings } from '../rules.js';
 
 const ready = (id: string): Node => makeNode({ id, description: { hostname: id }, status: { state: 'ready' } });
@@ -108,4 +110,17 @@ export async function warnings(spec: ServiceSpec, setting: Setting = {}): Promis
   const { before = null, forecast = EMPTY_FORECAST } = setting;
   const found = await collectWarnings({ services: [{ spec, before }], forecast }, accessTo(setting));
   return found.map(({ text }) => text).join('\n');
+}
+
+/** Returns a line for each risk. That of a question begins with its code. */
+export const formatRisks = (found: readonly Risk[]): string =>
+  found.map((risk) => (typeof risk === 'string' ? risk : `${risk.code} ${risk.text}`)).join('\n');
+
+/** Returns the questions about a change, and then its warnings. */
+export async function risks(spec: ServiceSpec, setting: Setting = {}): Promise<string> {
+  const questions = await collectRiskQuestions(
+    { services: [{ spec, before: setting.before ?? null }] },
+    accessTo(setting),
+  );
+  return [formatRisks(questions), await warnings(spec, setting)].filter(Boolean).join('\n');
 }

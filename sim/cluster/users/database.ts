@@ -218,7 +218,9 @@ export class Database {
   async #update(change: UpdateServiceRequestInput, what: string): Promise<void> {
     const service = this.#helps.cluster.view.services.byName(DATABASE);
     if (!service) return;
-    const request = updates.canonical({ ref: service.id, version: service.version.index, ...change });
+    // The user splits the data on purpose, so that the rules on several copies are exercised.
+    const accepted = { values: ['SPLIT_DATA'] };
+    const request = updates.canonical({ ref: service.id, version: service.version.index, accepted, ...change });
     await this.#ask(what, (api, call) => api.updateService(request, call));
   }
   async #ask(what: string, request: (api: ClusterApi, call: ClusterCall) => Promise<unknown>): Promise<void> {

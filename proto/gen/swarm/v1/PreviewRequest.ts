@@ -17,6 +17,7 @@ export interface PreviewRequestInput {
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'inactive_services'?: (_swarm_v1_StringListInput | null);
+  'populated_volumes'?: (_swarm_v1_StringListInput | null);
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
   '_skip_backup'?: "skip_backup";
@@ -25,6 +26,7 @@ export interface PreviewRequestInput {
   '_stack'?: "stack";
   '_sources'?: "sources";
   '_inactive_services'?: "inactive_services";
+  '_populated_volumes'?: "populated_volumes";
 }
 
 export interface PreviewRequest {
@@ -39,4 +41,5 @@ export interface PreviewRequest {
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySources | null);
   'inactive_services'?: (_swarm_v1_StringList | null);
+  'populated_volumes'?: (_swarm_v1_StringList | null);
 }

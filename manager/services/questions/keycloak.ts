@@ -1,6 +1,13 @@
-/** Warns if an update would run two minor versions of Keycloak on one database. */
-import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
-import { hasKeycloakSettings, isKeycloakImage } from '../disruption/keycloak.js';
+/** Asks before an update runs two minor versions of Keycloak on one database. */
+import { hasKeycloakSettings, isKeycloakImage } from '../../../model/disruption/keycloak.js';
+import { createQuestion } from '../../../model/questions/question.js';
+import type { ContainerSpec, ServiceSpec } from '../../../proto/types.js';
+import type { QuestionRule } from './context.js';
+
+export const findKeycloakOverlaps: QuestionRule = ({ services }) =>
+  services.flatMap(({ spec, before }) =>
+    (before ? describeOverlap(spec, before) : []).map((text) => createQuestion('INCOMPATIBLE_DATA', [spec.name], text)),
+  );
 
 /**
  * Patch releases share their schema. Any new image may change it if the tag has no minor version, or is that of the
@@ -12,7 +19,7 @@ function findSchemaVersion(container: ContainerSpec): string | undefined {
   return hasKeycloakSettings(container) ? image : undefined;
 }
 
-export function listKeycloakWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
+function describeOverlap(spec: ServiceSpec, before: ServiceSpec): string[] {
   const [old, next] = [before, spec].map(({ task_template }) => findSchemaVersion(task_template.container_spec));
   if (old === undefined || next === undefined || old === next) return [];
   const { order, parallelism = 1 } = spec.update_config ?? {};

@@ -1,0 +1,53 @@
+/** Asks about volumes that would have other data than their file suggests. */
+import { hasStackPrefix } from '../../../model/access/volume-owners.js';
+import { createQuestion } from '../../../model/questions/question.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
+import { writesToVolume } from '../../../model/volume/names.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { hasLocalData } from '../../../model/warnings/volume-context.js';
+import type { Mount } from '../../../proto/types.js';
+import type { QuestionRule } from './context.js';
+
+/**
+ * A stack's own volume may be another stack's by a fixed `name`, as in a file that is also deployed as staging. Or the
+ * names meet by chance, as with "shop" + "db_data" and "shop_db" + "data".
+ */
+export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, isRestricted }) => {
+  // The store refuses such a user, unless an administrator has shared the volume.
+  if (isRestricted) return [];
+  const stored = deploy ? [...view.services.byStack(deploy.stack)].map(({ spec }) => spec) : [];
+  const mounted = [...stored, ...services.flatMap(({ before }) => before ?? [])].flatMap(listMountedVolumes);
+  const previous = new Set(mounted.map(([name]) => name));
+  return services.flatMap(({ spec }) =>
+    listMountedVolumes(spec).flatMap(([name, stack]) => {
+      if (stack === undefined || previous.has(name)) return [];
+      const other = [...view.volumes.byName(name)].find(({ creator }) => creator !== '' && creator !== stack);
+      if (!other) return [];
+      // A fixed name is also how a stack takes over the data of a removed one, or reads what another writes.
+      const isMeant = !hasStackPrefix(name, stack) && !(other.in_use && writesToVolume(buildFirstSlotTask(spec), name));
+      const text = `volume ${name} belongs to the stack ${other.creator}, which has created it, so both stacks get the same data. Give it another name, or declare it as external`;
+      return isMeant ? [] : createQuestion('FOREIGN_DATA', [name], text);
+    }),
+  );
+};
+
+const hasDriverOptions = ({ volume_options: options }: Mount): boolean =>
+  Object.keys(options?.driver_config?.options ?? {}).length > 0;
+
+/** A mount without options accepts any existing volume of its name, since somebody may have created that by hand. */
+export const findDroppedVolumeOptions: QuestionRule = ({ services }, { view }) =>
+  services.flatMap(({ spec, before }) => {
+    const withOptions = before?.task_template.container_spec.mounts.filter(hasDriverOptions) ?? [];
+    return listLocalVolumes(spec.task_template)
+      .filter((source) => withOptions.some((mount) => mount.source === source))
+      // The options have never applied to a volume that was local before them.
+      .filter((source) => ![...view.volumes.byName(source)].some(hasLocalData))
+      .map((source) =>
+        createQuestion(
+          'SPLIT_DATA',
+          [spec.name],
+          `${spec.name}: nodes that have the volume ${source} keep its driver options, and other nodes create an empty one. To use a local volume everywhere, give it another name`,
+        ),
+      );
+  });

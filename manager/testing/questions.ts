@@ -1,0 +1,39 @@
+/** For tests: runs all rules for questions on the store of a `VolumeCluster`, with nodes whose answers a test gives. */
+import type { ClusterMethods } from '../../model/cluster-api.js';
+import { accessTo } from '../../model/warnings/testing/cluster.js';
+import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
+import { collectQuestions } from '../services/questions/rules.js';
+import { specOf, type SpecOverrides, type VolumeCluster } from './volume-cluster.js';
+
+interface Setting {
+  /** Set for a deploy. */
+  stack?: string;
+  isRollback?: boolean;
+  anonymous?: AnonymousVolume[];
+  /** Names of volumes that engines have without a record. */
+  existing?: string[];
+}
+
+/** Returns a line for each question, with its code and its text. */
+export async function ask(
+  { view, clock }: VolumeCluster,
+  byService: Record<string, SpecOverrides>,
+  { stack, isRollback = false, anonymous = [], existing = [] }: Setting = {},
+): Promise<string> {
+  const services = Object.entries(byService).map(([name, overrides]) => ({
+    spec: specOf(name, overrides),
+    before: view.services.byName(name)?.spec ?? null,
+  }));
+  const [volumes, nodes] = [[...view.volumes.values()], [...view.nodes.values()]];
+  const access = accessTo({ volumes, nodes, existing });
+  const listAnonymousVolumes = () => Promise.resolve({ volumes: anonymous });
+  const cluster = { ...access.cluster, listAnonymousVolumes } as Partial<ClusterMethods> as ClusterMethods;
+  const questions = await collectQuestions(
+    {
+      ...{ services, removed: [], isRollback, skipsBackup: false },
+      ...(stack !== undefined && { deploy: { stack, sources: null, inactiveServices: [] } }),
+    },
+    { view, now: clock.now(), cluster, call: access.call, callNode: () => Promise.reject(new Error('no node')) },
+  );
+  return questions.map(({ code, text }) => `${code} ${text}`).join('\n');
+}
