@@ -62,9 +62,11 @@ test('archive: each history of a database has a chain of its own', async (t) => 
   await chapter('an empty database in its place is critical, and the advice brings back the last commit', async () => {
     await shop.stored();
     await note('last');
-    // These defaults let the slip pass. A user who has agreed to leave the database gets no alert.
-    await cluster.swarm('update', '--defaults', '0.23');
-    await shop.deploy({ ...SHAPE, environment: { PGDATA: `${SHAPE.mount}/elsewhere` } });
+    // The swarm asks before a deploy leaves the database, but cannot keep anybody from deleting its files.
+    await cluster.swarm('service', 'stop', 'shop_db');
+    const folder = await lab.must('h1', ['docker', 'volume', 'inspect', '--format', '{{.Mountpoint}}', 'shop_db']);
+    await lab.must('h1', ['find', folder.trim(), '-mindepth', '1', '-delete']);
+    await cluster.swarm('service', 'start', 'shop_db');
     await shop.stored();
     const said = (await cluster.trySwarm('status')).stdout.replace(/\s+/g, ' ');
     assert.match(said, /volume shop_db has a new database in place of its former one/);
