@@ -37,7 +37,7 @@ import {
   guardByVersion,
   formatTextResponse,
 } from './syntax.js';
-import { SHARED_BACKEND_RULES, UPGRADE_RULES, buildHoldRelayRules, WAITING_SECTIONS } from './waiting-room.js';
+import { SHARED_BACKEND_RULES, UPGRADE_RULES, WAITING_SECTIONS } from './waiting-room.js';
 
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
 const WORKER_USER = 99;
@@ -202,7 +202,6 @@ function buildPublicFrontend(scheme: Scheme, settings: StaticProxySettings): str
     ...buildRoutingRules(scheme, settings),
     // A request that is handed over is logged by the newest worker.
     ...(logsRequests ? buildLoggingRules(` !{ var(${HANDED_OVER_VARIABLE}) -m found }`) : []),
-    ...buildHoldRelayRules(scheme, BACKEND_EXPRESSION),
     `use_backend to_newest_${scheme} if { var(${HANDED_OVER_VARIABLE}) -m found }`,
     ...USE_BACKEND_RULES,
   ];

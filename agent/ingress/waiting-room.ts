@@ -11,15 +11,8 @@ import { limits } from '../../lib/limits.js';
 import { renderMaintenancePage } from '../../model/route/maintenance.js';
 import { buildOutcomeRules, OUTCOME_TABLES, TRACK_UNANSWERED } from './outcomes.js';
 import { buildPacingRules, PACING_TABLE } from './pacing.js';
-import { HOLDS_FILE, toContainerPath, getRelaySocketFile, WAITING_SOCKET } from './paths.js';
-import {
-  HANDED_OVER_VARIABLE,
-  SCHEMES,
-  UNAVAILABLE_MESSAGE,
-  UPGRADING_ARGUMENT,
-  type FixedResponse,
-  type Scheme,
-} from './setup.js';
+import { HOLDS_FILE, toContainerPath, WAITING_SOCKET } from './paths.js';
+import { HANDED_OVER_VARIABLE, UNAVAILABLE_MESSAGE, UPGRADING_ARGUMENT, type FixedResponse } from './setup.js';
 import { formatCommonSection, guardSectionsByVersion, guardByVersion, formatTextResponse } from './syntax.js';
 
 /** The name of the backup server. */
@@ -159,34 +152,9 @@ const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${l
 
 const HANDOVER_BACKEND = [...LONGEST_TIMEOUTS, formatWaitingRoomServer('var(txn.backend)')];
 
-/**
- * The requests that arrive during a hold pass through this backend, which cancels those whose clients have closed their
- * connections, and relays the others to a frontend that routes them again.
- */
-const buildAbortOnCloseBackend = (scheme: Scheme): string[] => [
-  'option abortonclose',
-  ...LONGEST_TIMEOUTS,
-  `server relay unix@${toContainerPath(getRelaySocketFile(scheme))} send-proxy-v2 ${CANCELLABLE_SERVER_OPTIONS}`,
-];
-
-/**
- * Returns the rules by which a public frontend sends requests to the `abortonclose` backend during a hold. `backend` is
- * an HAProxy expression that yields the name of the service's backend.
- */
-export const buildHoldRelayRules = (scheme: Scheme, backend: string): string[] =>
-  guardIfSupported([
-    `acl is_held ${backend},map_str_int(${toContainerPath(HOLDS_FILE)}) -m found`,
-    // An upgrade is relayed with HTTP/1.1, which has no cancellation.
-    `http-request set-var(txn.relayed) bool(1) if is_held !{ req.hdr(upgrade) -m found } !{ var(${HANDED_OVER_VARIABLE}) -m found }`,
-    // The frontend behind the relay logs the request.
-    'http-request set-log-level silent if { var(txn.relayed) -m found }',
-    `use_backend abort_on_close_${scheme} if { var(txn.relayed) -m found }`,
-  ]);
-
 export const WAITING_SECTIONS = guardSectionsByVersion(MIN_VERSION, [
   formatCommonSection(`frontend ${FRONTEND_NAME}`, WAITING_ROOM_FRONTEND),
   formatCommonSection('backend to_newest_room', HANDOVER_BACKEND),
-  ...SCHEMES.map((scheme) => formatCommonSection(`backend abort_on_close_${scheme}`, buildAbortOnCloseBackend(scheme))),
   PACING_TABLE,
   ...OUTCOME_TABLES,
 ]);
