@@ -4,6 +4,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { storeWith } from '../../testing/store.js';
@@ -11,7 +12,8 @@ import { issueApiCertificate } from './api-certificates.js';
 
 test('certificates for the Docker API: a request that is refused revokes nothing', async () => {
   const clock = new SimClock();
-  const store = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c1' }) }]);
+  const object = makeCluster({ id: 'c1', feature_level: FEATURE_LEVEL });
+  const store = await storeWith(clock, [{ action: 'create', kind: 'cluster', object }]);
   const options = { store, clock, random: new SeededRandom(1), log: silentLog };
   const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   const request = { name: 'laptop', csr, days: 365, hosts: [], revoke: true };

@@ -10,6 +10,7 @@ import { applyCopyChoice } from '../../data/volumes/choice.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 import { findSharingProblems } from '../directories/problems.js';
+import { findSwitchRisks } from '../directories/switch-problems.js';
 import { buildServiceUpdate } from '../specs/service-writes.js';
 import { buildVolumeUpdate } from '../volumes/operation.js';
 
@@ -301,7 +302,9 @@ test('directories: after a switch that the store has lost, the task waits until 
   await crash(c, 'db');
   await c.settle(60_000);
   assert.equal(c.shown('db'), 'pending: older_data');
-  assert.match(plan(c, 'db', server('old')), /^warning: db would get older data .* --accept-older-data db"$/);
+  const proposed = { specs: [specOf('db', server('old'))], remove_services: [] };
+  const { warnings } = runToCompletion(findSwitchRisks({ view: c.view, now: c.clock.now() }, proposed));
+  assert.match(warnings.map(({ text }) => text).join(), /^db would get older data .* --accept-older-data db"$/);
   const stored = c.view.services.byName('db')!;
   const accept = (acceptsOlderData: boolean) =>
     buildServiceUpdate({ view: c.view, now: c.clock.now() }, stored, stored.spec, { acceptsOlderData });

@@ -89,7 +89,7 @@ test('volumes: a service that is created again goes to its data, after the old t
 });
 
 test('volumes: before all managers know records, a new service goes to any node', async () => {
-  const c = await withDatabase('inherit', 1);
+  const c = await withDatabase('empty', 1);
   await c.remove('db');
   await c.deploy('db');
   assert.deepEqual([c.shown('db'), c.records()], ['running on h2', []]);

@@ -33,15 +33,20 @@ test('volumes: a task waits for its lost node without a limit, and continues the
   }
 });
 
-test('volumes: under empty, and if nobody has chosen, a task leaves after a minute, and the volume is split', async () => {
-  for (const policy of ['empty', 'inherit'] as const) {
-    const c = await withDatabase({}, policy);
-    await c.setDown('h1');
-    await c.settle(limits.node_patience_ms - 1000);
-    assert.equal(c.shown('db'), 'running on h1: awaits_node');
-    await c.settle(1000);
-    assert.deepEqual([c.shown('db'), c.records()], ['running on h2', ['data on h2 for db; split on h1']]);
-  }
+test('volumes: a task waits for its data also in a swarm that has never chosen', async () => {
+  const c = await withDatabase({}, 'inherit');
+  await c.setDown('h1');
+  await c.settle(DAY);
+  assert.equal(c.shown('db'), STRANDED);
+});
+
+test('volumes: under empty, a task leaves after a minute, and the volume is split', async () => {
+  const c = await withDatabase({}, 'empty');
+  await c.setDown('h1');
+  await c.settle(limits.node_patience_ms - 1000);
+  assert.equal(c.shown('db'), 'running on h1: awaits_node');
+  await c.settle(1000);
+  assert.deepEqual([c.shown('db'), c.records()], ['running on h2', ['data on h2 for db; split on h1']]);
 });
 
 test('volumes: a choice of the service counts before that of the cluster, which also ends a wait', async () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
 import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
-import { STACK_LABEL } from '../../../model/labels.js';
+import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
 import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { VolumeApi } from '../../data/volumes/requests.js';
@@ -317,7 +317,7 @@ test('a set dumps again if a new version comes during its dump', async () => {
   const { view, store, clock } = world.cluster;
   const service = view.services.byName('shop_b')!;
   const spec = specOf('shop_b', {
-    labels: service.spec.labels,
+    labels: { ...service.spec.labels, [CONVERTS_DATA_LABEL]: 'false' },
     stack_backup: service.spec.stack_backup,
     mounts: ['shop_b'],
     image: 'app:2',

@@ -90,7 +90,8 @@ test('readers: one follows although the drain has ended during its move', async 
 test('readers: replicas with a volume each follow although the drain has ended before their turn', async () => {
   const c = await VolumeCluster.start('empty');
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
-  await c.deploy('cache', { mounts: ['d{{.Task.Slot}}'], ...replicas(3), update_config: { parallelism: 3 } });
+  const shards = { ...replicas(3), quorum: { disabled: true }, update_config: { parallelism: 3 } };
+  await c.deploy('cache', { mounts: ['d{{.Task.Slot}}'], ...shards });
   await c.deploy('replay', { mounts: ['d{{.Task.Slot}}:ro'], ...replicas(3), ...START_FIRST });
   await wait(c);
   await c.setSpec('h2', { availability: 'active' });

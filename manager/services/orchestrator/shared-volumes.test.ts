@@ -12,7 +12,7 @@ const idsOf = (c: VolumeCluster, name: string, node: string): string[] =>
   c.tasks(name).flatMap((task) => (isDesiredToRun(task) && task.node_id === node ? task.id : []));
 
 /** In an upgraded swarm, other volumes do not wait for their data. */
-const start = (): Promise<VolumeCluster> => VolumeCluster.start('inherit', FEATURE_LEVEL);
+const start = (): Promise<VolumeCluster> => VolumeCluster.start('empty', FEATURE_LEVEL);
 
 async function withSite(overrides: SpecOverrides = {}): Promise<VolumeCluster> {
   const c = await start();
