@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
-import { STACK_LABEL } from '../../model/labels.js';
+import { COPY_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { ConfinementInput } from '../../proto/gen/swarm/v1/Confinement.js';
+import { makeTask } from '../../proto/objects.js';
 import { assignedTask, testPreparer } from '../testing/agent.js';
 import { FakeEngine } from '../testing/fake-engine.js';
 import { VolumeDriverReconciler } from '../volumes/driver-options.js';
+import { selectRuntime } from './confine.js';
 
 /** Prepares and starts a task of the stack "shop", on an engine whose volume has the label of `creator`. */
 function setUp(creator: string | undefined, confinement: ConfinementInput | null, source = 'shop_db_data') {
@@ -45,4 +47,11 @@ test('a task starts on a volume that its holder may use', async () => {
     'not confined': setUp('shop_db', null),
   };
   for (const [name, steps] of Object.entries(cases)) for (const step of steps) await assert.doesNotReject(step(), name);
+});
+
+test("a stack's copy does not get a default runtime that hands out GPUs, but keeps its sandbox", () => {
+  const select = (service_labels: Record<string, string>, runtime = ''): string =>
+    selectRuntime(makeTask({ service_labels, spec: { container_spec: { runtime } } }), { defaultRuntime: 'nvidia' });
+  const copy = { [COPY_LABEL]: 'shop' };
+  assert.deepEqual([select({}), select(copy), select(copy, 'runsc')], ['', 'runc', 'runsc']);
 });

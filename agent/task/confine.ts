@@ -8,6 +8,8 @@
 import { swarmError } from '../../lib/errors.js';
 import { listServiceViolations, explainVolumeDriverRefusal } from '../../model/access/confinement.js';
 import { explainForeignVolume, isForeignVolume, type MountedVolume } from '../../model/access/volume-owners.js';
+import { COPY_LABEL } from '../../model/labels.js';
+import { isGpuRuntime } from '../../model/service/unprivileged.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import type { EngineInfo } from '../engine/engine.js';
@@ -38,12 +40,15 @@ export function checkConfined(task: Task, volumes: readonly InspectedVolume[]): 
   if (foreign) throw swarmError('UNCONFINED', { what, ...explainForeignVolume('it', foreign) });
 }
 
-/** These runtimes give a container the GPUs that an environment variable names, and an image can set that variable. */
-const GPU_RUNTIME = /nvidia|amd/i;
-
 /**
- * Returns the runtime for the task's container, or "" for the engine's default. A confined task gets runc instead of a
- * default GPU runtime.
+ * Returns the runtime for the task's container, or "" for the engine's default. A confined task, or that of a stack's
+ * copy, gets runc instead of a default GPU runtime.
  */
-export const selectRuntime = ({ confinement, spec }: Task, { defaultRuntime }: EngineInfo): string =>
-  confinement && GPU_RUNTIME.test(defaultRuntime) ? 'runc' : spec.container_spec.runtime;
+export function selectRuntime(
+  { confinement, service_labels, spec }: Task,
+  { defaultRuntime }: Pick<EngineInfo, 'defaultRuntime'>,
+): string {
+  const { runtime } = spec.container_spec;
+  const isRestricted = confinement !== null || COPY_LABEL in service_labels;
+  return isRestricted && runtime === '' && isGpuRuntime(defaultRuntime) ? 'runc' : runtime;
+}

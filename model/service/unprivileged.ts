@@ -23,6 +23,9 @@ const CONTAINED_CAPABILITIES = (
 /** Other drivers would send the copy's lines to the original's log server, from the host's network. */
 const LOCAL_LOG_DRIVERS = ['', 'json-file', 'local', 'journald', 'none'];
 
+/** These runtimes give a container the GPUs that an environment variable names, and an image can set that variable. */
+export const isGpuRuntime = (runtime: string): boolean => /nvidia|amd/i.test(runtime);
+
 const withoutHostMode = (mode: string): string => (mode === 'host' ? '' : mode);
 const isContained = (capability: string): boolean => CONTAINED_CAPABILITIES.includes(normalizeCapability(capability));
 
@@ -43,9 +46,9 @@ export function withoutPrivileges(task: TaskSpec): TaskSpec {
     devices: [],
     device_cgroup_rules: [],
     device_requests: [],
-    // Runtimes attach devices by annotations, and NVIDIA's also by the environment. Others may be sandboxes.
+    // Runtimes attach devices by annotations.
     annotations: {},
-    runtime: runtime.includes('nvidia') ? '' : runtime,
+    runtime: isGpuRuntime(runtime) ? '' : runtime,
     pid_mode: withoutHostMode(container.pid_mode),
     ipc_mode: withoutHostMode(container.ipc_mode),
     userns_mode: withoutHostMode(container.userns_mode),
@@ -69,7 +72,7 @@ export function listLostPrivileges(container: ContainerSpec): string[] {
     privileged && 'privileged mode',
     ...devices.map(({ path_on_host }) => `the device ${path_on_host}`),
     device_cgroup_rules.length > 0 && 'its device rules',
-    (device_requests.length > 0 || container.runtime.includes('nvidia')) && 'GPUs',
+    (device_requests.length > 0 || isGpuRuntime(container.runtime)) && 'GPUs',
     hostModes.includes('host') && 'namespaces of its host',
     ...capability_add.filter((name) => !isContained(name)).map((name) => `the capability ${name}`),
     (privileges?.se_linux_context ?? privileges?.seccomp ?? privileges?.app_armor) && 'its security options',
