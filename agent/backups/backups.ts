@@ -47,6 +47,7 @@ export class BackupService {
       'backup-delete': async (...call) => (await loadHandlers())['backup-delete'](...call),
       'backup-read': async (...call) => (await loadHandlers())['backup-read'](...call),
       'backup-extract': async (...call) => (await loadHandlers())['backup-extract'](...call),
+      'backup-save-memory': async (...call) => (await loadHandlers())['backup-save-memory'](...call),
       'backup-close-pool': async (...call) => (await loadHandlers())['backup-close-pool'](...call),
       'backup-clock': async (...call) => (await loadHandlers())['backup-clock'](...call),
       'backup-check': async (...call) => (await loadHandlers())['backup-check'](...call),

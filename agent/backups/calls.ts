@@ -20,6 +20,7 @@ import type { BackupDeps } from './deps.js';
 import { extractFromSnapshot } from './extract.js';
 import { measureLogs } from './log-size.js';
 import { ContainerPools } from './pool.js';
+import { saveRedis } from './redis-save.js';
 import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
 import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
@@ -87,6 +88,7 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
       withRepository(request, signal, (restic) => checkRepository(restic, request.whole ?? false)),
     ),
     'backup-restore': withPooledFlag((request, context) => restoreBackup({ ...deps, pools }, request, context)),
+    'backup-save-memory': (request, { signal }) => saveRedis(deps, request, signal),
     'backup-close-pool': ({ pool }) => pools.close(pool).then(() => ({})),
     'backup-clock': () => Promise.resolve({ time: formatRfc3339(deps.clock.now()) }),
   };

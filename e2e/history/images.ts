@@ -17,6 +17,7 @@ import { saveImageStore } from '../lab/disk.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { usualSoftware } from '../lab/software.js';
 import { withLab } from '../lab/with-lab.js';
+import { PORT } from './app/peers.js';
 
 export const IMAGE_NAMES: Images = {
   app: 'acme/app:1',
@@ -54,6 +55,16 @@ async function buildAppImage(): Promise<Image> {
   return { name: IMAGE_NAMES.app, config: { Cmd: ['app'] }, layers };
 }
 
+/** Passes the request to save on to the app. The scenario sets/total-loss has the real Redis. */
+const REDIS_CLIENT = `#!/bin/sh -e
+case $3 in
+  BGSAVE) wget -qO /dev/null 127.0.0.1:${PORT}/save; echo Background saving started ;;
+  INFO) echo rdb_bgsave_in_progress:0 rdb_last_bgsave_status:ok ;;
+esac
+`;
+
+const buildRedisClientLayer = () => layerOf([text('usr/local/bin/redis-cli', REDIS_CLIENT, 0o755)]);
+
 async function buildPostgresImage(): Promise<Image> {
   const image = await postgresImage(15);
   const entrypoints = await layerOf([
@@ -72,7 +83,7 @@ async function buildImageStore(): Promise<PreparedImages> {
       config: { ...app.config, Env: [`VERSION=${version}`] },
     })),
     copyImage(app, IMAGE_NAMES.store),
-    copyImage(app, IMAGE_NAMES.memoryStore),
+    { ...copyImage(app, IMAGE_NAMES.memoryStore), layers: [...app.layers, await buildRedisClientLayer()] },
     copyImage(postgres, IMAGE_NAMES.customPostgres),
   ];
   const images = [app, postgres, ...copies, await redisImage(), await haproxyImage(), await resticImage()];

@@ -6,13 +6,11 @@ import type { CommandRecord, History } from '../history.js';
 import {
   command,
   database,
-  deployFile,
   failBetween,
   fault,
   judge,
   range,
   report,
-  reportRisk,
   SECONDS,
   withSqlite,
 } from './testing/histories.js';
@@ -255,30 +253,13 @@ test('history excuses: a program that saves at its stop loses numbers only when 
   assert.deepEqual(judgeFault(fault('power-loss', 50, 60)), LOST);
 });
 
-test('history excuses: a freeze may lack the memory of such a program only after a warning, and never against a promise', () => {
-  const warning = 'Warning: shop_db: backups of shop_db1 by the method freeze can lack confirmed writes';
-  const [warned, backup] = [command(10, 'stack deploy shop', warning), command(50, 'volume backup shop_db1')];
-  const restore = command(100, 'volume restore --yes shop_db1');
+test('history excuses: a backup may not lack the memory of such a program', () => {
   const directory = 'h1:volume/shop_db1';
-  const saveAtStop = (...runs: History['runs']) => runs.map((run) => withSqlite(run, { SAVES_AT_STOP: '1' }));
-  const last = database('b', directory, 102);
-  const plain = [database('a', directory, 0, 102), last];
-  const judgeEmpty = (parts: Partial<History>): string[] =>
-    judge({ runs: saveAtStop(...plain), commands: [warned, backup, restore], ...parts }, { contents: { b: 0n } });
-  assert.deepEqual(judgeEmpty({}), []);
-  assert.deepEqual(judgeEmpty({ commands: [backup, restore] }), ['incomplete restore']);
-  assert.deepEqual(judgeEmpty({ runs: plain }), ['incomplete restore']);
-  assert.deepEqual(judgeEmpty({ reports: [reportRisk(90, 'backup', 50)] }), ['false promise']);
-  const restarted = saveAtStop(database('a', directory, 0, 30), database('c', directory, 30, 102), last);
-  assert.deepEqual(judgeEmpty({ runs: restarted }), ['incomplete restore']);
-
-  const judgeLoss = (limit: object): string[] => {
-    const file = deployFile({ volumes: { db1: { 'x-on-loss': { action: 'restore', after: '3m', ...limit } } } });
-    const runs = saveAtStop(database('a', 'h2:volume/shop_db1', 0, undefined, 'h2'), database('b', directory, 290));
-    const parts = { runs, commands: [file, warned, backup], faults: [fault('cut', 100, SECONDS, 'h2')] };
-    return judge(parts, { contents: { b: 0n } });
-  };
-  assert.deepEqual([judgeLoss({}), judgeLoss({ max_age: '1m' })], [[], ['incomplete restore']]);
+  const runs = [database('a', directory, 0, 102), database('b', directory, 102)].map((run) =>
+    withSqlite(run, { SAVES_AT_STOP: '1' }),
+  );
+  const commands = [command(50, 'volume backup shop_db1'), command(100, 'volume restore --yes shop_db1')];
+  assert.deepEqual(judge({ runs, commands }, { contents: { b: 0n } }), ['incomplete restore']);
 });
 
 test('history excuses: the backup that "volume use" has announced may stop the service once', () => {

@@ -13,7 +13,6 @@ import type { Consent, Fallback } from './consents.js';
 import {
   AFTERMATH,
   formatCommand,
-  findData,
   formatTime,
   getLife,
   isAbsent,
@@ -48,9 +47,7 @@ export function findBrokenPromise(history: History, consent: Consent, number: Ow
   if (wasAnnouncedAsSetAside(history, consent, number)) return undefined;
   const { fallback } = consent;
   const backupStart = fallback ? findBackupStart(history, consent, fallback) : -Infinity;
-  // `max_age` holds for any program, since the swarm can refuse the restore.
-  const owedUntil = wasAnnouncedAsUnsaved(history, number, backupStart) ? (fallback?.oldest ?? -Infinity) : backupStart;
-  if (number.heldSince < owedUntil)
+  if (number.heldSince < backupStart)
     return { rule: 'incomplete restore', reason: `the backup began at ${formatTime(history, backupStart)} or later` };
   const promise = fallback && findPromise(history, consent, fallback, number.server);
   if (promise && number.heldSince < promise.at && number.confirmedAt < promise.savedUntil) {
@@ -58,16 +55,6 @@ export function findBrokenPromise(history: History, consent: Consent, number: Ow
     return { rule: 'false promise', reason: `status said at ${formatTime(history, promise.at)} that ${saved}` };
   }
   return undefined;
-}
-
-/**
- * Whether the number was only in the memory of a server that ran on during the backup, and a deploy has warned that
- * the backups of its volume lack such numbers. What `status` has promised counts all the same.
- */
-function wasAnnouncedAsUnsaved({ commands }: History, { server }: OwedNumber, backupStart: Millis): boolean {
-  if (!server?.env['SAVES_AT_STOP'] || getLife(server).end < backupStart) return false;
-  const warning = `backups of ${findData(server)?.source} by the method freeze can lack confirmed writes`;
-  return commands.some((command) => command.start < backupStart && getOutput(command).includes(warning));
 }
 
 /**

@@ -2,7 +2,7 @@
  * Finds the backups that stop the tasks of a service. Whether a backup does so depends on its method, the way in which
  * it is taken.
  */
-import type { ServiceSpec } from '../../proto/types.js';
+import type { BackupPolicy, ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { isStatePath } from '../directories/directory.js';
 import { isDatabasePath, recognizeServer } from '../directories/servers.js';
 import { isWithin } from '../host-paths/binds.js';
@@ -12,7 +12,7 @@ import { getEffectiveVolumePolicy, isCoveredByStackBackup } from '../stack/backu
 import { getBackupMethod } from '../volume/methods/table.js';
 import { isNamedBySlot } from '../volume/names.js';
 import { buildFirstSlotTask, findUntrackedReason } from '../volume/policy.js';
-import { findMemoryStore, isSqliteFileWithoutLog } from '../volume/write-gaps.js';
+import { findMemoryStore, findUnsavedProgram, isSqliteFileWithoutLog } from '../volume/write-gaps.js';
 import { looksClustered } from './members.js';
 
 export interface StoppingBackup {
@@ -41,7 +41,12 @@ export function findStoppingBackup(
   const { task_template: template, stack_backup: stackBackup, mode } = spec;
   const backups = listLocalVolumes(template).flatMap((volume): StoppingBackup[] => {
     const policy = getEffectiveVolumePolicy(spec, volume)?.backup;
-    if (!policy || !getBackupMethod(policy).stopsTasks || findUntrackedReason(spec, volume) !== undefined) return [];
+    if (
+      !policy ||
+      !stopsTasks(template.container_spec, volume, policy) ||
+      findUntrackedReason(spec, volume) !== undefined
+    )
+      return [];
     if (isReproducibleVolume({ spec: template }, spec, volume) && !hasBeenWritten(volume)) return [];
     const isOfSet = isCoveredByStackBackup(spec, volume);
     const stopsAll = isOfSet || !(mode.global || isNamedBySlot(volume, buildFirstSlotTask(spec)));
@@ -50,11 +55,18 @@ export function findStoppingBackup(
   return backups.find(({ stopsAll }) => stopsAll) ?? backups[0];
 }
 
+/** A program that cannot be asked to save its memory is stopped, whatever the method. */
+const stopsTasks = (container: ContainerSpec, volume: string, policy: BackupPolicy): boolean =>
+  getBackupMethod(policy).stopsTasks === true ||
+  container.mounts.some(
+    (mount) => mount.source === volume && findUnsavedProgram(container, mount, policy)?.isRedis === false,
+  );
+
 /**
- * The methods that need no stop. `same_dump` is one dump for all replicas, and `append_only` is `freeze` once Redis has
- * an append-only file. The advice offers `freeze` beside `dump` and `live`.
+ * The methods that need no stop. `same_dump` is one dump for all replicas. The advice offers `freeze` beside
+ * `dump` and `live`.
  */
-export type BackupRemedy = 'freeze' | 'dump' | 'same_dump' | 'live' | 'append_only';
+export type BackupRemedy = 'freeze' | 'dump' | 'same_dump' | 'live';
 
 /**
  * Only `freeze` suits the state of an unknown program, or of a cache: it may have no dump command, and `live` would
@@ -67,7 +79,7 @@ export function findBackupRemedy(spec: ServiceSpec, volume: string): BackupRemed
   // All mounts count, since a user would give the new method to the whole stack.
   if (mounts.some((mount) => isSqliteFileWithoutLog(container, mount))) return undefined;
   const [memoryStore] = mounts.flatMap(({ target }) => findMemoryStore(container, target) ?? []);
-  if (memoryStore) return memoryStore.supportsAppendOnly ? 'append_only' : undefined;
+  if (memoryStore) return memoryStore.isRedis ? 'freeze' : undefined;
   const named = mounts.filter(({ source }) => source === volume);
   // The source of a mount may be a template, and then differs from the volume's name.
   const targets = (named.length > 0 ? named : mounts).map(({ target }) => target);

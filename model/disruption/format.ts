@@ -96,8 +96,6 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   freeze: () => FREEZE_ADVICE,
   live: () => `${FREEZE_ADVICE}. For more, if it has only plain files and no database, use live`,
   dump: () => `${FREEZE_ADVICE}. Otherwise use dump, with the commands dump and load`,
-  append_only: () =>
-    'With an append-only file, the method freeze needs no stop: run "CONFIG SET appendonly yes", and then add "--appendonly yes" to its command',
   same_dump: () => 'The method dump with "same_dump: true" needs no stop',
 };
 

@@ -192,3 +192,5 @@ export const DATABASE_MOUNTS_LEVEL = 23;
 export const QUESTIONS_LEVEL = 24;
 /** From this level on, an app upgrade records which earlier images have run beside its own. */
 export const CONCURRENT_IMAGES_LEVEL = 24;
+/** From this level on, a node can ask Redis to save before a backup. */
+export const MEMORY_SAVES_LEVEL = 24;

@@ -7,9 +7,8 @@ import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js
 import { makeBackupPolicy } from '../../proto/blank.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { findBackupRemedy } from '../disruption/backups.js';
-import { listWriteGapWarnings } from '../warnings/write-gaps.js';
-import { findWriteGap } from './write-gaps.js';
+import { findBackupRemedy, findStoppingBackup } from '../disruption/backups.js';
+import { findUnsavedProgram, findWriteGap } from './write-gaps.js';
 
 const DATA: MountInput = { type: 'volume', source: 'data', target: '/data' };
 const SQLITE_FILE: MountInput = { ...DATA, target: '/srv/app.db', volume_options: { subpath: 'app.db' } };
@@ -27,7 +26,12 @@ function findGap(input: ContainerSpecInput, policy: BackupPolicyInput = { method
   return findWriteGap(container, container.mounts[0]!, makeBackupPolicy(policy));
 }
 
-test('write gaps: a freeze misses what a store keeps in memory, unless its command says otherwise', () => {
+function needsSave(input: ContainerSpecInput, policy: BackupPolicyInput = { method: 'freeze' }): boolean {
+  const { container_spec: container } = buildSpec(input).task_template;
+  return findUnsavedProgram(container, container.mounts[0]!, makeBackupPolicy(policy)) !== undefined;
+}
+
+test('write gaps: a store must save its memory before a freeze, unless its command says otherwise', () => {
   for (const container of [
     { image: 'redis:7' },
     { image: 'valkey/valkey:8', args: ['--save', '60', '1'] },
@@ -37,7 +41,7 @@ test('write gaps: a freeze misses what a store keeps in memory, unless its comma
     { image: 'docker.dragonflydb.io/dragonflydb/dragonfly:v1' },
     { image: 'eclipse-mosquitto:2' },
   ])
-    assert.equal(findGap(container), 'memory', JSON.stringify(container));
+    assert.deepEqual([needsSave(container), findGap(container)], [true, undefined], JSON.stringify(container));
   for (const container of [
     { image: 'redis:7', args: ['redis-server', '--appendonly', 'YES'] },
     { image: 'redis:7', command: ['sh', '-c', 'exec redis-server --appendonly "yes" --requirepass "$PASSWORD"'] },
@@ -48,20 +52,23 @@ test('write gaps: a freeze misses what a store keeps in memory, unless its comma
     { image: 'redis:7', mounts: [{ ...DATA, source: 'logs', target: '/logs' }, DATA] },
     { image: 'mariadb' },
   ])
-    assert.equal(findGap(container), undefined, JSON.stringify(container));
+    assert.deepEqual([needsSave(container), findGap(container)], [false, undefined], JSON.stringify(container));
 });
 
 test('write gaps: a stop, a dump or a SAVE gets the memory into the backup', () => {
   const redis = { image: 'redis' };
-  assert.equal(findGap(redis, { method: 'stop' }), undefined);
-  assert.equal(findGap(redis, { method: 'dump' }), undefined);
-  assert.equal(findGap(redis, { method: 'live', before: ['redis-cli', 'SAVE'] }), undefined);
-  assert.equal(findGap(redis, { method: 'live', before: ['redis-cli', 'bgsave'] }), 'memory');
+  assert.equal(needsSave(redis, { method: 'stop' }), false);
+  assert.equal(needsSave(redis, { method: 'dump' }), false);
+  assert.equal(needsSave(redis, { method: 'live', before: ['redis-cli', 'SAVE'] }), false);
+  assert.equal(needsSave(redis, { method: 'live', before: ['redis-cli', 'bgsave'] }), true);
+});
+
+test('write gaps: a Redis that was told never to save is not made to', () => {
   for (const args of [
     ['--save', ''],
     ['sh', '-c', "redis-server --save '' --port 1"],
   ])
-    assert.equal(findGap({ ...redis, args }, { method: 'stop' }), 'memory');
+    assert.deepEqual([needsSave({ image: 'redis', args }), findGap({ image: 'redis', args })], [false, 'memory']);
 });
 
 test('write gaps: only a dump has the log of a SQLite file that is mounted alone', () => {
@@ -75,24 +82,15 @@ test('write gaps: only a dump has the log of a SQLite file that is mounted alone
   );
 });
 
-test('write gaps: the plan warns, also of the method of a stack, but not for a cache', () => {
-  const backup = { method: 'freeze' } as const;
-  const warn = (spec: ServiceSpec): string => listWriteGapWarnings(spec).join('\n');
-  assert.match(
-    warn(makeServiceSpec({ ...buildSpec({ image: 'redis' }), stack_backup: backup })),
-    /^db: backups of data by the method freeze can lack confirmed writes: Redis keeps .* method stop, or run "CONFIG SET/,
-  );
-  assert.match(
-    warn(buildSpec({ mounts: [SQLITE_FILE] }, { backup, on_loss: 'restore', restore_max_age: 1 })),
-    /"max_age" lets none be restored automatically: \/srv\/app\.db is mounted as a single file, .* app\.db-wal\. Mount a folder/,
-  );
-  assert.equal(warn(buildSpec({ image: 'redis' }, { backup, on_loss: 'empty' })), '');
-  assert.equal(warn(buildSpec({ image: 'redis' })), '');
+test('write gaps: the forecast knows that a freeze stops a program which cannot be asked to save', () => {
+  const stops = (image: string): boolean =>
+    findStoppingBackup(buildSpec({ image }, { backup: { method: 'freeze' } })) !== undefined;
+  assert.deepEqual([stops('eclipse-mosquitto'), stops('redis')], [true, false]);
 });
 
 test('write gaps: no advice on downtime names a method that would have one', () => {
   const advise = (container: ContainerSpecInput) => findBackupRemedy(buildSpec(container), 'data');
-  assert.equal(advise({ image: 'redis' }), 'append_only');
+  assert.equal(advise({ image: 'redis' }), 'freeze');
   assert.equal(advise({ image: 'redis', args: ['--appendonly', 'yes'] }), 'freeze');
   assert.equal(advise({ image: 'eclipse-mosquitto' }), undefined);
   assert.equal(advise({ mounts: [SQLITE_FILE] }), undefined);

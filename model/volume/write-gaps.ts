@@ -17,18 +17,15 @@ export interface MemoryStoreProgram {
   name: string;
   dataPaths: readonly string[];
   savesAtStop: boolean;
-  /** With Redis's option `appendonly`, it would write each change to a file before it confirms it. */
-  supportsAppendOnly: boolean;
+  /** Whether it has Redis's command BGSAVE, and its option `appendonly`, with which it needs no save. */
+  isRedis: boolean;
 }
 
 /** By the name of the image. `recognizeContainerServer` knows Redis, Valkey and KeyDB. */
 const OTHER_MEMORY_STORES = new Map<string, MemoryStoreProgram>([
-  ['redict', { name: 'Redict', dataPaths: ['/data'], savesAtStop: true, supportsAppendOnly: true }],
-  ['dragonfly', { name: 'Dragonfly', dataPaths: ['/data'], savesAtStop: true, supportsAppendOnly: false }],
-  [
-    'eclipse-mosquitto',
-    { name: 'Mosquitto', dataPaths: ['/mosquitto/data'], savesAtStop: true, supportsAppendOnly: false },
-  ],
+  ['redict', { name: 'Redict', dataPaths: ['/data'], savesAtStop: true, isRedis: true }],
+  ['dragonfly', { name: 'Dragonfly', dataPaths: ['/data'], savesAtStop: true, isRedis: false }],
+  ['eclipse-mosquitto', { name: 'Mosquitto', dataPaths: ['/mosquitto/data'], savesAtStop: true, isRedis: false }],
 ]);
 
 /** The variables whose values the images of Redis Stack, Valkey and Bitnami add to the server's command. */
@@ -60,9 +57,9 @@ function recognizeMemoryStore(container: ContainerSpec): MemoryStoreProgram | un
   const server = recognizeContainerServer(container);
   const program =
     server?.kind.name === 'Redis'
-      ? { name: 'Redis', dataPaths: server.dataPaths, savesAtStop: true, supportsAppendOnly: true }
+      ? { name: 'Redis', dataPaths: server.dataPaths, savesAtStop: true, isRedis: true }
       : OTHER_MEMORY_STORES.get(deriveServiceName(container.image));
-  if (!program?.supportsAppendOnly) return program;
+  if (!program?.isRedis) return program;
   if (hasAppendOnlyFile(container)) return undefined;
   return { ...program, savesAtStop: findLastValue(listServerWords(container), '--save') !== '' };
 }
@@ -92,16 +89,33 @@ export function isSqliteFileWithoutLog(container: ContainerSpec, { target, volum
 /** BGSAVE does not count, since it returns before the file is written. */
 const savesBeforeBackup = ({ before }: Pick<BackupPolicy, 'before'>): boolean => /\bsave\b/i.test(before.join(' '));
 
+type MethodSettings = Pick<BackupPolicy, 'method' | 'before'>;
+
+/**
+ * Returns the program that must save its memory before a backup with this policy, on request or by a stop. One that
+ * was told never to save is left alone: its next start would load that file, however old.
+ */
+export function findUnsavedProgram(
+  container: ContainerSpec,
+  mount: Mount,
+  policy: MethodSettings,
+): MemoryStoreProgram | undefined {
+  const { runsInTask, stopsTasks } = getBackupMethod(policy);
+  if (mount.read_only || runsInTask || stopsTasks || savesBeforeBackup(policy)) return undefined;
+  const program = findMemoryStore(container, mount.target);
+  return program?.savesAtStop ? program : undefined;
+}
+
 /** Returns why backups with this policy lack writes that the container has confirmed on the mount. */
 export function findWriteGap(
   container: ContainerSpec,
   mount: Mount,
-  policy: Pick<BackupPolicy, 'method' | 'before'>,
+  policy: MethodSettings,
 ): WriteGapCause | undefined {
-  const method = getBackupMethod(policy);
   // A dump asks the program itself.
-  if (mount.read_only || method.runsInTask) return undefined;
+  if (mount.read_only || getBackupMethod(policy).runsInTask) return undefined;
   if (isSqliteFileWithoutLog(container, mount)) return 'sqlite_log';
-  const program = findMemoryStore(container, mount.target);
-  return program && !savesBeforeBackup(policy) && !(method.stopsTasks && program.savesAtStop) ? 'memory' : undefined;
+  return findMemoryStore(container, mount.target)?.savesAtStop === false && !savesBeforeBackup(policy)
+    ? 'memory'
+    : undefined;
 }

@@ -36,6 +36,10 @@ async function checkHealth(): Promise<Answer> {
 /** Returns undefined for an unknown path. */
 async function answer(store: NumberStore | undefined, path: string): Promise<Answer | undefined> {
   if (path === '/health') return checkHealth();
+  if (path === '/save') {
+    store?.save?.();
+    return {};
+  }
   if (DEFECT === 'errors') throw new Error('this release answers with errors');
   if (API_HOST) await callPeer(API_HOST, 'GET', '/api');
   if (path === '/api') return {};

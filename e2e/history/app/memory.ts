@@ -1,4 +1,4 @@
-/** Numbers in memory, which are written only when the program ends, as Redis does with its defaults. */
+/** Numbers in memory, which are written only on request, or when the program ends, as Redis does. */
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findContainerId, type NumberStore } from './numbers.js';
@@ -15,8 +15,10 @@ export function openMemoryStore(folder: string): NumberStore {
   const path = join(folder, 'dump.json');
   const container = findContainerId(readFileSync('/proc/self/mountinfo', 'utf8'));
   const numbers = new Set(existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as number[]) : []);
-  process.on('exit', () => replaceFile(folder, path, JSON.stringify([...numbers])));
+  const save = (): void => replaceFile(folder, path, JSON.stringify([...numbers]));
+  process.on('exit', save);
   return {
+    save,
     add(number) {
       numbers.add(number);
       return Promise.resolve({ container });

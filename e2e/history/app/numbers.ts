@@ -15,6 +15,8 @@ export interface Answer {
 
 /** A place for the numbers of a site. */
 export interface NumberStore {
+  /** Writes what is only in memory. */
+  save?(): void;
   /** Resolves only when the number is durable, except with SAVES_AT_STOP. */
   add(number: number): Promise<Answer>;
   read(): Promise<Answer>;

@@ -9,9 +9,7 @@ import { Vault } from '../sets/vault.js';
 
 const VOLUME = 'keys_data';
 const KEYS_PER_WRITE = 50;
-const WARNING = /backups of keys_data by the method freeze can lack confirmed writes: Redis keeps them in memory/;
 const PROMISE = /(minute|minutes|seconds) of writes \(last backup\): keys_data/;
-const NO_PROMISE = /an unknown span of writes \(its program keeps writes in memory\): keys_data/;
 const ON_MANAGER = { placement: { constraints: ['node.hostname==h1'] }, update_config: { monitor: '1ms' } };
 
 const defineRedis = (method: string, ...flags: string[]): object => ({
@@ -73,47 +71,43 @@ export async function backUpUnsavedWrites(
     return Number(await ask('dbsize'));
   };
 
-  await chapter('a Redis with its defaults: the method stop has every key, and no advice leads to freeze', async () => {
+  await chapter('a Redis with its defaults: the method stop has every key', async () => {
     await new Vault(t).addTo(cluster, [VOLUME]);
     const plan = await deploy(defineRedis('stop'));
-    assert.match(plan, /has the method stop\. With an append-only file, the method freeze needs no stop/);
+    assert.match(plan, /has the method stop\. The method freeze needs no stop/);
     await addKeys();
     await backUp();
     assert.match(await run('status'), PROMISE);
     assert.equal(await restore(), KEYS_PER_WRITE);
   });
 
-  await chapter('a freeze misses its new keys, as the plan warns, and status promises no minutes', async () => {
-    assert.match(await deploy(defineRedis('freeze')), WARNING);
+  await chapter('a freeze has its new keys too, and status promises them', async () => {
+    await deploy(defineRedis('freeze'));
     await addKeys();
     await backUp();
-    assert.match(await run('status'), NO_PROMISE);
-    assert.equal(await restore(), KEYS_PER_WRITE);
-    assert.match(
-      await run('volume', 'inspect', '--pretty', VOLUME),
-      /The data of keys_data may be older than its backup/,
-    );
+    assert.match(await run('status'), PROMISE);
+    assert.equal(await restore(), 2 * KEYS_PER_WRITE);
   });
 
-  await chapter("the warning's advice keeps all keys, and the promise returns with the next backup", async () => {
-    await addKeys();
+  await chapter('the way to an append-only file keeps all keys', async () => {
     assert.equal(await ask('config', 'set', 'appendonly', 'yes'), 'OK');
     await until('the file is written', async () =>
       /aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0/.test(await ask('info', 'persistence')),
     );
-    assert.doesNotMatch(await deploy(defineRedis('freeze', '--appendonly', 'yes'), '--accept', 'append-only'), WARNING);
-    assert.match(await run('status'), NO_PROMISE);
+    await deploy(defineRedis('freeze', '--appendonly', 'yes'), '--accept', 'append-only');
     await addKeys();
     await backUp();
-    assert.match(await run('status'), PROMISE);
     assert.equal(await restore(), 3 * KEYS_PER_WRITE);
     await run('stack', 'rm', 'keys');
   });
 
-  await chapter('the plan warns of a SQLite file that is mounted without its log', async () => {
+  await chapter('the plan asks about a SQLite file that is mounted without its log', async () => {
     const script = `mkdir /var/lib/app; cd /var/lib/app; echo rows >app.db; echo "$0" >compose.yaml
       swarm stack deploy --convert-folders --dry-run app 2>&1`;
     const plan = await cluster.lab.must('h1', ['sh', '-ec', script, JSON.stringify(SQLITE_STACK)]);
-    assert.match(plan.replaceAll(/\s+/g, ' '), /can lack confirmed writes: \/srv\/app\.db is mounted as a single file/);
+    assert.match(
+      plan.replaceAll(/\s+/g, ' '),
+      /app_app mounts \/srv\/app\.db as a single file.*--accept lone-sqlite-file/,
+    );
   });
 }

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { postgresImage } from '../../images/postgres.js';
+import { redisImage } from '../../images/redis.js';
 import { resticProgram } from '../../images/restic.js';
 import { sqliteImage } from '../../images/sqlite.js';
 import { chapters } from '../chapters.js';
@@ -14,10 +15,11 @@ import { printedIn } from '../printed.js';
 import { hostOf } from '../probe.js';
 import { Album, ALBUM_VOLUME } from './album.js';
 import { DB_PASSWORD, Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
+import { QUEUE_REPOSITORIES, Queues } from './queues.js';
 import { clusterIdOf, Vault } from './vault.js';
 
 test('total loss: a new host serves the site from the target alone, and each row has its file', async (t) => {
-  const cluster = await clusterWith(t, [postgresImage(), sqliteImage()], () => Cluster.up(t, 3, 2));
+  const cluster = await clusterWith(t, [postgresImage(), sqliteImage(), redisImage()], () => Cluster.up(t, 3, 2));
   if (!cluster) return;
   const { lab } = cluster;
   const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
@@ -26,7 +28,7 @@ test('total loss: a new host serves the site from the target alone, and each row
 
   await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
     await cluster.waitLongForNodes();
-    await vault.addTo(cluster, [...GALLERY_REPOSITORIES, ALBUM_VOLUME, '_stack.album']);
+    await vault.addTo(cluster, [...GALLERY_REPOSITORIES, ALBUM_VOLUME, '_stack.album', ...QUEUE_REPOSITORIES]);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
     if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');
@@ -50,6 +52,19 @@ test('total loss: a new host serves the site from the target alone, and each row
     await album.uploader.assertGoesOn();
     album.uploader.stop();
     assert.equal(await album.findContainer(), container);
+  });
+
+  await chapter('a freeze has the keys that Redis has in memory, and stops only one that refuses to save', async () => {
+    const queues = new Queues(t, cluster, 'h2');
+    await queues.deploy();
+    await queues.callAll('MSET first 1 second 2');
+    const [plain, locked, stubborn] = await queues.findContainers();
+    const said = await queues.backUp();
+    assert.match(said, /queues_stubborn was stopped so that Redis saves its memory: it refuses BGSAVE/);
+    const after = await queues.findContainers();
+    assert.deepEqual([after[0], after[1], after[2] === stubborn], [plain, locked, false]);
+    const keys = ['first', 'second'];
+    assert.deepEqual(await queues.findStoredKeys(keys), [keys, keys, keys]);
   });
 
   await chapter('one command takes the files out of the backup', async () => {

@@ -25,6 +25,7 @@ import { FreezeRound, isRoundGivenUp } from './freeze-round.js';
 import { MultiVolumeBackup } from './multi-volume-backup.js';
 import { withResticPool } from './pool.js';
 import { createBackupTimeLimit, withBackupStatus, withFailedBackup } from './repository.js';
+import { saveMemory, withSaveResult } from './save-memory.js';
 import { VolumeBackup, type ConfirmedBackup } from './volume-backup.js';
 
 export const createBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
@@ -47,9 +48,11 @@ async function backUp(operationRun: VolumeOperationRun, callNode: CallNode): Pro
     operationRun.report({ step: 'waiting for its task to start' });
     await operationRun.waitUntil(() => !isStarting(), limits.archive_patience_ms);
   }
+  const save = await saveMemory({ view, clock, callNode, signal: operationRun.signal }, getLatestRecord());
   // The archive may have found another database meanwhile, whose backup must not make the earlier ones expire.
-  const run = { ...operationRun.forVolume(getLatestRecord()), report: operationRun.report.bind(operationRun) };
-  const backup = new VolumeBackup(run, planBackup(view, run.volume), callNode);
+  const latest = withSaveResult(getLatestRecord(), save);
+  const run = { ...operationRun.forVolume(latest), report: operationRun.report.bind(operationRun) };
+  const backup = new VolumeBackup(run, planBackup(view, run.volume), callNode, save);
   const { policy } = backup.plan;
   const confirmed = await runWithTimeout(
     clock,

@@ -137,10 +137,10 @@ test('backup age: a restore that leaves no split copy is reported for an hour', 
   assert.doesNotMatch(describeProblems(world), /restored/);
 });
 
-test('backup age: nothing is promised for a Redis without an append-only file, until a backup has that file', async () => {
+test('backup age: nothing is promised for a Redis that never saves, until a backup has an append-only file', async () => {
   const world = await backedUp({ data: restoring(AFTER) });
   const unknown = ['an unknown span of writes (its program keeps writes in memory): data'];
-  await changeContainer(world, { image: 'redis:7' });
+  await changeContainer(world, { image: 'redis:7', args: ['--save', ''] });
   await world.backUp();
   assert.deepEqual(describeRisks(world), unknown);
   await changeContainer(world, { args: ['--appendonly', 'yes'] });
@@ -155,7 +155,7 @@ test('backup age: data of unknown age is restored only without max_age, and the 
     await backedUp({ data: restoring(AFTER) }),
   ];
   for (const world of [limited, unlimited]) {
-    await changeContainer(world, { image: 'redis:7' });
+    await changeContainer(world, { image: 'redis:7', args: ['--save', ''] });
     await loseHost(world);
   }
   assert.deepEqual([limited.runsOn, unlimited.runsOn], ['', 'h2']);

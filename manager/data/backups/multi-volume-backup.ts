@@ -21,6 +21,7 @@ import { canBackUp, checkStoppable, getMaxPause, planBackup, withBackupSetPolicy
 import { FreezeRound, type CapturedCopy } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { PartFailures, withVolumeContext } from './part-failures.js';
+import { saveMemory, withSaveResult, type MemorySave } from './save-memory.js';
 import { VolumeBackup, type ConfirmedBackup } from './volume-backup.js';
 
 export interface MultiVolumeBackupOptions {
@@ -57,6 +58,8 @@ export class MultiVolumeBackup {
   readonly #replayUntil = new Map<VolumeBackup, string>();
   /** The earlier base backups of the databases that need no new one. */
   readonly #continuedBases = new Map<VolumeBackup, StoredBackup>();
+  /** By volume id. */
+  readonly #saves = new Map<string, MemorySave>();
 
   constructor(run: VolumeOperationRun, options: MultiVolumeBackupOptions) {
     this.#run = run;
@@ -70,6 +73,7 @@ export class MultiVolumeBackup {
    */
   async execute(): Promise<BackupPart[]> {
     const [run, { signal }] = [this.#run, this.#options];
+    await this.#saveMemory();
     const listByMethod = (method: BackupPolicy['method']): Volume[] =>
       run.volumes.filter((volume) => this.#getLatestRecord(volume).policy.backup?.method === method);
     const [live, frozen] = [listByMethod('live'), listByMethod('freeze')];
@@ -88,6 +92,15 @@ export class MultiVolumeBackup {
     return this.#confirmParts([...firstBackups, ...storedCopies, ...liveBackups], moment);
   }
 
+  /** Comes first, since it decides which volumes need a stop. */
+  async #saveMemory(): Promise<void> {
+    const [{ view, clock, volumes }, { callNode, signal }] = [this.#run, this.#options];
+    for (const volume of volumes) {
+      const save = saveMemory({ view, clock, callNode, signal }, this.#getLatestRecord(volume));
+      this.#saves.set(volume.id, await withVolumeContext(volume, save));
+    }
+  }
+
   /** Plans the backup of each volume, and runs its first step. */
   #beginParts(
     step: string,
@@ -100,7 +113,8 @@ export class MultiVolumeBackup {
       // After a pause or a leader change, the volume's task or node may need a moment to become ready.
       await run.waitUntil(() => canBackUp(run.view, this.#getLatestRecord(each)), limits.archive_patience_ms);
       const volume = this.#getLatestRecord(each);
-      const backup = new VolumeBackup(run.forVolume(volume), planBackup(run.view, volume), this.#options.callNode);
+      const [plan, save] = [planBackup(run.view, volume), this.#saves.get(volume.id)];
+      const backup = new VolumeBackup(run.forVolume(volume), plan, this.#options.callNode, save);
       await begin(backup);
       run.finishPart(volume);
       return backup;
@@ -256,7 +270,7 @@ export class MultiVolumeBackup {
 
   #getLatestRecord(volume: Volume): Volume {
     const { view, operation } = this.#run;
-    const latest = view.volumes.get(volume.id) ?? volume;
+    const latest = withSaveResult(view.volumes.get(volume.id) ?? volume, this.#saves.get(volume.id));
     return operation.stack === '' ? latest : withBackupSetPolicy(view, latest);
   }
 }

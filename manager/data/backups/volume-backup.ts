@@ -48,6 +48,7 @@ import {
   withSuspectBackup,
   withUnchangedData,
 } from './repository.js';
+import type { MemorySave } from './save-memory.js';
 
 export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>;
 
@@ -59,17 +60,21 @@ export class VolumeBackup {
   readonly warnings: string[] = [];
   readonly #callNode: CallNode;
   readonly #startedAt: Millis;
+  /** A program has later writes only in its memory. */
+  readonly #savedAt: Millis;
   #privateCopy: CapturedCopy | undefined;
   #lastPassResult: NodeCallResult<'backup-store'> | undefined;
   #addedBytes = 0;
   /** The good backups that the repository had before this one. */
   #earlierGoodBackups: StoredBackup[] = [];
 
-  constructor(run: SingleVolumeRun, plan: BackupPlan, callNode: CallNode) {
+  constructor(run: SingleVolumeRun, plan: BackupPlan, callNode: CallNode, { savedAt, stopReason }: MemorySave = {}) {
     this.run = run;
     this.plan = plan;
     this.#callNode = callNode;
     this.#startedAt = run.clock.now();
+    this.#savedAt = savedAt ?? Infinity;
+    if (stopReason !== undefined) this.warnings.push(stopReason);
   }
 
   /**
@@ -118,7 +123,7 @@ export class VolumeBackup {
 
   /** Lets the backup that `findBackupOfCopy` has found count as one of now. */
   withUnchangedData(volume: Volume, { moment }: CapturedCopy): Volume {
-    return withBackupStatus(volume, withUnchangedData(volume.backup_status, moment));
+    return withBackupStatus(volume, withUnchangedData(volume.backup_status, Math.min(moment, this.#savedAt)));
   }
 
   /** Returns how a restore names a snapshot of this volume. `at` is the time up to which WAL is replayed on it. */
@@ -186,7 +191,8 @@ export class VolumeBackup {
    * volume contains a different database.
    */
   withResult(volume: Volume, backup: ConfirmedBackup): Volume {
-    const { id: contentId = '', moment = this.#startedAt, pause = 0 } = this.#privateCopy ?? {};
+    const { id: contentId = '', moment: copiedAt = this.#startedAt, pause = 0 } = this.#privateCopy ?? {};
+    const moment = Math.min(copiedAt, this.#savedAt);
     const status = backup.suspect
       ? withSuspectBackup(volume.backup_status, backup, moment)
       : {

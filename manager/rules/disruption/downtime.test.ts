@@ -344,7 +344,7 @@ test('downtime of backups: dump is advised for a database, and live only where n
   assert.equal(advise('mariadb:11', '/exports'), 'live');
   assert.equal(advise('own/db', '/var/lib/postgresql/data'), 'dump');
   assert.equal(advise('gitea/gitea', '/data'), 'freeze');
-  assert.equal(advise('redis', '/data'), 'append_only');
+  assert.equal(advise('redis', '/data'), 'freeze');
 });
 
 test('downtime: an older manager names no sites', async () => {

@@ -3,6 +3,7 @@ import test, { before } from 'node:test';
 import { MINUTE, parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
+import type { Task } from '../../../proto/types.js';
 import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
 
 before(() => prepareVirtualTime());
@@ -133,4 +134,46 @@ test('scheduled sets leave the volume of a lost node free for its automatic rest
     ['it lacks shop_a'],
   );
   assert.deepEqual([cluster.volume('shop_a').operation, cluster.volume('shop_a').history], [null, history]);
+});
+
+/** Both services run Redis, which has "confirmed" only in memory. The one in shop_b may refuse to save. */
+async function openRedis(obstacle: string): Promise<SetWorld> {
+  const world = await SetWorld.openEmpty();
+  const { cluster, nodes } = world;
+  await world.deploy({ image: 'redis:7', stack_backup: { target: 'vault', method: 'freeze' } });
+  world.write('at the start');
+  const save = ({ node_id, service_name }: Task): void =>
+    void nodes.data.set(`${node_id}:${service_name}`, 'confirmed');
+  nodes.more['backup-save-memory'] = ({ containerId }) => {
+    const task = cluster.view.tasks.get(containerId)!;
+    if (obstacle !== '' && task.service_name === 'shop_b') return { obstacle };
+    save(task);
+    return { obstacle: '' };
+  };
+  cluster.stops = (task) => {
+    save(task);
+    return true;
+  };
+  return world;
+}
+const listTaskIds = ({ cluster }: SetWorld): string[] => ['shop_a', 'shop_b'].map((name) => cluster.task(name).id);
+
+test('Redis saves before a freeze, goes on running, and its backup counts from the request', async () => {
+  const world = await openRedis('');
+  const [tasks, began] = [listTaskIds(world), world.cluster.clock.now()];
+  world.nodes.before = (name) => (name === 'freeze-refresh' ? MINUTE : undefined);
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.deepEqual([world.nodes.good('c/shop_a'), world.nodes.good('c/shop_b')], [['confirmed'], ['confirmed']]);
+  assert.deepEqual(listTaskIds(world), tasks);
+  const { last_good_at, write_gap } = world.cluster.volume('shop_a').backup_status;
+  assert.deepEqual([parseTime(last_good_at) - began < MINUTE, write_gap], [true, null]);
+});
+
+test('a Redis that cannot save is stopped for its backup, and the others are not', async () => {
+  const world = await openRedis('it refuses BGSAVE');
+  const [a, b] = listTaskIds(world);
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.deepEqual([world.nodes.good('c/shop_a'), world.nodes.good('c/shop_b')], [['confirmed'], ['confirmed']]);
+  assert.deepEqual([listTaskIds(world)[0] === a, listTaskIds(world)[1] === b], [true, false]);
+  assert.match(world.record().history.at(-1)!.warnings.join(), /shop_b was stopped so that Redis saves .* BGSAVE/);
 });

@@ -13,7 +13,7 @@ export const findIgnoredSnapshots: QuestionRule = ({ services }) =>
           source !== '' && container.mounts.some((mount) => mount.source === source && mount.target === target),
       )
       .map(({ target }) => findMemoryStore(earlier, target))
-      .find((store) => store?.supportsAppendOnly && store.savesAtStop);
+      .find((store) => store?.isRedis && store.savesAtStop);
     if (!program) return [];
     return createQuestion(
       'APPEND_ONLY',

@@ -251,6 +251,8 @@ export interface BackupCalls {
     request: PooledRequest & { repository: ResticRepository; snapshot: string; path: string };
     result: object;
   };
+  /** Asks the Redis in a task's container to save, and waits for it. `obstacle` is why it has not saved, or "". */
+  'backup-save-memory': { request: { containerId: string }; result: { obstacle: string } };
   /** Removes the containers of a pool. */
   'backup-close-pool': { request: { pool: string }; result: object };
   /** Returns the node's time, in RFC 3339. */

@@ -68,6 +68,7 @@ class SimulatedBackend implements History.Backend {
     this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
     this.calls.freezer.mayBeSlow = false; // or a harmless backup would fail without a fault
     this.#containers = new Containers(around, (client, name) => this.#routing.resolve(client, name) !== undefined);
+    this.calls.saveMemory = (host, containerId) => this.#containers.saveMemory(host, containerId);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls, around);
     this.#faults = new HostFaults(this.cluster, this.#containers);

@@ -95,6 +95,13 @@ export class Containers {
     for (const each of this.running) if (each.host === host) each.store?.close?.();
   }
 
+  /** As Redis does for BGSAVE. Returns why the program has not saved, or "". */
+  saveMemory(host: Host, containerId: string): string {
+    const running = this.running.find((each) => each.host === host && each.container.id === containerId);
+    running?.store?.close?.();
+    return running ? '' : 'it does not answer';
+  }
+
   #meetPeers(member: RunningContainer): boolean {
     if (member.unmetPeers.some((name) => this.#canReach(member, name))) member.unmetPeers = [];
     return member.unmetPeers.length === 0;

@@ -38,6 +38,8 @@ export class NodeCalls {
   readonly vault: Vault;
   readonly archive: Archive;
   readonly freezer: Freezer;
+  /** Returns why the program in the container has not saved, or "". */
+  saveMemory: (host: Host, containerId: string) => string = () => 'its image has no redis-cli';
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   readonly #handlers: Handlers;
@@ -58,6 +60,7 @@ export class NodeCalls {
       ...archive.calls,
       ...promotionCalls(servers, observer),
       'archive-command': (request, host) => runScript(servers, host, request),
+      'backup-save-memory': ({ containerId }, host) => ({ obstacle: this.saveMemory(host, containerId) }),
       ...logCalls,
       ...previewCalls,
       'image-clean': () => ({}),
