@@ -33,7 +33,7 @@ export async function checkSealedLogs(lab: Lab, dir: string, read: (line: string
     });
   const checkLogs = async (): Promise<void> => {
     for (const service of ['vault_fails', 'vault_terminal'])
-      for (const line of [`swarm logs ${service}`, `docker service logs ${service}`])
+      for (const line of [`swarm logs --raw ${service}`, `docker service logs --raw ${service}`])
         await expectMasked(line, () => read(`${line} 2>&1 || true`));
   };
   await expectMasked('the timeline', () => read('swarm timeline --details vault'));
