@@ -26,6 +26,23 @@ export function listUsedSystemImages(view: SystemImageUsers): string[] {
   return [...new Set(hasRoutes ? [getProxyImage(view.cluster()), ...resticImages] : resticImages)];
 }
 
+/** Returns the digests that nodes use for these images, also during a renewal. */
+export const listSystemImagePins = (cluster: Cluster | undefined): string[] =>
+  (cluster?.system_images ?? []).flatMap(({ pin, renewal, node_pins }) => [
+    pin,
+    ...(renewal?.pin ? [renewal.pin] : []),
+    ...Object.values(node_pins),
+  ]);
+
+/**
+ * Returns all names and digests of these images, whether or not they are in use: the first route or backup may come
+ * when the registry is down.
+ */
+export function listSystemImageNames(cluster: Cluster, targets: readonly BackupTarget[]): string[] {
+  const resticImages = targets.map(({ spec }) => spec.image).filter(Boolean);
+  return [getProxyImage(cluster), DEFAULT_RESTIC_IMAGE, ...resticImages, ...listSystemImagePins(cluster)];
+}
+
 /**
  * Returns the name under which nodes look for the image. After a renewal that is the pin, since a node may have an
  * older image under the tag.

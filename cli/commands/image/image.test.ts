@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
 import { imageArchive } from '../../../engine/testing/archives.js';
 import { toImageCopyName } from '../../../model/image/pulled.js';
-import { makeNode, makeService } from '../../../proto/objects.js';
+import { DEFAULT_PROXY_IMAGE } from '../../../model/route/settings.js';
+import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
+import { makeCluster, makeNode, makeService } from '../../../proto/objects.js';
 import { installDocker } from '../../testing/fake-docker.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -17,7 +19,10 @@ let answers: Record<string, string | Buffer>;
 
 beforeEach(async () => {
   ofRevisions = [];
-  fake = await FakeSwarm.start({ GetRevisionNeeds: () => ({ images: ofRevisions }) });
+  fake = await FakeSwarm.start({
+    GetRevisionNeeds: () => ({ images: ofRevisions }),
+    ListBackupTargets: () => ({ targets: [{ spec: { name: 'vault', image: 'acme/restic:1' } }] }),
+  });
   answers = {
     'GET /images/web%3A7/json': '{"Id":"sha256:0123abcd","RepoTags":["web:7"]}',
     'GET /images/0123/json': '{"Id":"sha256:0123abcd","RepoTags":["web:7"]}',
@@ -122,7 +127,9 @@ test('image prune: images that no node can pull again stay', async () => {
   fake.services.set('t', makeService({ id: 't', spec: { task_template: { container_spec: { image: 'nginx' } } } }));
   answers['POST /node/n1/images/prune'] = '{"SpaceReclaimed":1024}';
   const kept: string[][] = [];
-  docker.on('request', ({ url }) => kept.push(new URL(url ?? '', 'http://x').searchParams.getAll('keep')));
+  docker.on('request', ({ method, url = '' }) => {
+    if (method === 'POST') kept.push(new URL(url, 'http://x').searchParams.getAll('keep'));
+  });
   for (const all of [['--all'], []]) await fake.swarm(['image', 'prune', '--force', ...all]);
   assert.deepEqual(kept, [['web:7', 'web:6'], [], ['web:7', 'web:6']]);
 });
@@ -138,6 +145,21 @@ test('image prune: images of kept revisions stay, unless --revisions is given', 
   for (const flags of [[], ['--all'], ['--all', '--revisions']])
     await fake.swarm(['image', 'prune', '--force', ...flags]);
   assert.deepEqual(kept, [['0123456789ab'], ['0123456789ab'], ['0123456789ab'], []]);
+});
+
+test('image prune: the images of restic and of the proxy stay, under each of their names', async () => {
+  const pin = `restic/restic:0@sha256:${'a'.repeat(64)}`;
+  fake.cluster = makeCluster({ ...fake.cluster, system_images: [{ image: 'restic/restic:0', pin }] });
+  const names = [DEFAULT_PROXY_IMAGE, DEFAULT_RESTIC_IMAGE, 'acme/restic:1', pin, toImageCopyName(pin)];
+  for (const [index, name] of names.entries())
+    answers[`GET /node/n1/images/${encodeURIComponent(name)}/json`] = `{"Id":"sha256:${index}"}`;
+  answers['POST /node/n1/images/prune'] = '{"SpaceReclaimed":1024}';
+  const kept: string[] = [];
+  docker.on('request', ({ method, url = '' }) => {
+    if (method === 'POST') kept.push(new URL(url, 'http://x').searchParams.getAll('keep').join());
+  });
+  for (const flags of [[], ['--all', '--revisions']]) await fake.swarm(['image', 'prune', '--force', ...flags]);
+  assert.deepEqual(kept, ['0,1,2,3,4', '0,1,2,3,4', '0,1,2,3,4']);
 });
 
 test('image push: a node with another processor gets no copy, unless the image has a build for it', async () => {

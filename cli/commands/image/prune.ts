@@ -1,6 +1,6 @@
 /**
  * `swarm image prune`: removes unused images from every node. It spares images that a rollback to a stored revision
- * would need, and images that no node can pull again.
+ * would need, images that no node can pull again, and the swarm's own tools.
  */
 import { Option } from 'commander';
 import type { ContainerAddress } from '../../../engine/container-location.js';
@@ -8,6 +8,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { BUILT_LABEL } from '../../../model/image/built.js';
 import { toImageCopyName } from '../../../model/image/pulled.js';
 import { getImageDigest } from '../../../model/image/reference.js';
+import { listSystemImageNames } from '../../../model/image/system-images.js';
 import type { App } from '../../app.js';
 import { fetchRevisionNeeds } from '../../../client/history.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -44,7 +45,7 @@ export const addCommand: AddCommand = (command, app) => {
     `
 An image is unused on a node if no container there uses it, even if tasks on other nodes do. The node pulls it again when
 it needs it. Images of kept revisions stay, unless --revisions is given. Those of services with "--pull never" stay on
-all nodes, in their present and their previous version.
+all nodes, in their present and their previous version. So do the images of restic and of the proxy.
 
 Without --all, each engine removes what "docker image prune" does there. An engine that keeps images in containerd, the
 default since Docker Engine 29, then keeps the earlier versions of services. Unused images that
@@ -63,7 +64,8 @@ Example: remove images without a container that were created more than a week ag
       const engine = new NodeEngineClient(app);
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
-      const { images } = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
+      const needs = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
+      const images = [...needs.images, ...(await fetchSystemImageNames(app))];
       /**
        * An image that was copied from node to node has lost its registry digest, and has a tag derived from that digest
        * instead. Those tags must be kept too.
@@ -71,11 +73,11 @@ Example: remove images without a container that were created more than a week ag
       const copyTags = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
       let reclaimed = 0;
       const code = await forEachNode(app, await findReadyNodes(app, names), async (node) => {
-        const revisionImageIds = await listImageIds(engine, node, [...images, ...copyTags]);
+        const neededImageIds = await listImageIds(engine, node, [...images, ...copyTags]);
         const reclaimedBefore = reclaimed;
         for (const { filters, keep } of passes) {
           const query = new URLSearchParams({ filters: JSON.stringify(filters) });
-          for (const image of [...keep, ...revisionImageIds]) query.append('keep', image);
+          for (const image of [...keep, ...neededImageIds]) query.append('keep', image);
           const response = await engine.post<{ SpaceReclaimed: number }>(node, `/images/prune?${query.toString()}`);
           reclaimed += response.SpaceReclaimed;
         }
@@ -125,6 +127,11 @@ async function listImageIds(
     }
   }
   return [...ids];
+}
+
+async function fetchSystemImageNames({ cluster }: App): Promise<string[]> {
+  const [settings, { targets }] = await Promise.all([cluster.getCluster({}), cluster.listBackupTargets({})]);
+  return listSystemImageNames(settings, targets);
 }
 
 /** Returns the images that no node can pull again: the current and previous images of services with "--pull never". */

@@ -54,6 +54,7 @@ test('system images: a node that joins while the registry is down gets its proxy
   await cluster.swarm('volume', 'target', 'create', ...access, 'second', `${vault}-2`);
   await registry.stop();
   await lab.must('h1', ['docker', 'image', 'prune', '--force']);
+  await cluster.swarm('image', 'prune', '--all', '--force');
   for (const pin of pins) assert.ok(await has('h1', pin), `a prune keeps ${pin}`);
 
   await lab.startSwarmd('h2');

@@ -12,6 +12,7 @@ import { BUILD_CLEANUP_LEVEL } from '../../../model/features/levels.js';
 import { parseBuiltImageStack } from '../../../model/image/built.js';
 import { toImageCopyName } from '../../../model/image/pulled.js';
 import { withoutDigest } from '../../../model/image/reference.js';
+import { listSystemImagePins } from '../../../model/image/system-images.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -43,8 +44,7 @@ export function listNeededBuiltImages(view: StoreView): string[] {
   for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(getImageName(spec));
   for (const { pulled_images } of view.services.values())
     for (const { name } of pulled_images) images.add(toImageCopyName(name));
-  for (const { pin, renewal, node_pins } of view.cluster()?.system_images ?? [])
-    for (const kept of [pin, renewal?.pin || pin, ...Object.values(node_pins)]) images.add(toImageCopyName(kept));
+  for (const pin of listSystemImagePins(view.cluster())) images.add(toImageCopyName(pin));
   return [...images].filter((image) => parseBuiltImageStack(image) !== undefined);
 }
 
