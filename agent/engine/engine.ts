@@ -190,6 +190,8 @@ export interface EngineEndpoint {
   mac: string;
   /** Options of the driver for this endpoint. Engines store unknown options, and ignore them. */
   options: Record<string, string>;
+  /** DNS names that the engine must not look up in this network when the container asks for them. */
+  maskedNames?: readonly string[];
 }
 
 /** A container's endpoint in a network. */

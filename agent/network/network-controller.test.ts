@@ -91,7 +91,10 @@ test('networks: a task’s container gets its networks in order, its addresses, 
     mode: 'net-a',
     endpoints: [
       { network: 'net-a', endpoint: { addresses: ['10.0.1.11'], mac: '02:42:0a:00:01:0b', options: { metric: '7' } } },
-      { network: '0-swarm-ingress', endpoint: { addresses: ['10.0.0.11'], mac: '02:42:0a:00:00:0b', options: {} } },
+      {
+        network: '0-swarm-ingress',
+        endpoint: { addresses: ['10.0.0.11'], mac: '02:42:0a:00:00:0b', options: {}, maskedNames: ['web'] },
+      },
     ],
     nameservers: ['10.0.1.1'],
     peerAddress: '10.0.1.11',

@@ -53,6 +53,7 @@ import { markInherited, NetworkRecordIndex } from './records.js';
 import { RepairScheduler } from './repair-scheduler.js';
 import { RetryTimer } from './retry.js';
 import { SWARM_TABLE } from '../../host/network/table.js';
+import { listMaskedNames } from './masked-names.js';
 import { listTaskAttachments, buildTaskNetworking } from './task-networking.js';
 import { WireguardDevice } from './wireguard.js';
 import { TunnelController } from './tunnels/tunnel-controller.js';
@@ -306,18 +307,22 @@ export class NodeNetworkController {
   /**
    * Resolves when the networks of a task exist here, and the kernel has the forwarding and load-balancing entries for
    * the task. Call it before its container starts. Throws NETWORK_MISSING and NETWORK_NOT_READY, which may be
-   * temporary, and NETWORK_UNUSABLE with the reason.
+   * temporary, and NETWORK_UNUSABLE with the reason. `hostnames` are those of the node's other tasks.
    */
-  attach(task: Task): Promise<TaskNetworking> {
-    return this.#attach(task, () => this.waitUntilApplied());
+  attach(task: Task, hostnames: readonly string[] = []): Promise<TaskNetworking> {
+    return this.#attach(task, hostnames, () => this.waitUntilApplied());
   }
   /**
    * Like `attach`, but for creating the container: does not wait for the kernel's entries of networks that are ready.
    */
-  prepare(task: Task): Promise<TaskNetworking> {
-    return this.#attach(task, () => Promise.resolve({ err: '' }));
+  prepare(task: Task, hostnames: readonly string[] = []): Promise<TaskNetworking> {
+    return this.#attach(task, hostnames, () => Promise.resolve({ err: '' }));
   }
-  async #attach(task: Task, awaitEntries: () => Promise<NetworkApplyResult>): Promise<TaskNetworking> {
+  async #attach(
+    task: Task,
+    hostnames: readonly string[],
+    awaitEntries: () => Promise<NetworkApplyResult>,
+  ): Promise<TaskNetworking> {
     const ids = listTaskAttachments(task).map(({ network_id }) => network_id);
     if (ids.length > 0) {
       const isReady = ids.every((id) => this.#isReady(id));
@@ -336,7 +341,8 @@ export class NodeNetworkController {
         throw swarmError('NETWORK_NOT_READY', { name: network.name, detail });
       return network;
     });
-    return buildTaskNetworking(task, networks);
+    const isInIngress = networks.some(({ ingress }) => ingress);
+    return buildTaskNetworking(task, networks, isInIngress ? listMaskedNames(task, this.#records, hostnames) : []);
   }
   /** Call it when the task's container has started. */
   async handleTaskStarted(task: Task): Promise<void> {

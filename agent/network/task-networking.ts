@@ -31,9 +31,13 @@ export const listTaskAddresses = (task: Task): string[] =>
 
 /**
  * Returns the network mode, endpoints and name servers of the task's container. `networks` are the networks of the
- * task's attachments, in the same order.
+ * task's attachments, in the same order. `maskedNames` are for the ingress network.
  */
-export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]): TaskNetworking {
+export function buildTaskNetworking(
+  task: Task,
+  networks: readonly NodeNetwork[],
+  maskedNames: readonly string[] = [],
+): TaskNetworking {
   const predefined = findPredefinedNetwork(task);
   const attachments = listTaskAttachments(task);
   if (attachments.length === 0)
@@ -44,7 +48,8 @@ export function buildTaskNetworking(task: Task, networks: readonly NodeNetwork[]
     const ipAddresses = addresses.map(stripPrefixLength);
     const ipv4 = ipAddresses.find((address) => !address.includes(':'));
     const mac = ipv4 === undefined ? '' : computeContainerMac(ipv4);
-    return [{ network: getEngineNetworkName(network), endpoint: { addresses: ipAddresses, mac, options } }];
+    const endpoint = { addresses: ipAddresses, mac, options, ...(network.ingress && { maskedNames }) };
+    return [{ network: getEngineNetworkName(network), endpoint }];
   });
   /**
    * The agent's DNS server listens at the gateway of the first network, and is the container's first name server. If

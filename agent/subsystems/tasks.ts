@@ -81,12 +81,13 @@ function createWorker(options: AgentOptions, deps: TaskDependencies, { state, ta
   const { engine, probes, clock, random, log } = options;
   const { reporter } = deps.session;
   const store = new DependencyStore();
-  return new TaskWorker(
+  const listRunningTasks = (): Task[] => worker.listRunningTasks().map(({ task }) => task);
+  const worker = new TaskWorker(
     {
       ...{ engine, probes, clock, random, log, store, state },
       runtime: deps.engine.runtime,
       puller: deps.images,
-      preparer: createPreparer(options, deps, store),
+      preparer: createPreparer(options, deps, { store, listRunningTasks }),
       logs: deps.logKeeper,
       journal: deps.data.journal,
       keptVolumes: deps.tunnels?.keptVolumes,
@@ -97,9 +98,14 @@ function createWorker(options: AgentOptions, deps: TaskDependencies, { state, ta
     },
     tasks,
   );
+  return worker;
 }
 
-function createPreparer(options: AgentOptions, deps: TaskDependencies, store: DependencyStore): TaskPreparer {
+function createPreparer(
+  options: AgentOptions,
+  deps: TaskDependencies,
+  { store, listRunningTasks }: { store: DependencyStore; listRunningTasks: () => Task[] },
+): TaskPreparer {
   const { engine, networks, data, files, tunnels } = deps;
   // If the administrator has moved the engine's socket, something else may be at the usual path.
   const hasDefaultSocket = isDefaultDockerSocket(options.engine.addr.replace('unix://', ''));
@@ -109,6 +115,7 @@ function createPreparer(options: AgentOptions, deps: TaskDependencies, store: De
     info: () => engine.info,
     store,
     networks,
+    listRunningTasks,
     dockerApi: hasDefaultSocket ? options.dockerApi : undefined,
     checkDirectories: (task) => data.checkDirectories(task),
     volumes: tunnels?.volumeWork,

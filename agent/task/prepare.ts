@@ -44,6 +44,8 @@ export interface TaskPreparerOptions {
   /** Keeps each task's secrets and configs as files in memory. */
   folder: TaskFileStore;
   networks: TaskNetworks | undefined;
+  /** Returns the tasks that run on this node. Default: none. */
+  listRunningTasks?: () => readonly Task[];
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
   /** Checks and writes volume marks. */
@@ -61,10 +63,10 @@ export interface TaskPreparerOptions {
 
 /** The part of the node's networks that tasks use (agent/network/network-controller.ts). */
 export interface TaskNetworks {
-  /** Resolves when the task's networks exist. Throws the reason if they cannot. */
-  prepare(task: Task): Promise<TaskNetworking>;
+  /** Resolves when the task's networks exist. Throws the reason if they cannot. `hostnames`: those of other tasks. */
+  prepare(task: Task, hostnames: readonly string[]): Promise<TaskNetworking>;
   /** Like `prepare`, and also waits until the container may start in those networks. */
-  attach(task: Task): Promise<TaskNetworking>;
+  attach(task: Task, hostnames: readonly string[]): Promise<TaskNetworking>;
   /** Called when the task's container runs. */
   handleTaskStarted(task: Task): Promise<void>;
   /** Disconnects a running container from all networks of the task. */
@@ -232,7 +234,7 @@ export class TaskPreparer {
    * Idempotent.
    */
   async listPendingEndpoints(task: Task): Promise<TaskNetworking['endpoints']> {
-    const networking = (await this.#options.networks?.attach(task)) ?? DEFAULT_NETWORKING;
+    const networking = (await this.#options.networks?.attach(task, this.#listHostnames())) ?? DEFAULT_NETWORKING;
     return listDeferredEndpoints(networking, this.#options.info().apiVersion);
   }
 
@@ -278,7 +280,14 @@ export class TaskPreparer {
       await this.#options.driverOptions()?.replaceTmpfs(mount, stack);
   }
   async #prepareNetworks(task: Task): Promise<TaskNetworking> {
-    return (await this.#options.networks?.prepare(task)) ?? DEFAULT_NETWORKING;
+    return (await this.#options.networks?.prepare(task, this.#listHostnames())) ?? DEFAULT_NETWORKING;
+  }
+  /** Returns the host names that the services of the node's running tasks have chosen. */
+  #listHostnames(): string[] {
+    const tasks = this.#options.listRunningTasks?.() ?? [];
+    return tasks
+      .filter(({ spec }) => spec.container_spec.hostname !== '')
+      .map((task) => this.#expandSpec(task).hostname);
   }
   async #buildResolvConf(task: Task, expanded: ContainerSpec, owner?: NetworkOwner): Promise<TaskFile | undefined> {
     const { version } = this.#options.info();

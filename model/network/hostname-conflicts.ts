@@ -1,12 +1,12 @@
 /**
  * A short DNS name such as "db" should resolve within the caller's own stack first. This file finds container hostnames
  * that break this rule. A hostname can do so because an engine resolves the hostnames of its own containers before it
- * asks our name server. That happens also in the ingress network, which stacks share, and it cannot be disabled. Pure.
+ * asks our name server. Nodes prevent that only in the ingress network. Pure.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
-import { listClusterNetworks, usesMesh } from './needs.js';
+import { listClusterNetworks } from './needs.js';
 
 export interface HostnameConflict {
   hostname: string;
@@ -15,9 +15,6 @@ export interface HostnameConflict {
   /** The services of other stacks that may reach those services when they mean a service of their own stack, sorted. */
   callers: string[];
 }
-
-/** Stands for the ingress network. No real network has this name. */
-const INGRESS_NETWORK_KEY = '';
 
 /**
  * Returns the normalized hostname, or "" if it has a template other than the slot. Such hostnames differ from stack to
@@ -52,7 +49,7 @@ export function findHostnameConflicts(
     );
     return {
       ...{ service: spec.name, stack: readStackLabel(spec.labels), hostname },
-      networks: usesMesh(spec) ? [...networks, INGRESS_NETWORK_KEY] : networks,
+      networks,
       names: names.filter(({ name }) => hostnames.has(name)),
     };
   });

@@ -112,7 +112,7 @@ test("hostnames: one that the engine would answer instead of a stack's own servi
   const route = (host: string) => `x-route: "${host}:80"`;
   const site = convertSharing('site', { web: route('a.test'), api: '' });
   const other = convertSharing('pr-1', { api: `${route('b.test')}, hostname: api` });
-  assert.match((await warn([...site, ...other])).join(), /"api" of pr-1_api can take the calls that site_web means/);
+  assert.deepEqual(await warn([...site, ...other]), [], 'they share only the ingress network');
 });
 
 test("names: the role deploy cannot put its service among another stack's names", async () => {

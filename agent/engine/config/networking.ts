@@ -71,11 +71,15 @@ export function listDeferredEndpoints(
     : endpoints.filter(({ network }) => network !== mode);
 }
 
-export function buildEndpointConfig({ addresses, mac, options }: EngineEndpoint) {
+/** In a network in which a name is the alias of a link, the engine looks up the link's target instead. */
+const MISSING_LINK_TARGET = 'masked.invalid';
+
+export function buildEndpointConfig({ addresses, mac, options, maskedNames = [] }: EngineEndpoint) {
   return {
     IPAMConfig: buildIpamConfig(addresses),
     MacAddress: mac,
     ...(Object.keys(options).length > 0 && { DriverOpts: options }),
+    ...(maskedNames.length > 0 && { Links: maskedNames.map((name) => `${MISSING_LINK_TARGET}:${name}`) }),
   };
 }
 

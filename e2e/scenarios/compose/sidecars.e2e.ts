@@ -88,6 +88,26 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
     assert.match(await cluster.swarm('status'), /^No problems, but \d risks?\./);
   });
 
+  await chapter('no host name leads into the ingress network, in its own stack or in another', async () => {
+    const serve = (text: string, port: number, more: object = {}): object => ({
+      ...{ image: 'busybox', init: true, ports: [`${port}:80`], ...more },
+      command: ['sh', '-c', `echo ${text} >/tmp/index.html; exec httpd -f -h /tmp`],
+      deploy: { placement: { constraints: ['node.hostname==h1'] }, update_config: { monitor: '1ms' } },
+    });
+    const deploy = (stack: string, services: object): Promise<string> =>
+      cluster.swarm('stack', 'deploy', '-c', write(`${stack}.json`, JSON.stringify({ services })), stack);
+    // The other stack comes first, so its app cannot know the host names of the second.
+    await deploy('blog', { app: serve('app', 8081), db: serve('blog', 8082, { hostname: 'mail.example.com' }) });
+    await deploy('shop', { app: serve('app', 8083), db: serve('shop', 8084, { hostname: 'db' }) });
+    for (const stack of ['shop', 'blog'])
+      assert.equal(await cluster.swarm('exec', `${stack}_app`, 'wget', '-T5', '-qO-', 'http://db/'), `${stack}\n`);
+    const lookup = ['nslookup', '-type=a', '-timeout=1', 'mail.example.com.'];
+    const { stdout } = await cluster.trySwarm('exec', 'shop_app', ...lookup);
+    assert.match(stdout, /^Server:/);
+    assert.doesNotMatch(stdout, /^Name:/m);
+    await cluster.swarm('stack', 'rm', 'shop', 'blog');
+  });
+
   await chapter('in an internal network, both find services, and leave no files behind', async () => {
     const lines = [
       'x-usual: &usual {image: busybox, init: true, command: httpd -f -p 80 -h /etc, deploy: {update_config: {monitor: 1s}}}',
