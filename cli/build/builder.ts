@@ -13,6 +13,7 @@ import { isContextRandomized, withReproducibleContext, type PackedContext } from
 
 const STDERR = 2;
 
+const NO_LIMITS = 'builds have no limits: for BuildKit, their node needs Docker Engine 23 and writable cgroups';
 const OLD_BUILDKIT_ADVICE =
   '. This docker command has an old BuildKit, for which a Dockerfile with heredocs or newer flags must begin with "# syntax=docker/dockerfile:1"';
 
@@ -65,6 +66,7 @@ export class ImageBuilder {
     const command = client === 'buildx' ? ['buildx', 'build', '--load'] : ['build'];
     const quiet = this.#isQuiet ? ['--quiet'] : [];
     const limits = this.#limits ? toLimitFlags(this.#limits, client !== 'none') : [];
+    if (this.#limits && limits.length === 0) this.#io.err(`Warning: ${NO_LIMITS}\n`);
     // On a terminal, the builder draws its own display.
     const output = this.#io.terminalSize ? STDERR : 'pipe';
     const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : output, output];

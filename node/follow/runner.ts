@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseEngineAddress } from '../../engine/client.js';
 import { dialEngine } from '../../engine/proxy/socket.js';
+import { detectBuildKit, type BuildKitClient } from '../../host/buildkit.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -96,7 +97,7 @@ export class HostFollowRunner implements FollowRunner {
           };
           return runDeployClient(client, { ...job, ...settings }, deploySignal);
         });
-      return { commit, usesBuildKit: await this.#hasBuildx(signal), deploy, remove };
+      return { commit, usesBuildKit: (await this.#detectBuildKit(signal)) !== 'none', deploy, remove };
     } catch (error) {
       await remove();
       throw error;
@@ -104,15 +105,18 @@ export class HostFollowRunner implements FollowRunner {
   }
 
   /** As the client will see it: without the plugins of root's home. */
-  #hasBuildx(signal: AbortSignal): Promise<boolean> {
-    return this.#withPrivateFolder(async (folder) => {
+  #detectBuildKit(signal: AbortSignal): Promise<BuildKitClient> {
+    return this.#withPrivateFolder((folder) => {
       const options = {
         cwd: folder,
         env: { HOME: folder, DOCKER_CONFIG: folder },
         timeout: limits.follow_poll_ms,
         signal,
       };
-      return (await runProgram(this.#options, ['docker', 'buildx', 'version'], options)).code === 0;
+      return detectBuildKit(async (args) => {
+        const { code, stdout } = await runProgram(this.#options, ['docker', ...args], options);
+        return code === 0 ? stdout : undefined;
+      });
     });
   }
 

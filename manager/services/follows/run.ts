@@ -179,11 +179,7 @@ export class FollowRun {
     const { build_node: ref } = this.#follow.spec;
     const begin = async (id: string, notes: string[]): Promise<BuildNode> => {
       const buildLimits = await callNode(id, 'build-begin', { usesBuildKit }, { signal });
-      const isUnlimited = usesBuildKit && buildLimits.cgroupParent === undefined;
-      const note = isUnlimited
-        ? ['builds have no limits: for BuildKit, their node needs Docker Engine 23 and writable cgroups']
-        : [];
-      return { id, limits: buildLimits, notes: [...notes, ...note] };
+      return { id, limits: buildLimits, notes };
     };
     if (ref === '') return begin(nodeId, []);
     try {

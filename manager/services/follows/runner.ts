@@ -31,6 +31,7 @@ export interface FollowRunner extends SshKeyTools {
 
 export interface CommitCheckout {
   commit: GitCommit;
+  /** Whether the docker command has BuildKit, so that some or all builds may use it. */
   usesBuildKit: boolean;
   /** Resolves when the deploy's result is known, also if that is a failure. */
   deploy(request: CommitDeployRequest, signal: AbortSignal): Promise<CommitDeployOutcome>;
