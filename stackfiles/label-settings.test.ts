@@ -5,7 +5,7 @@ import { formatSetting } from '../model/service/label-settings.js';
 import { renderConfig } from './render.js';
 import { loadFiles, refusal, serviceSpec, web } from './testing/files.js';
 
-const load = (keys: string) => loadFiles({ 'a.yml': web(keys) }, { toDeploy: true });
+const load = (keys: string) => loadFiles({ 'a.yml': web(`restart: always, ${keys}`) }, { toDeploy: true });
 const convert = (keys: string) => serviceSpec(load(keys));
 
 const LABELS_BY_KEY = {

@@ -38,6 +38,11 @@ export const ALLOWED: readonly Allowed[] = [
     reason: 'a new stack reads env files as Compose does, and records that',
     when: ({ docker }) => docker === undefined,
   },
+  {
+    field: /^TaskTemplate\.RestartPolicy$/,
+    reason: 'without restart and deploy, a service that exits with 0 is done, as in Compose',
+    when: ({ docker, swarm }) => docker === undefined && isDeepStrictEqual(swarm, { Condition: 'on-failure' }),
+  },
 ];
 
 /** Fields for which zero differs from a missing value. For all others, both mean the default. */

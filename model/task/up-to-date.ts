@@ -74,7 +74,7 @@ function compareSpecs(task: Task, { spec }: Service): SpecDifference {
  * restart after exit code 0". A stack file gets that by `restart: "no"`, and can lose it by a first `deploy` section.
  * Such a change needs no replacement: the task may never exit, and if it does, its successor gets the policy.
  */
-function ignoreRestartAfterSuccess({ restart_policy: policy }: TaskSpec, actual: TaskSpec): TaskSpec {
+export function ignoreRestartAfterSuccess({ restart_policy: policy }: TaskSpec, actual: TaskSpec): TaskSpec {
   const onFailure = makeRestartPolicy({ condition: 'on_failure' });
   const isPlain = [policy, actual.restart_policy].every((each) => each === null || isSameMessage(each, onFailure));
   return isPlain ? { ...actual, restart_policy: policy } : actual;

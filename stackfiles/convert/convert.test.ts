@@ -27,6 +27,7 @@ test('convert: a service with only an image has the names, labels and defaults o
       task_template: {
         container_spec: { image: 'b:latest', labels: { 'com.docker.stack.namespace': 'st' } },
         resources: {},
+        restart_policy: { condition: 'on_failure' },
         placement: {},
         networks: [{ target: 'st_default', aliases: ['web'] }],
       },
@@ -206,7 +207,13 @@ test('convert: resources', () => {
 });
 
 const policies: [keys: string, expected: object | undefined][] = [
-  ['user: nobody', undefined],
+  ['user: nobody', { condition: 'on_failure', max_attempts: 0 }],
+  ['x-alerts: false', { condition: 'on_failure', max_attempts: 0 }],
+  ['deploy: {replicas: 1}', undefined],
+  ['x-route: "a.test:80"', undefined],
+  ['ports: [80]', undefined],
+  ['x-ready: {path: /, port: 80}', undefined],
+  ['command: redis-server', undefined],
   ['restart: "no"', { condition: 'on_failure', max_attempts: 0 }],
   ['restart: no', { condition: 'on_failure', max_attempts: 0 }],
   ['restart: false', { condition: 'on_failure', max_attempts: 0 }],

@@ -29,7 +29,7 @@ import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
 import { findPreDeployOwner, withPreDeploy } from './pre-deploy.js';
-import { findRunOnceServices } from './runs-once.js';
+import { endsOnSuccessByDefault, findRunOnceServices } from './runs-once.js';
 import { convertStackBackup, listInferredBackupVolumes, withStackDefaults } from './stack-backup.js';
 import { withStoredVariables } from './variables.js';
 import { convertVolumePolicies } from './volume-policies.js';
@@ -58,17 +58,23 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const { gaps } = project.source.uses;
   const { ambiguousEnvFiles, projectPaths } = project.source;
   const plainValues = project.source.stored.listPlainValues();
-  const defaultRestartKeys = [...runOnceKeys].filter((key) => project.services[key]?.restart === undefined);
+  const converted = Object.entries(project.services).map(([key, service]) => {
+    const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
+    const usualCondition = endsOnSuccessByDefault(service, spec, plainValues) ? 'on_failure' : undefined;
+    // A migration gets one try, as in Compose: a second one could find a schema that the first has half changed.
+    const condition = runOnceKeys.has(key) ? 'none' : usualCondition;
+    const isDefault = condition !== undefined && service.restart === undefined;
+    return { key, service, spec: condition ? withRestartCondition(spec, condition) : spec, isDefault };
+  });
+  const defaultRestartKeys = converted.filter(({ isDefault }) => isDefault).map(({ key }) => key);
   const inactiveKeys = project.source.inactiveServices;
   const linkedDependencies = computeLinkedDependencies(project, stack);
   const restartDependencies = listRestartDependencies(project, stack);
   return {
     ...(restartDependencies.length > 0 && { restartsWith: Object.fromEntries(restartDependencies) }),
     ...(defaultRestartKeys.length > 0 && { defaultRestartJobs: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
-    services: Object.entries(project.services).flatMap(([key, service]) => {
-      const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
-      const finalSpec = runOnceKeys.has(key) ? withRunOncePolicy(spec, service) : spec;
-      const specs = service['x-pre-deploy'] ? withPreDeploy(finalSpec, service['x-pre-deploy']) : [finalSpec];
+    services: converted.flatMap(({ key, service, spec }) => {
+      const specs = service['x-pre-deploy'] ? withPreDeploy(spec, service['x-pre-deploy']) : [spec];
       return specs
         .map((each) => withLinkedDependencies(each, linkedDependencies[each.name ?? '']))
         .map((each) => withStoredVariables(each, key, project, [...secrets, ...configs]));
@@ -180,13 +186,8 @@ function convertAutoscale(config: DeployConfig['x-autoscale']): AutoscaleInput |
   return config ? { min: config.min, max: config.max, cpu_percent: config.cpu } : null;
 }
 
-/**
- * A service that runs once, such as a migration, gets one try, as in Compose: a second one could find a schema that the
- * first has half changed. With a `restart` other than "no", it restarts after a failure.
- */
-function withRunOncePolicy(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
-  const restart_policy = { condition: (restart ?? 'no') === 'no' ? 'none' : 'on_failure' } as const;
-  return { ...spec, task_template: { ...spec.task_template, restart_policy } };
+function withRestartCondition(spec: ServiceSpecInput, condition: 'none' | 'on_failure'): ServiceSpecInput {
+  return { ...spec, task_template: { ...spec.task_template, restart_policy: { condition } } };
 }
 
 function convertPorts(ports: ServiceConfig['ports'] = []): PortConfigInput[] {

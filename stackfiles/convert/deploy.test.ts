@@ -151,13 +151,13 @@ test('depends_on: a service does not restart after a successful end if others wa
       'a.yml': `services:
   web: {image: b, depends_on: {init: {condition: service_completed_successfully}, db: {condition: service_healthy}}}
   init: {image: b, ${keys}}
-  db: {image: b}`,
+  db: {image: b, ports: [80]}`,
     });
     const of = (key: string) => serviceSpec(loaded, key).task_template.restart_policy?.condition;
     assert.equal(of('db'), undefined);
     return [of('init'), ...loaded.warnings];
   };
-  assert.deepEqual(policy('user: a'), ['on_failure']);
+  assert.deepEqual(policy('user: a'), ['none']);
   assert.deepEqual(policy('restart: "no"'), ['none']);
   assert.deepEqual(policy('restart: always'), ['any']);
   assert.deepEqual(policy('deploy: {restart_policy: {delay: 1s}}'), ['any']);

@@ -1,15 +1,20 @@
 /** What `docker compose up` would restart or run again, and a deploy leaves alone since it has not changed. */
 import { formatShortList } from '../../lib/short-list.js';
 import { isSameTaskTemplate } from '../../model/revision/version.js';
+import { ignoreRestartAfterSuccess } from '../../model/task/up-to-date.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
+import type { TaskSpec } from '../../proto/types.js';
 import type { PlanOperation, ServiceOperation } from './operations.js';
+
+const replacesTasks = (before: TaskSpec, after: TaskSpec): boolean =>
+  !isSameTaskTemplate(ignoreRestartAfterSuccess(after, before), after);
 
 const listReplacingUpdates = (operations: readonly PlanOperation[]): ServiceOperation[] =>
   operations
     .filter((operation) => operation.kind === 'service')
     .filter(
       ({ action, current, spec }) =>
-        action === 'update' && current && spec && !isSameTaskTemplate(current.spec.task_template, spec.task_template),
+        action === 'update' && current && spec && replacesTasks(current.spec.task_template, spec.task_template),
     );
 
 /** `restartsWith`: the dependencies with `restart: true`, by the names of services. */

@@ -98,7 +98,11 @@ test('plan: an update lists the changed fields with both values, and applies to 
     { field: 'TaskTemplate.ContainerSpec.Env[A]', old: null, new: '1' },
     { field: 'TaskTemplate.ContainerSpec.Image', old: 'x:latest', new: 'y:latest' },
   ]);
-  assert.deepEqual(second?.changes, [{ field: 'Mode.Replicated.Replicas', old: 1, new: 2 }]);
+  assert.deepEqual(second?.changes, [
+    { field: 'Mode.Replicated.Replicas', old: 1, new: 2 },
+    { field: 'TaskTemplate.RestartPolicy.Condition', old: 'on-failure', new: null },
+    { field: 'TaskTemplate.RestartPolicy.MaxAttempts', old: 0, new: null },
+  ]);
   assert.equal(first.current?.version.index, 5);
 });
 

@@ -34,7 +34,7 @@ export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Pla
 interface ServicePlanInput {
   stack: string;
   /**
-   * `defaultRestartJobs`: the names of the migrations whose files set no restart policy, so that they get the default.
+   * `defaultRestartJobs`: the names of the services that end with exit code 0 by default, and not by a policy in the files.
    */
   wanted: { services: ServiceSpecInput[]; defaultRestartJobs?: string[] };
   services: readonly Service[];
@@ -83,13 +83,16 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
 }
 
 /**
- * Keeps a migration's current restart policy if nothing else changes. A changed default alone must not run the
- * migration again.
+ * Keeps a service's current restart policy in place of the default. A service that restarts after exit code 0 may rely
+ * on that, unless it becomes a migration. And a changed default alone must not run a finished service again.
  */
 function keepRestartPolicy(wanted: ServiceSpec, { spec: { task_template: live } }: Service): ServiceSpec {
   const task_template = { ...wanted.task_template, restart_policy: live.restart_policy };
+  const staysRestarting = live.restart_policy === null && wanted.task_template.restart_policy?.condition !== 'none';
   const runsOnce = (live.restart_policy?.condition ?? 'any') !== 'any';
-  return runsOnce && isSameTaskTemplate(task_template, live) ? { ...wanted, task_template } : wanted;
+  return staysRestarting || (runsOnce && isSameTaskTemplate(task_template, live))
+    ? { ...wanted, task_template }
+    : wanted;
 }
 
 /** Makes a failed migration run again, since its dependents would otherwise wait forever. */

@@ -75,7 +75,8 @@ test('differences have the keys and units of the stack file', () => {
     ['deploy: {replicas: 2}', 'deploy: {replicas: 0}', 'deploy.replicas: 2 -> 0'],
     ['', 'stop_grace_period: 0s, init: false', 'stop_grace_period: unset -> 0s', 'init: unset -> false'],
   ];
-  for (const [old, next, ...expected] of cases) assert.deepEqual(lines(web(old), web(next)), expected);
+  for (const [old, next, ...expected] of cases)
+    assert.deepEqual(lines(web(`restart: always, ${old}`), web(`restart: always, ${next}`)), expected);
 });
 
 test('digests are short and ids are left out, unless only they differ', () => {

@@ -214,7 +214,7 @@ const serviceFields = {
   read_only: field(flag, 'Makes the root file system of the container read-only.'),
   restart: field(
     restart,
-    'When tasks restart, if there is no `deploy.restart_policy`. With `no`, a task that exits with 0 is done.',
+    'When tasks restart, if there is no `deploy.restart_policy`. With `no`, a task that exits with 0 is done. That is the default for a service without `deploy`, unless it has ports or a route, or is a database.',
   ),
   secrets: field(distinct(list(grant)), 'The secrets that each task gets as files.'),
   security_opt: field(list(securityOption), 'Options for `no-new-privileges`, `seccomp`, `apparmor` and `label`.'),

@@ -100,7 +100,10 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
     await deploy('blog', { app: serve('app', 8081), db: serve('blog', 8082, { hostname: 'mail.example.com' }) });
     await deploy('shop', { app: serve('app', 8083), db: serve('shop', 8084, { hostname: 'db' }) });
     for (const stack of ['shop', 'blog'])
-      assert.equal(await cluster.swarm('exec', `${stack}_app`, 'wget', '-T5', '-qO-', 'http://db/'), `${stack}\n`);
+      assert.equal(
+        await cluster.swarm('exec', `${stack}_app`, 'timeout', '30', 'wget', '-qO-', 'http://db/'),
+        `${stack}\n`,
+      );
     const lookup = ['nslookup', '-type=a', '-timeout=1', 'mail.example.com.'];
     const { stdout } = await cluster.trySwarm('exec', 'shop_app', ...lookup);
     assert.match(stdout, /^Server:/);

@@ -1,5 +1,6 @@
 // Tier: main
 import assert from 'node:assert/strict';
+import { must } from '../../../lib/assert.js';
 import { folder } from '../folder.js';
 import { stories } from '../stories.js';
 
@@ -30,6 +31,29 @@ story('stack: an invalid file is refused with file, line and column, and nothing
   }
   assert.equal(await cluster.swarm('service', 'ls', '-q'), '');
 });
+
+story(
+  'stack: without restart, a command runs once, and a server returns although it exits with 0',
+  async (cluster, t) => {
+    const { lab } = cluster;
+    const once = "  once: {image: busybox, command: sh -c 'echo row >>/data/rows', volumes: ['data:/data']}";
+    const worker = ['  worker:', '    image: busybox', `    command: ${SLEEP}`, "    volumes: ['data:/data:ro']"];
+    const file = folder(t)('once.yml', 'services:', once, ...worker, 'volumes: {data: {}}');
+    await cluster.swarm('stack', 'deploy', '-c', file, 'rows');
+    const findWorker = () => cluster.running('rows_worker')[0];
+    const interrupt = async (stop: (host: string, container: string) => Promise<unknown>): Promise<void> => {
+      const { id, node_id, status } = must(findWorker(), 'the worker');
+      const host = cluster.nodes.find((node) => node.id === node_id)?.description?.hostname ?? '';
+      await stop(host, status.container_status?.container_id ?? '');
+      await cluster.until('the worker is back', () => (findWorker()?.id ?? id) !== id);
+    };
+    await interrupt((host, container) => lab.must(host, ['docker', 'stop', container]));
+    await interrupt((host) => lab.kill(host, 'engine', 'SIGTERM').then(() => lab.startEngine(host)));
+    await cluster.swarm('stack', 'deploy', '-c', file, 'rows');
+    assert.equal(await cluster.swarm('exec', 'rows_worker', 'cat', '/data/rows'), 'row\n');
+    assert.equal(cluster.tasks('rows_once').length, 1);
+  },
+);
 
 story('stack: deploy, deploy again, change, prune, remove', async (cluster, t) => {
   const write = folder(t);

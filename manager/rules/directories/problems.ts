@@ -26,7 +26,7 @@ import {
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
-import { hasDefaultCommand } from '../../../model/directories/programs.js';
+import { hasDefaultCommand, haveSameCommand } from '../../../model/directories/programs.js';
 import { hasSameDirectories } from '../../../model/directories/write-records.js';
 import { assumeSharedPaths } from '../../../model/host-paths/entries.js';
 import { occupiesNode } from '../../../model/task/state.js';
@@ -213,7 +213,9 @@ const runsOwnCommandOnce = ({ spec, workload }: ServiceAfterChange): boolean =>
   !hasDefaultCommand(workload.container);
 
 const isNewDoubt = ({ own, other, overlap, existsAlready }: OverlapFinding): boolean =>
-  !existsAlready && overlap.verdict !== 'shared' && ![own, other].some(runsOwnCommandOnce);
+  !existsAlready &&
+  overlap.verdict !== 'shared' &&
+  (haveSameCommand(own.workload.container, other.workload.container) || ![own, other].some(runsOwnCommandOnce));
 
 /** `doubts` has a list for each directory. Services that share several directories get one warning for all of them. */
 function warnAboutUnknownPrograms(doubts: readonly (readonly OverlapFinding[])[]): string[] {
