@@ -71,6 +71,7 @@ export function convertProject(original: Project, stack: string): StackSpecs {
   const linkedDependencies = computeLinkedDependencies(project, stack);
   const restartDependencies = listRestartDependencies(project, stack);
   return {
+    ...(Object.keys(linkedDependencies).length > 0 && { linkedDependencies }),
     ...(restartDependencies.length > 0 && { restartsWith: Object.fromEntries(restartDependencies) }),
     ...(defaultRestartKeys.length > 0 && { defaultRestartJobs: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
     services: converted.flatMap(({ key, service, spec }) => {
