@@ -15,6 +15,7 @@ import { splitPair } from '../../flags/pairs.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
 import { addAcceptOption, runWithConsentPrompts } from '../consent.js';
 import { runForEach, type AddCommand } from '../shared.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service=replicas...>').addHelpText('after', '\nExample:\n  swarm service scale web=5 worker=2');
@@ -104,5 +105,5 @@ async function scaleService(
 async function warnIfFollowPaused(app: App, stack: string | undefined): Promise<void> {
   if (!stack) return;
   const [follow] = await fetchStackFollows(createClusterContext(app), stack);
-  if (follow?.pause) app.warn([swarmError('FOLLOW_PAUSED', { stack }).message]);
+  if (follow?.pause) app.warn([createWarning('scaling_pauses_following', swarmError('FOLLOW_PAUSED', { stack }).message)]);
 }
