@@ -61,8 +61,6 @@ export const ANONYMOUS_VOLUMES_LEVEL = 12;
 export const PATHS_LEVEL = 12;
 /** From this level on, a deploy uploads the local files that its stack file mounts. */
 export const PROJECT_FILES_LEVEL = 12;
-/** From this level on, a swarm can encrypt all its networks. */
-export const ENCRYPTION_LEVEL = 12;
 /** From this level on, a node records and checks how far the WAL of a database reaches. */
 export const WAL_VERIFICATION_LEVEL = 13;
 /**
@@ -194,3 +192,5 @@ export const QUESTIONS_LEVEL = 24;
 export const CONCURRENT_IMAGES_LEVEL = 24;
 /** From this level on, a node can ask Redis to save before a backup. */
 export const MEMORY_SAVES_LEVEL = 24;
+/** From this level on, encryption is required by default, so a stored `on` is a user's choice. */
+export const REQUIRED_ENCRYPTION_LEVEL = 24;

@@ -1,8 +1,6 @@
 /** Gives an upgraded swarm the default of a new one: encryption is `required`, unless a user has turned it off. */
+import { REQUIRED_ENCRYPTION_LEVEL } from '../../../model/features/levels.js';
 import type { Cluster, ClusterSpec, Node } from '../../../proto/types.js';
-
-/** From this level on, encryption is required by default, so a stored `on` is a user's choice. */
-export const REQUIRED_ENCRYPTION_LEVEL = 24;
 
 /**
  * Returns the setting for a cluster whose feature level becomes `level`. It is written together with that level, so all

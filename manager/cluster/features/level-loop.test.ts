@@ -5,13 +5,13 @@ import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { REQUIRED_ENCRYPTION_LEVEL } from '../../../model/features/levels.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { REQUIRED_ENCRYPTION_LEVEL } from './encryption.js';
 import { FeatureLevelLoop } from './level-loop.js';
 
 const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInput => ({
