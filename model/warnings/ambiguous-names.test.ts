@@ -23,7 +23,7 @@ const app = (stack: string): ServiceSpec[] => convertSharing(stack, { app: PROXY
 async function storeServices(specs: readonly ServiceSpec[]) {
   const { api, ask, asAdmin, store, clock } = await twoStacks();
   for (const name of ['proxy', 'mail']) await asAdmin('createNetwork', { spec: { name } });
-  for (const spec of specs) await asAdmin('createService', { spec });
+  for (const spec of specs) await asAdmin('createService', { spec, accepted: { values: ['AMBIGUOUS_NAME'] } });
   const warn = (wanted: readonly ServiceSpec[], more = {}, call = callAs('admin')) => {
     const services = wanted.map((spec) => ({ spec, before: store.view.services.byName(spec.name)?.spec ?? null }));
     return listAmbiguousNameWarnings({ services, ...more }, { cluster: api, call });
