@@ -9,7 +9,7 @@ import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { fetchSwarmView } from './view.js';
 
-const TIMEOUT_MS = 90_000;
+export const PATH_TEST_TIMEOUT_MS = 90_000;
 
 interface NodeConnectivity {
   lines: string[];
@@ -35,7 +35,7 @@ async function testConnectivityOfNode({ cluster }: App, node: Node): Promise<Nod
     tunnelProblems: [],
   });
   try {
-    const { paths, untested } = await cluster.testPaths({ node_id: node.id }, { timeoutMs: TIMEOUT_MS });
+    const { paths, untested } = await cluster.testPaths({ node_id: node.id }, { timeoutMs: PATH_TEST_TIMEOUT_MS });
     const nodes = new Map((await fetchSwarmView(cluster)).nodes.map((entry) => [entry.id, entry]));
     const current = nodes.get(node.id) ?? node;
     const isRequired = getEffectiveEncryptionMode(await cluster.getCluster({}), nodes.size) === 'required';

@@ -5,7 +5,7 @@
  * service's last update is not to blame.
  */
 import { parseTime } from '../../lib/clock.js';
-import type { Node, Task } from '../../proto/types.js';
+import type { Node, Service, Task } from '../../proto/types.js';
 import { formatDirectory, isOnSharedStorage } from '../directories/directory.js';
 import {
   adviseOnConflict,
@@ -21,14 +21,14 @@ import { getTaskReason, type TaskReason } from '../reasons.js';
 import { formatTaskName } from '../task/name.js';
 import { isDesiredToRun } from '../task/state.js';
 import { mayStillWrite } from '../task/writing.js';
-import type { HealthContext, HealthFinding } from './problem.js';
-import { isOnLostNode, type ServiceHealth } from './slots.js';
+import type { HealthContext, HealthFinding, HealthView } from './problem.js';
+import type { ServiceHealth } from './slots.js';
 
 export const findOlderDataWait = (state: ServiceHealth): HealthFinding | undefined =>
   findWaitingTask(state, 'older_data', 'would start on older data');
 
 export const findDirectoryConflict = (state: ServiceHealth, context: HealthContext): HealthFinding | undefined =>
-  findSecondServer(state, context) ??
+  findSecondServer(state.service, context.view) ??
   findWaitingTask(state, 'directory_in_use', 'waits for a directory that another server uses');
 
 /**
@@ -49,22 +49,27 @@ function findWaitingTask(
   return { title, text, since: parseTime(task.updated_at), advice: advice.join('. '), isUnrelatedToChange: true };
 }
 
+export interface RunningTaskView extends Pick<HealthView, 'tasks'> {
+  nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
+  services: { get(id: string): Service | undefined };
+}
+
 /**
  * Finds two servers that already run on one directory, on one host or on shared storage. An earlier version of swarmd,
  * or earlier default settings, allowed that. The service of the newer task gets the finding.
  */
-function findSecondServer({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
-  const { view } = context;
+export function findSecondServer(service: Service, view: RunningTaskView): HealthFinding | undefined {
   if (service.spec.task_template.container_spec.mounts.length === 0) return undefined;
+  const isLost = ({ node_id }: Task): boolean => view.nodes.get(node_id)?.status.state === 'down';
   const isWriter = (task: Task): boolean =>
     task.spec.container_spec.mounts.length > 0 &&
     task.status.state === 'running' &&
-    (isDesiredToRun(task) || isOnLostNode(task, context)) &&
+    (isDesiredToRun(task) || isLost(task)) &&
     mayStillWrite(task, view.nodes.get(task.node_id));
   const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id));
   for (const task of [...view.tasks.byService(service.id)].filter(isWriter)) {
     const [own, node] = [toTaskWorkload(task), view.nodes.get(task.node_id)];
-    if (!node || !hasServerData(own, [node]) || isOnLostNode(task, context)) continue;
+    if (!node || !hasServerData(own, [node]) || isLost(task)) continue;
     const nodes = own.mounts.some((mount) => isOnSharedStorage(mount, [node])) ? view.nodes.values() : [node];
     for (const otherNode of nodes) {
       for (const earlier of view.tasks.byNode(otherNode.id)) {
@@ -77,7 +82,7 @@ function findSecondServer({ service }: ServiceHealth, context: HealthContext): H
         const directory = formatDirectory(overlap.own.named);
         const formatPlace = (each: Task, host: Node): string =>
           otherNode === node ? formatTaskName(each) : `${formatTaskName(each)} on ${getNodeName(host)}`;
-        const remedy = isOnLostNode(earlier, context)
+        const remedy = isLost(earlier)
           ? `Then stop the container on ${getNodeName(otherNode)}, as by a restart of swarmd there`
           : adviseOnConflict(own, earlierWorkload, overlap, true);
         return {

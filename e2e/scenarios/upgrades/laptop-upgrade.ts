@@ -5,6 +5,7 @@ import { must } from '../../../lib/assert.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
+import { dropUdp } from '../../lab/links.js';
 import { ownBuild, packageOf, packageThat } from '../../lab/packages.js';
 import { PREVIOUS_RELEASE, type PastRelease } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
@@ -67,7 +68,12 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     lab.must(host, ['env', '-i', '-C', SSH_HOME, `HOME=${SSH_HOME}`, `PATH=${BARE_PATH}`, ...argv], { input });
   const install = ['sh', '-c', 'cat >p.tgz && npm install --global --offline --no-audit ./p.tgz'];
   await Promise.all(NODES.map((host) => asRoot(host, install, old)));
-  await asRoot('h1', ['swarm', 'init', '--advertise-addr', lab.address('h1')]);
+  const isPrevious = release === PREVIOUS_RELEASE;
+  const openPort = isPrevious ? await dropUdp(lab, 'h1', 'h2', [4790]) : undefined;
+  const oldest = isPrevious ? ['--defaults', '0.16'] : [];
+  // A release without the setting for encryption cannot try its tunnels beforehand.
+  const upgrade = isPrevious ? UPGRADE : [...UPGRADE, '--accept', 'lost-path'];
+  await asRoot('h1', ['swarm', 'init', '--advertise-addr', lab.address('h1'), ...oldest]);
   const cluster = await Cluster.open(t, lab.name);
   await cluster.waitLongForNodes();
   await asRoot('h2', ['swarm', 'join', '--token', await cluster.token(), `${lab.address('h1')}:2377`]);
@@ -75,7 +81,8 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     'both are ready',
     () => cluster.nodes.filter(({ status }) => status.state === 'ready').length === 2,
   );
-  await cluster.swarm('service', 'create', '--name', 'web', '--mode', 'global', 'busybox', 'sleep', '1d');
+  const web = ['--name', 'web', '--mode', 'global', '--publish', '8080:80', 'busybox', 'httpd', '-f', '-h', '/etc'];
+  await cluster.swarm('service', 'create', ...web);
   const write = folder(t);
   write('key', 'the key');
   write('motd', 'the config');
@@ -100,21 +107,51 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
     (await lab.must('h2', ['unshare', '--mount', 'sh', '-c', LIST_TASK_FILES])).includes(oldTask);
   const chapter = chapters(t);
 
+  if (openPort)
+    await chapter('the upgrade stops at nodes that would lose their path, until their port is open', async () => {
+      const countPlain = (): number =>
+        cluster.nodes.filter(({ description }) => description?.encryption?.plain_peers.length).length;
+      await cluster.until('the nodes use plain VXLAN', () => countPlain() === 2);
+      for (const flags of [['--dry-run'], []]) {
+        const { code, stderr } = await lab.exec(LAPTOP, [...UPGRADE, ...flags], { env, input: '' });
+        assert.equal(code, 1, stderr);
+        assert.match(stderr, /h1 and h2 would lose their path.*Open UDP port 4790.*--accept lost-path/);
+      }
+      const accepted = [...UPGRADE, '--dry-run', '--accept', 'lost-path'];
+      assert.match(await lab.must(LAPTOP, accepted, { env, input: '' }), /one node after the other/);
+      await allRun(release.version);
+      await openPort();
+      await cluster.until('they have a tunnel', () => countPlain() === 0);
+    });
+
   await chapter('a package whose daemon ends is taken back', async () => {
     const input = await packageThat(build, `throw new Error('the daemon is broken');`);
     await lab.must(LAPTOP, ['sh', '-c', 'cat >/run/p.tgz'], { input });
-    const { code, stderr } = await lab.exec(LAPTOP, [...UPGRADE, '/run/p.tgz'], { env, input: '' });
+    const { code, stderr } = await lab.exec(LAPTOP, [...upgrade, '/run/p.tgz'], { env, input: '' });
     assert.equal(code, 1, stderr);
     assert.match(stderr, new RegExp(`the daemon is broken[^]*back on ${release.version}.*, and healthy`));
     await allRun(release.version);
   });
 
   await chapter('all nodes get the version of the laptop', async () => {
-    const output = await lab.must(LAPTOP, ['sh', '-c', `${UPGRADE.join(' ')} 2>&1`], { env, input: '' });
+    const output = await lab.must(LAPTOP, ['sh', '-c', `${upgrade.join(' ')} 2>&1`], { env, input: '' });
     assert.match(output, /All nodes run/);
-    if (release === PREVIOUS_RELEASE) assertShownIn('upgrades.md', '# Upgrades', output);
+    if (isPrevious) assertShownIn('upgrades.md', '# Upgrades', output);
     await allRun(build);
     assert.match(await cluster.swarm('info'), new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
+    assert.match(await cluster.swarm('info'), /Encryption: required\n/);
+    // The requests take turns, so one of them goes to the other node.
+    for (const host of NODES) {
+      const url = `http://${lab.address(host)}:8080/hostname`;
+      const answers = await lab.must(LAPTOP, ['curl', '-fsS', '--max-time', '60', '--noproxy', '*', url, url]);
+      assert.equal(new Set(answers.trim().split('\n')).size, 2, answers);
+    }
+  });
+
+  await chapter('a mistyped volume is refused, whatever defaults the swarm had', async () => {
+    const mistyped = STACK.replace("'data:/data'", "'dta:/data'").replace('data: {}', 'dta: {}');
+    await assert.rejects(deploy(mistyped), /shop_data[^]*--accept-empty-data/);
+    await allRun(build);
   });
 
   await chapter(
@@ -149,7 +186,10 @@ export async function upgradeFromLaptop(t: TestContext, release: PastRelease): P
 
   await chapter('an unchanged deploy replaces nothing, and a changed one keeps the data and the secret', async () => {
     const output = await deploy(STACK);
-    if (release === PREVIOUS_RELEASE) assert.match(output, /^(Unchanged service .*\n){2}$/);
+    // The first one stores the present defaults for later updates, which no container has.
+    if (isPrevious)
+      assert.match(output, /^Updating service shop_app .*: deploy.update_config.parallelism\nUnchanged .*\n$/);
+    assert.match(await deploy(STACK), /^(Unchanged service .*\n){2}$/);
     await allRun(build);
     // Without its constraint, only its bind volume keeps the service from h1, which has fewer tasks.
     await deploy(STACK.replaceAll('RELEASE=1', 'RELEASE=2').replace(NOTES_PLACEMENT, ''));

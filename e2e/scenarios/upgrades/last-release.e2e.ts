@@ -1,7 +1,7 @@
 // Tier: promises
 // Software: current
 // Promise: Work from a laptop or a pipeline
-// Failure: the daemon of a new package ends at its start
+// Failure: two nodes have no tunnel; the daemon of a new package ends at its start
 import test from 'node:test';
 import { PREVIOUS_RELEASE } from '../../lab/release.js';
 import { upgradeFromLaptop } from './laptop-upgrade.js';

@@ -26,8 +26,10 @@ const NODES = [...MANAGERS, WORKER];
 const LAPTOP = 'h5';
 const VERSIONS_DIR = '/usr/local/lib/swarm-ts';
 const RATE = 50;
+/** 0.1.0 cannot try its tunnels beforehand. */
+const UNTRIED = ['--accept', 'lost-path'];
 /** Enough for a busy machine. */
-const PATIENT = ['--yes', '--timeout', '5m'];
+const PATIENT = ['--yes', '--timeout', '5m', ...UNTRIED];
 
 const ENDS = `throw new Error('the daemon is broken');`;
 const NEVER_WELL = `const path = '/run/swarm/swarm.sock';
@@ -63,7 +65,7 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
   const fromLaptop = (...args: string[]): Promise<Result> => lab.exec(LAPTOP, [...remote, ...args], { env, input: '' });
   const upgradeTo = async (archive: Buffer, ...flags: string[]): Promise<string> => {
     await lab.must(LAPTOP, ['sh', '-c', 'cat >/run/p.tgz'], { input: archive });
-    const { code, stderr } = await fromLaptop('upgrade', '--yes', ...flags, '/run/p.tgz');
+    const { code, stderr } = await fromLaptop('upgrade', '--yes', ...UNTRIED, ...flags, '/run/p.tgz');
     assert.equal(code, 1, stderr);
     return stderr;
   };
@@ -94,14 +96,15 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     });
 
   await chapter('the plan changes nothing, nor do a missing answer, a host that refuses, and a full disk', async () => {
-    const { stdout } = await fromLaptop('upgrade', '--dry-run');
+    assert.match((await fromLaptop('upgrade', '--yes')).stderr, /have never tried it.*--accept lost-path/);
+    const { stdout } = await fromLaptop('upgrade', '--dry-run', ...UNTRIED);
     assert.match(stdout, /manager +0.1.0 +ssh.*\n.* manager .*\n.* leader .*\nh4 +worker +0.1.0 +ssh:\/\/root@h4\n/);
-    assert.match((await fromLaptop('upgrade')).stderr, /Nothing was changed/);
+    assert.match((await fromLaptop('upgrade', ...UNTRIED)).stderr, /Nothing was changed/);
     await cluster.swarm('node', 'update', '--label-add', 'swarm-ts.ssh=ssh://root@h4:23', WORKER);
-    assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
+    assert.match((await fromLaptop('upgrade', ...PATIENT)).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
     await cluster.swarm('node', 'update', '--label-rm', 'swarm-ts.ssh', WORKER);
     await asRoot('h1', ['sh', '-c', `mkdir ${VERSIONS_DIR} && mount -t tmpfs -o size=1m tmpfs ${VERSIONS_DIR}`]);
-    assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin.*\nh1: only 1MiB are free/);
+    assert.match((await fromLaptop('upgrade', ...PATIENT)).stderr, /cannot begin.*\nh1: only 1MiB are free/);
     await asRoot('h1', ['umount', VERSIONS_DIR]);
     assert.match(await upgradeTo(old), /before 0.7.0/);
     assert.deepEqual(
