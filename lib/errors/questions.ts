@@ -44,6 +44,14 @@ export const questionErrors = {
     '{changes}. To go on with that name, run swarm with --accept ambiguous-name',
     'Go on with that name?',
   ),
+  EARLIER_IMAGE: defineQuestion(
+    '{changes}. To run the earlier image on that data anyway, run swarm with --accept earlier-image',
+    'Run the earlier image on that data?',
+  ),
+  UPGRADE_WITHOUT_BACKUP: defineQuestion(
+    '{changes}. To upgrade anyway, run swarm with --accept upgrade-without-backup',
+    'Upgrade without a backup of that data?',
+  ),
   PORT_TAKEOVER: defineQuestion(
     '{changes}. To take the port anyway, run swarm with --accept port-takeover',
     'Take the port anyway?',

@@ -44,7 +44,7 @@ export function readConvertsData({ labels }: ServiceSpec): boolean | undefined {
 export const isStatelessClient = (spec: ServiceSpec): boolean =>
   readConvertsData(spec) !== true && listDataMounts(spec).length === 0;
 
-function mayConvertData(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
+export function mayConvertData(spec: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean {
   const { labels, task_template: task } = spec;
   const declared = readConvertsData(spec);
   if (declared !== undefined) return declared;

@@ -3,17 +3,19 @@ import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
 import { describeUpgradeBackup } from '../app-upgrade/text.js';
 import { fetchForecastOrEmpty } from '../service/forecast.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { adoptWarnings, createWarning, type Warning } from './warning.js';
 
 /** A caller with its own forecast shows a plan, and the backup as a note in it. For others, that is a warning too. */
 export async function listAppUpgradeWarnings(
   { services, forecast, isRollback = false, skipsBackup = false }: ProposedChanges,
   access: WarningRuleAccess,
-): Promise<string[]> {
-  if (forecast) return forecast.appUpgrade?.warnings ?? [];
+): Promise<Warning[]> {
+  if (forecast) return adoptWarnings(forecast.appUpgrade?.warnings ?? []);
   const specs = services.flatMap(({ spec, before }) =>
     before && !isSameImage(getServiceImage(before), getServiceImage(spec)) ? [spec] : [],
   );
   const options = { is_rollback: isRollback, skip_backup: skipsBackup };
   const { appUpgrade = null } = await fetchForecastOrEmpty(specs, access, options);
-  return [...describeUpgradeBackup(appUpgrade), ...(appUpgrade?.warnings ?? [])];
+  const notes = describeUpgradeBackup(appUpgrade).map((text) => createWarning('backup_before_upgrade', text));
+  return [...notes, ...adoptWarnings(appUpgrade?.warnings ?? [])];
 }

@@ -110,8 +110,9 @@ export async function waitForRevision(
       io.err(
         `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
       );
-    // If the progress view has printed errors of services, these say more than the revision's message.
-    return printError(`${revisionLabel} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
+    // The errors of services say more than the revision's message, but not why a requested rollback is left out.
+    const isExplained = code === exitCodes.failed && !startedRevision.rollback_on_failure;
+    return printError(`${revisionLabel} has failed${isExplained ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${formatSuccess(revision)}\n`);
   if (!flags.quiet && revision.watched_services.length > 0)

@@ -39,7 +39,7 @@ interface VersionOnData {
   upgrade: AppUpgrade | null;
 }
 
-function findVersionOnData(view: StoreView, service: Service): VersionOnData {
+export function findVersionOnData(view: StoreView, service: Service): VersionOnData {
   const current = findCurrentAppUpgrade(service);
   if (current && judgeUpgradeStart(view, service) === 'not_started')
     return { image: current.former_image, revision: current.former_revision, upgrade: service.former_app_upgrade };
@@ -78,7 +78,11 @@ export const listProposedUpgrades = (view: StoreView, proposed: readonly Service
   });
 
 /** Returns the other image whose data a new service may convert, as after the removal of its stack or a rename. */
-function findInheritedImage(view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): string | undefined {
+export function findInheritedImage(
+  view: StoreView,
+  spec: ServiceSpec,
+  proposed: readonly ServiceSpec[],
+): string | undefined {
   const predecessors = listPredecessors(view, spec);
   const [first] = predecessors;
   if (!first) return undefined;
@@ -103,13 +107,6 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
   const { image: present, upgrade } = findVersionOnData(view, stored);
   if (upgrade && [upgrade.image, upgrade.former_image].some((each) => isSameImage(each, image))) return false;
   return isEarlierImage(view, stored.spec, present, image);
-}
-
-/** Whether the service has the image of an upgrade that has started, and `spec` has the image from before it. */
-export function undoesAppUpgrade(view: StoreView, spec: ServiceSpec): boolean {
-  const stored = view.services.byName(spec.name);
-  const upgrade = stored && findCurrentAppUpgrade(stored);
-  return upgrade?.has_started === true && isSameImage(upgrade.former_image, getServiceImage(spec));
 }
 
 /** Whether the stack's sets have data that the upgrade may convert. An `x-backup` that only comes with it is too late. */

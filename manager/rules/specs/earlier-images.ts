@@ -3,6 +3,7 @@ import { parseTime } from '../../../lib/clock.js';
 import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { findRenames } from '../../../model/directories/renames.js';
+import { getImageDigest } from '../../../model/image/reference.js';
 import { compareTagVersions } from '../../../model/image/tag-version.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -32,14 +33,23 @@ export function listPredecessors(view: StoreView, spec: ServiceSpec): ServiceSpe
 export function isEarlierImage(view: StoreView, spec: ServiceSpec, image: string, other: string): boolean {
   const order = compareTagVersions(image, other);
   if (order !== 0) return order < 0;
-  const deployed = view.stackRevisions
-    .byStack(spec.labels[STACK_LABEL] ?? '')
-    .flatMap(({ created_at, services }) =>
-      services.filter(({ name }) => name === spec.name).map((each) => ({ created_at, spec: each })),
-    );
-  const images = [...view.serviceRevisions.byService(view.services.byName(spec.name)?.id ?? ''), ...deployed]
-    .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at))
-    .map((version) => getServiceImage(version.spec));
-  const findFirst = (wanted: string): number => images.findIndex((each) => isSameImage(each, wanted));
+  const { admitted = [], held = [] } = Object.groupBy(
+    view.stackRevisions
+      .byStack(spec.labels[STACK_LABEL] ?? '')
+      .flatMap((revision) =>
+        revision.services
+          .filter(({ name }) => name === spec.name)
+          .map((each) => ({ created_at: revision.created_at, spec: each, isHeld: isRevisionHeldAtGate(revision) })),
+      ),
+    ({ isHeld }) => (isHeld ? 'held' : 'admitted'),
+  );
+  const given = [...view.serviceRevisions.byService(view.services.byName(spec.name)?.id ?? ''), ...admitted].sort(
+    (a, b) => parseTime(a.created_at) - parseTime(b.created_at),
+  );
+  // An image that has never got past its gate is still to come.
+  const images = [...given, ...held].map((version) => getServiceImage(version.spec));
+  // A tag that was once deployed without a digest does not stand for its later images.
+  const findFirst = (wanted: string): number =>
+    images.findIndex((each) => isSameImage(each, wanted) && (getImageDigest(each) !== '' || !getImageDigest(wanted)));
   return findFirst(image) >= 0 && findFirst(image) < findFirst(other);
 }

@@ -23,6 +23,12 @@ export type UpgradeStart = 'started' | 'unknown' | 'not_started';
 
 const STARTED_STATES: readonly TaskState[] = ['starting', 'running', 'complete', 'failed'];
 
+/** A task that was told to start on a node that is down counts too, since that node may never tell. */
+export const hasTaskStarted = (task: Task, view: StoreView): boolean =>
+  task.running_since !== '' ||
+  STARTED_STATES.includes(task.status.state) ||
+  (hasUnconfirmedEnd(task) && isOnLostNode(task, view));
+
 /** Returns `not_started` also if no upgrade has brought the service's present image. */
 export function judgeUpgradeStart(view: StoreView, service: Service): UpgradeStart {
   const upgrade = findCurrentAppUpgrade(service);
@@ -35,12 +41,7 @@ export function judgeUpgradeStart(view: StoreView, service: Service): UpgradeSta
 
 function judgeOwnStart(view: StoreView, service: Service, upgrade: AppUpgrade): UpgradeStart {
   const tasks = listUpgradedTasks(view, service, upgrade);
-  // A node that is down may never tell.
-  const hasStarted = (task: Task): boolean =>
-    task.running_since !== '' ||
-    STARTED_STATES.includes(task.status.state) ||
-    (hasUnconfirmedEnd(task) && isOnLostNode(task, view));
-  if (tasks.some(hasStarted)) return 'started';
+  if (tasks.some((task) => hasTaskStarted(task, view))) return 'started';
   return tasks.some((task) => task.desired_state === 'running' && hasUnconfirmedEnd(task)) ? 'unknown' : 'not_started';
 }
 

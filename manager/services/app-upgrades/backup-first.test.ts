@@ -186,13 +186,11 @@ test('plan of an upgrade: names the set, its pause, the flag and the key', async
   );
 });
 
-test('plan of an upgrade: has one warning if no set comes first', async () => {
+test('plan of an upgrade: has one warning if the stack has no backups', async () => {
   const unprotected = { stack_backup: null };
-  const excluded = { stack_backup: { target: 'vault', excluded: [APP] } };
   for (const [before, after, reason] of [
     [unprotected, unprotected, /add "x-backup/],
     [unprotected, {}, /x-backup is new/],
-    [excluded, excluded, /sets lack that data/],
   ] as const) {
     const world = await UpgradeWorld.open([createAppSpec('1', before)]);
     const preview = world.preview([createAppSpec('2', after)]);
@@ -201,12 +199,6 @@ test('plan of an upgrade: has one warning if no set comes first', async () => {
     assert.match(preview.warnings.join(), /may convert its data\. No backup comes first.*x-converts-data/);
     assert.match(preview.warnings.join(), reason);
   }
-});
-
-test('plan of an upgrade: names the data that the set lacks', async () => {
-  const settings = { mounts: [APP, 'shop_files'], stack_backup: { target: 'vault', excluded: ['shop_files'] } };
-  const preview = (await UpgradeWorld.open([createAppSpec('1', settings)])).preview([createAppSpec('2', settings)]);
-  assert.match(preview!.warnings.join(), /^shop_app: the backup before its upgrade lacks the volume shop_files,/);
 });
 
 test('backup first: the set outlives keep for 14 days', async () => {

@@ -23,21 +23,6 @@ async function crash(world: UpgradeWorld, task: Task): Promise<void> {
   await world.pass();
 }
 
-/** Lets each pull of the image fail. */
-function rejectImage({ cluster }: UpgradeWorld, image: string): void {
-  const isPulling = ({ spec, status }: Task): boolean =>
-    spec.container_spec.image === image && status.state === 'assigned';
-  cluster.store.watch(() => {
-    void cluster.store.update((view) =>
-      [...view.tasks.values()].filter(isPulling).map((task) => ({
-        action: 'update',
-        kind: 'task',
-        object: { ...task, status: { ...task.status, state: 'rejected', err: 'no such image' } },
-      })),
-    );
-  });
-}
-
 function findOffer(world: UpgradeWorld): { set: string; advice: string } | undefined {
   const trouble = world.listTroubles().find(({ way_back }) => way_back?.backup_set);
   return trouble && { set: trouble.way_back!.backup_set!, advice: trouble.advice };
@@ -55,7 +40,7 @@ test('failed upgrade: pauses, also where a rollback is the default, and starts n
 
 test('failed upgrade: a failed pull rolls back, but not to an image that an earlier upgrade has left', async () => {
   const world = await UpgradeWorld.open([createAppSpec('1', AUTOMATIC)]);
-  rejectImage(world, 'app:9');
+  world.rejectImage('app:9');
   await world.update(createAppSpec('9', AUTOMATIC));
   await world.pass();
   assert.deepEqual([world.service.update_status?.state, world.listRunning()], ['rollback_completed', ['app:1']]);
@@ -111,7 +96,7 @@ test('failed upgrade: crashes within --rollback-within start no old image', asyn
 
 test('failed upgrade: the stack is rolled back if the new image could not be pulled', async () => {
   const world = await UpgradeWorld.open();
-  rejectImage(world, 'app:9');
+  world.rejectImage('app:9');
   await world.deploy([createAppSpec('9')], { rollback_on_failure: true });
   assert.deepEqual([world.revision.restores, world.revision.state, world.listRunning()], [1, 'succeeded', ['app:1']]);
 });
@@ -164,12 +149,10 @@ test('way back: is offered with the writes that it gives up, also after further 
   assert.deepEqual([world.listRunning(), world.data, findOffer(world)], [['app:1'], '1:orders', undefined]);
 });
 
-test('way back: the plan of a rollback names it, and it is not offered for a later mistake', async () => {
+test('way back: is not offered for a later mistake', async () => {
   const world = await UpgradeWorld.open();
   await world.deploy([createAppSpec('2')]);
   assert.equal(findOffer(world), undefined);
-  const { warnings } = world.preview([createAppSpec('1')], { is_rollback: true })!;
-  assert.match(warnings.join(), /an earlier image, but leaves the data.*"swarm stack restore --set \w+ shop"/);
 
   const { ends } = world.cluster;
   world.cluster.ends = (task) => (task.spec.container_spec.args.length > 0 ? 'failed' : ends(task));

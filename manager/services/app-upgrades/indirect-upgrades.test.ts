@@ -7,8 +7,6 @@ import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
 await prepareVirtualTime();
 
-const RETURN_RISK = /an earlier image, but leaves the data/;
-
 test('a rollback of the restore that has undone an upgrade is an upgrade again', async () => {
   const world = await UpgradeWorld.open();
   await world.deploy([createAppSpec('2')]);
@@ -46,15 +44,8 @@ test('a rollback to an earlier image waits for no backup, also across several up
   const world = await UpgradeWorld.open();
   for (const version of ['1.1', '1.2']) await world.deploy([createAppSpec(version)]);
   world.sets.nodes.fail('backup-store');
-  await world.rollBack(1);
+  await world.rollBack(1, { accepted: { values: ['EARLIER_IMAGE'] } });
   assert.deepEqual(world.listRunning(), ['app:1']);
-});
-
-test('the plan of a deploy names the risk of the image from before an upgrade', async () => {
-  const world = await UpgradeWorld.open();
-  await world.deploy([createAppSpec('2')]);
-  assert.match(world.preview([createAppSpec('1')])!.warnings.join(), RETURN_RISK);
-  assert.deepEqual(world.preview([createAppSpec('3')])!.warnings, []);
 });
 
 test('a service that gets a new name with its new image is backed up first', async () => {
@@ -79,13 +70,6 @@ test('a removed stack that is deployed with a new image gets a warning, and time
   );
   await world.deploy([createAppSpec('2')]);
   assert.deepEqual([world.listRunning(), world.cluster.task(APP).first_start_time > 0], [['app:2'], true]);
-});
-
-test('the plan that brings back a stack, which was removed after a failed upgrade, names the risk', async () => {
-  const world = await UpgradeWorld.open();
-  await world.deploy([createAppSpec('2-broken')]);
-  await world.removeStack();
-  assert.match(world.preview([createAppSpec('1')], { is_rollback: true })!.warnings.join(), RETURN_RISK);
 });
 
 test("an upgrade of a removed stack's data is refused if it must be rehearsed", async () => {

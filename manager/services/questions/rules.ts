@@ -4,6 +4,7 @@ import type { Question } from '../../../model/questions/question.js';
 import { collectRiskQuestions } from '../../../model/warnings/risk-rules.js';
 import { findNewAmbiguousNames } from './ambiguous-names.js';
 import { findLeftAnonymousData } from './anonymous-data.js';
+import { findAppUpgradeRisks } from './app-upgrades.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findDumpPipes } from './dump-pipe.js';
@@ -15,6 +16,7 @@ import { findDroppedVolumeOptions, findForeignVolumes } from './volumes.js';
 
 /** In the order in which users read the questions. */
 const RULES: readonly QuestionRule[] = [
+  findAppUpgradeRisks,
   findIgnoredSnapshots,
   findDumpPipes,
   findPortTakeovers,

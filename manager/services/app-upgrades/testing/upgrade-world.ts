@@ -5,17 +5,21 @@ import { NO_SAMPLES } from '../../../../model/health/problem.js';
 import { buildHealthReport } from '../../../../model/health/report.js';
 import { computeAlertTimes } from '../../../../model/health/times.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
+import type { ChangeProposal } from '../../../../model/questions/proposal.js';
+import type { Question } from '../../../../model/questions/question.js';
 import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { PreviewRequest } from '../../../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { UpdateServiceRequest } from '../../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { getCodec } from '../../../../proto/messages.js';
 import type { GrantHolder } from '../../../../proto/rpc/caller.js';
-import type { Service, ServiceSpec, StackRevision } from '../../../../proto/types.js';
+import type { Service, ServiceSpec, StackRevision, Task } from '../../../../proto/types.js';
 import { createRestrictedStore } from '../../../access/roles/restricted-store.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from '../../../testing/volume-cluster.js';
 import { SetWorld } from '../../backup-sets/testing/set-world.js';
 import { StackApi } from '../../deploys/stack-requests.js';
+import { findAppUpgradeRisks } from '../../questions/app-upgrades.js';
+import { toDeployProposal, toPreviewProposal } from '../../questions/proposals.js';
 import { previewAppUpgrades } from '../../requests/app-upgrade-preview.js';
 import { ServiceApi } from '../../requests/services.js';
 import { RevisionRecorder } from '../../revisions/recorder.js';
@@ -116,7 +120,8 @@ export class UpgradeWorld {
     });
     const { options: api } = this.cluster;
     const store = holder ? createRestrictedStore(holder, api.store) : api.store;
-    await new StackApi({ ...api, store }).deploy(request, holder?.name, holder);
+    const questions = this.#findQuestions(toDeployProposal(this.cluster.view, request));
+    await new StackApi({ ...api, store }).deploy(request, holder?.name, holder, undefined, questions);
   }
   async deploy(specs: readonly ServiceSpec[], options: Partial<DeployStackRequest> = {}): Promise<void> {
     await this.submit(specs, options);
@@ -137,9 +142,34 @@ export class UpgradeWorld {
     const { version } = this.cluster.view.services.byName(spec.name)!;
     const input = { ref: spec.name, version: version.index, spec, ...options };
     const request = getCodec<object, UpdateServiceRequest>('UpdateServiceRequest').canonical(input);
-    await new ServiceApi(this.cluster.options).update(request, 'ana');
+    await new ServiceApi(this.cluster.options).update(request, 'ana', undefined, (proposal) =>
+      Promise.resolve(this.#findQuestions(proposal)),
+    );
   }
 
+  /** Lets each pull of the image fail. */
+  rejectImage(image: string): void {
+    const { store } = this.cluster;
+    const isPulling = ({ spec, status }: Task): boolean =>
+      spec.container_spec.image === image && status.state === 'assigned';
+    store.watch(() => {
+      void store.update((view) =>
+        [...view.tasks.values()].filter(isPulling).map((task) => ({
+          action: 'update',
+          kind: 'task',
+          object: { ...task, status: { ...task.status, state: 'rejected', err: 'no such image' } },
+        })),
+      );
+    });
+  }
+
+  #findQuestions(proposal: ChangeProposal): Question[] {
+    return findAppUpgradeRisks(proposal, { view: this.cluster.view, now: this.cluster.clock.now() });
+  }
+  listQuestions(specs: ServiceSpec[], options: Partial<ChangeProposal> = {}): Question[] {
+    const proposal = toPreviewProposal(this.cluster.view, { remove_services: [], networks: [], specs });
+    return this.#findQuestions({ ...proposal, ...options });
+  }
   preview(specs: ServiceSpec[], options: Partial<PreviewRequest> = {}) {
     const moment = { view: this.cluster.view, now: this.cluster.clock.now() };
     return previewAppUpgrades(moment, { remove_services: [], networks: [], ...options, specs });

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { CONVERTS_DATA_LABEL } from '../../../model/labels.js';
+import { makeServiceSpec } from '../../../proto/objects.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import { START_FIRST, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { APP, createAppSpec, UpgradeWorld } from '../app-upgrades/testing/upgrade-world.js';
+import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
+
+await prepareVirtualTime();
+
+const EARLIER = { code: 'EARLIER_IMAGE' };
+const accept = (code: string) => ({ accepted: { values: [code] } });
+const listCodes = (world: UpgradeWorld, ...specs: ServiceSpec[]): string[] =>
+  world.listQuestions(specs).map(({ code }) => code);
+
+test('earlier image: each way to it is refused with the set from before the upgrade, whose restore asks nothing', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('2')]);
+  const set = world.sets.record().upgrade_sets[0]!.id;
+  const refusal = { ...EARLIER, message: new RegExp(`app:1 .* app:2 .*"swarm stack restore --set ${set} shop"`) };
+  await assert.rejects(world.rollBack(1), refusal);
+  await assert.rejects(world.submit([createAppSpec('1')]), refusal);
+  await assert.rejects(world.submit([createAppSpec('1')], { skip_backup: true }), refusal);
+  await assert.rejects(world.update(createAppSpec('1')), refusal);
+  await assert.rejects(world.update(world.service.spec, { rollback: true }), refusal);
+  await assert.rejects(world.submit([createAppSpec('1', {}, 'shop_site')], { remove_services: [APP] }), EARLIER);
+  await world.sets.beginRestore({ set });
+  await world.pass();
+  assert.deepEqual([world.listRunning(), world.starts.slice(-2)], [['app:1'], ['2 on 1:rows', '1 on 1:rows']]);
+  assert.deepEqual(listCodes(world, createAppSpec('1')), []);
+});
+
+test('earlier image: starts with consent, and neither its redeploy nor the way forward asks again', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('1.5')]);
+  await world.deploy([createAppSpec('1')], accept(`EARLIER_IMAGE=${APP}`));
+  assert.deepEqual(world.listRunning(), ['app:1']);
+  assert.deepEqual([listCodes(world, createAppSpec('1')), listCodes(world, createAppSpec('1.5'))], [[], []]);
+});
+
+test('earlier image: a failed return is rolled back to the image that the data has', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('2')]);
+  await world.deploy([createAppSpec('1')], { ...accept('EARLIER_IMAGE'), rollback_on_failure: true });
+  assert.deepEqual([world.revision.restores, world.listRunning()], [2, ['app:2']]);
+});
+
+test('earlier image: is told by the version in its tag, or else by the history', async () => {
+  const world = await UpgradeWorld.open([createAppSpec('2')]);
+  assert.deepEqual(listCodes(world, createAppSpec('1')), ['EARLIER_IMAGE'], 'the service has never had it');
+  const pin = (digit: string): ServiceSpec => createAppSpec(`2@sha256:${digit.repeat(64)}`);
+  for (const spec of [pin('c'), pin('b'), pin('a')]) await world.deploy([spec]);
+  assert.deepEqual(listCodes(world, pin('c')), ['EARLIER_IMAGE']);
+  assert.deepEqual(listCodes(world, pin('d')), []);
+});
+
+test('earlier image: a version that has failed is none when it comes again after one in between', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('3-broken')]);
+  await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
+  await world.pass();
+  await world.deploy([createAppSpec('2')]);
+  assert.deepEqual(listCodes(world, createAppSpec('3-broken')), []);
+});
+
+test('earlier image: a removed stack is asked too', async () => {
+  const world = await UpgradeWorld.open();
+  await world.deploy([createAppSpec('2-broken')]);
+  await world.removeStack();
+  await assert.rejects(world.rollBack(1), EARLIER);
+  assert.deepEqual(listCodes(world, createAppSpec('1', { mounts: ['shop_fresh'] })), []);
+});
+
+test('earlier image: no question if the later one has never started, or cannot have converted that data', async () => {
+  const world = await UpgradeWorld.open([]);
+  world.rejectImage('app:22');
+  await world.deploy([createAppSpec('22')]);
+  await world.deploy([createAppSpec('2')]);
+  await world.deploy([createAppSpec('22')]);
+  await world.deploy([createAppSpec('2')]);
+  assert.deepEqual(world.listRunning(), ['app:2']);
+  assert.deepEqual(listCodes(world, createAppSpec('1', { mounts: ['shop_old'] })), []);
+  assert.deepEqual(listCodes(world, createAppSpec('1', { labels: { [CONVERTS_DATA_LABEL]: 'false' } })), []);
+});
+
+test('earlier image: a stateless service is exempt for the version that has served beside its present one', async () => {
+  const database = createAppSpec('', { image: 'mariadb:11' }, 'shop_db');
+  const depends_on = [{ service: database.name, condition: 'started', required: true } as const];
+  for (const [order, codes] of [
+    [START_FIRST, []],
+    [{}, ['EARLIER_IMAGE']],
+  ] as const) {
+    const createClient = (version: string) => createAppSpec(version, { mounts: [], depends_on, ...order });
+    const world = await UpgradeWorld.open([database, createClient('1')]);
+    for (const version of ['2', '3']) await world.deploy([database, createClient(version)]);
+    assert.deepEqual(listCodes(world, createClient('2')), codes);
+    assert.deepEqual(listCodes(world, createClient('1')), ['EARLIER_IMAGE']);
+  }
+});
+
+test('canaries: the old version beside one that converts data needs consent once, and their abort none', async () => {
+  const settings: SpecOverrides = {
+    canary: { tasks: 1 },
+    mounts: [],
+    stack_backup: null,
+    labels: { [CONVERTS_DATA_LABEL]: 'true' },
+  };
+  const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
+  await assert.rejects(world.submit([createAppSpec('2', settings)]), { ...EARLIER, message: /x-canary/ });
+  const automatic = createAppSpec('1', { ...settings, auto_update: '0 3 * * *' });
+  assert.deepEqual(listCodes(world, automatic), ['EARLIER_IMAGE']);
+  await world.deploy([createAppSpec('2', settings)], accept('EARLIER_IMAGE'));
+  assert.deepEqual(world.listRunning(), ['app:1', 'app:2']);
+  for (const version of ['3', '1']) assert.deepEqual(listCodes(world, createAppSpec(version, settings)), []);
+});
+
+function withNfsVolumes(spec: ServiceSpec, ...names: string[]): ServiceSpec {
+  const { container_spec: container } = spec.task_template;
+  const added = names.map((source) => ({
+    type: 'volume' as const,
+    source,
+    target: `/${source}`,
+    volume_options: {
+      driver_config: { name: 'local', options: { type: 'nfs', o: 'addr=nas', device: `:/${source}` } },
+    },
+  }));
+  const container_spec = { ...container, mounts: [...container.mounts, ...added] };
+  return makeServiceSpec({ ...spec, task_template: { ...spec.task_template, container_spec } });
+}
+
+test('upgrade without backup: data that the sets lack needs consent once', async () => {
+  const createSpec = (version: string) => withNfsVolumes(createAppSpec(version), 'photos');
+  const world = await UpgradeWorld.open([createSpec('1')]);
+  const refusal = { code: 'UPGRADE_WITHOUT_BACKUP', message: /lack the volume photos/ };
+  await assert.rejects(world.submit([createSpec('2')]), refusal);
+  await assert.rejects(world.update(createSpec('2')), refusal);
+  assert.deepEqual(world.listQuestions([createSpec('2')], { skipsBackup: true }), []);
+  await world.deploy([createSpec('2')], accept('UPGRADE_WITHOUT_BACKUP'));
+  assert.deepEqual([world.backups, listCodes(world, createSpec('3'))], [['1:rows'], []]);
+  assert.deepEqual(listCodes(world, withNfsVolumes(createSpec('3'), 'videos')), ['UPGRADE_WITHOUT_BACKUP']);
+});
+
+test('upgrade without backup: nothing is said of a volume that the file excludes, or with --no-backup', async () => {
+  const settings = { stack_backup: { target: 'vault', excluded: [APP] } };
+  const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
+  assert.deepEqual(
+    [listCodes(world, createAppSpec('2', settings)), world.preview([createAppSpec('2', settings)])],
+    [[], null],
+  );
+  assert.equal((await UpgradeWorld.open()).preview([createAppSpec('2')], { skip_backup: true }), null);
+});
