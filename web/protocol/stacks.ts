@@ -2,6 +2,7 @@
  * The web UI's data about stacks and their revisions. The status of a stack's services is in the cluster summary
  * (picture.ts).
  */
+import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { VariableUsage } from '../../model/variables/usage.js';
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { StackRevision } from '../../proto/types.js';
@@ -64,6 +65,8 @@ export interface DeployFailureDetails {
   serving: string[];
   /** The last good revision, if a rollback to it would undo this one. Otherwise 0. */
   goodRevision: number;
+  /** The backup set that undoes a failed app upgrade, as `swarm status` offers it. */
+  upgradeRestore?: WayBack;
 }
 
 export interface ServiceProgress {

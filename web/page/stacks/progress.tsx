@@ -7,6 +7,7 @@ import { ScrollText, Undo2 } from 'lucide-preact';
 import { parseTime } from '../../../lib/clock.js';
 import type { DeployFailureDetails, StackRevisionSummary, ServiceProgress } from '../../protocol/stacks.js';
 import { ActionButton } from '../actions/action-button.js';
+import { getRollbackLabel, toRollbackAction } from '../actions/rollback-action.js';
 import { urls } from '../router.js';
 import { useServerCall } from '../link/calls.js';
 import { now } from '../link/time.js';
@@ -100,7 +101,13 @@ function Headline({ revision }: { revision: StackRevisionSummary }) {
   );
 }
 
-const FailureDetails = ({ stack, tasks, serving, goodRevision }: DeployFailureDetails & { stack: string }) => (
+const FailureDetails = ({
+  stack,
+  tasks,
+  serving,
+  goodRevision,
+  upgradeRestore,
+}: DeployFailureDetails & { stack: string }) => (
   <>
     {tasks.map(({ name, lines }) => (
       <div key={name} class="column tight">
@@ -113,7 +120,13 @@ const FailureDetails = ({ stack, tasks, serving, goodRevision }: DeployFailureDe
         <Sentence text={text} />
       </p>
     ))}
+    {upgradeRestore && <p>The new image may have converted the data. Only a restore brings back the old data.</p>}
     <div class="row">
+      {upgradeRestore && (
+        <ActionButton variant="primary" icon={Undo2} action={toRollbackAction(upgradeRestore)}>
+          {getRollbackLabel(upgradeRestore)}
+        </ActionButton>
+      )}
       {goodRevision > 0 && (
         <ActionButton icon={Undo2} action={{ kind: 'roll-back-stack', stack, revision: goodRevision }}>
           Roll back

@@ -53,3 +53,17 @@ test('app upgrade: the button of a failed one brings back the image and the data
   await (await openPage(t, world)).act(toRollbackAction(wayBack!));
   assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
 });
+
+test('app upgrade: the dialog of a failed deploy offers the set, and its "Roll back" asks', async (t) => {
+  const world = await UpgradeWorld.open();
+  await world.submit([createAppSpec('2-broken')], { rollback_on_failure: true });
+  await world.sets.until(() => world.revision.state === 'failed');
+  const { tab, act } = await openPage(t, world);
+  const { failure } = (await tab.call('stack.progress', { stack: 'shop', revision: 2 }).all()).at(-1) ?? {};
+  const offer = failure?.upgradeRestore ?? assert.fail('no set is offered');
+  const rollback = await tab.ask('action.plan', { kind: 'roll-back-stack', stack: 'shop', revision: 1 });
+  assert.match(rollback.losses.join(), new RegExp(`earlier image app:1 .*restore --set ${offer.backup_set} shop`));
+  assert.deepEqual([rollback.nameToConfirm, rollback.consent], ['shop', { accept: ['EARLIER_IMAGE=shop_app'] }]);
+  await act(toRollbackAction(offer));
+  assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
+});

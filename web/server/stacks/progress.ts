@@ -120,16 +120,21 @@ async function explainFailure(context: WebUiCallContext, revision: StackRevision
   if (isRevisionHeldAtGate(revision))
     return { tasks: await fetchRehearsalLogs(context, revision), serving: [], goodRevision: 0 };
   const since = parseTime(revision.created_at);
-  const [tasks, serving, { revisions }] = await Promise.all([
+  const [tasks, serving, { revisions }, { troubles }] = await Promise.all([
     fetchFailedTaskLogs(context, revision.services, { since, faultyService: revision.fault?.service }),
     describeServingVersion(context, revision.services, since),
     fetchStackHistory(context, revision.stack),
+    context.cluster.getHealth({}, context.call),
   ]);
+  const upgradeRestore = troubles
+    .flatMap(({ way_back }) => way_back ?? [])
+    .find(({ stack, backup_set }) => stack === revision.stack && backup_set !== undefined);
   const isLast = revisions.at(-1)?.number === revision.number;
   return {
     tasks,
     serving: isLast ? serving : [],
     goodRevision: (isLast && findStackRollback(revisions)?.revision) || 0,
+    ...(isLast && upgradeRestore && { upgradeRestore }),
   };
 }
 
