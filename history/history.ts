@@ -98,6 +98,8 @@ export interface History {
   readonly hosts: readonly string[];
   /** The hosts that were managers at the start. */
   readonly managers: readonly string[];
+  /** The swarm has begun on the previous release. */
+  readonly isOutdated?: boolean;
   readonly sites: readonly Site[];
   /** In the order of their starts, like the calls. */
   readonly commands: readonly CommandRecord[];

@@ -92,6 +92,7 @@ export async function playPlan(
       start,
       hosts: plan.topology.hosts,
       managers: plan.topology.hosts.slice(0, plan.topology.managers),
+      isOutdated: plan.topology.isOutdated ?? false,
       sites: clients.sites,
       commands,
       edits,

@@ -17,11 +17,13 @@ function judgeOlderStart(...commands: CommandRecord[]): string[] {
   return judge({ commands, runs });
 }
 
-test('history check: an older version meets newer data only if the operator has asked since the upgrade', () => {
+test('history check: an older version meets newer data only if the operator has accepted that since the upgrade', () => {
+  const accept = (at: number) => command(at, 'service rollback shop_blog --accept=earlier-image');
   assert.deepEqual(judgeOlderStart(upgrade(100, 2)), ['older version']);
-  assert.deepEqual(judgeOlderStart(command(50, 'stack rollback shop'), upgrade(100, 2)), ['older version']);
-  assert.deepEqual(judgeOlderStart(upgrade(100, 2, '--rollback-on-failure ')), []);
-  assert.deepEqual(judgeOlderStart(upgrade(100, 2), command(140, 'service rollback shop_blog')), []);
+  assert.deepEqual(judgeOlderStart(accept(50), upgrade(100, 2)), ['older version']);
+  assert.deepEqual(judgeOlderStart(upgrade(100, 2, '--rollback-on-failure ')), ['older version']);
+  assert.deepEqual(judgeOlderStart(upgrade(100, 2), command(140, 'service rollback shop_blog')), ['older version']);
+  assert.deepEqual(judgeOlderStart(upgrade(100, 2), accept(140)), []);
 });
 
 test('history check: the way back from an upgrade has each number from before its set', () => {

@@ -1,4 +1,4 @@
-/** No older version of the app starts on data that a newer one has converted, unless the operator has asked for it. */
+/** No older version of the app starts on data that a newer one has converted, unless the operator has accepted that. */
 import type { ContainerRun } from '../backend.js';
 import type { CommandRecord, History, Site } from '../history.js';
 import {
@@ -27,7 +27,7 @@ export function checkVersions(history: History, site: Site): Violation[] {
   return [{ rule: 'older version', at: run.start, message, site }];
 }
 
-function isUnasked({ runs, commands }: History, { stack, key }: Site, run: ContainerRun): boolean {
+function isUnasked({ runs, commands, isOutdated = false }: History, { stack, key }: Site, run: ContainerRun): boolean {
   const newer = runs
     .filter((other) => other.env['SITE'] === key && other.start <= run.start && getVersion(other) > getVersion(run))
     .sort((a, b) => a.start - b.start);
@@ -38,16 +38,16 @@ function isUnasked({ runs, commands }: History, { stack, key }: Site, run: Conta
   const ofStack = taken.filter(({ args }) => args.includes(stack) || args.includes(run.service));
   const upgrade = ofStack.findLast((command) => command.start <= last.start && givesImage(command, last));
   const isRestored = ofStack.some((command) => formatCommand(command).startsWith('stack restore '));
-  // No set has a host folder, and the plan of the upgrade has said so.
+  // No set has a host folder, and the upgrade has asked about that.
   if (isRestored && !findData(run)?.directory.includes(':volume/')) return false;
-  // A set may be from a time when the operator had asked for the older version.
+  // A set may be from a time when the operator had accepted the older version.
   const since = isRestored ? -Infinity : (upgrade?.start ?? -Infinity);
   const name = run.service.slice(stack.length + 1);
-  return !(
-    ofStack.some(
-      (command) => hasWrittenRollback(command, name) || (command.start >= since && asksForRollback(command)),
-    ) || taken.some((command) => command.start >= since && returnsToEarlierState(command))
-  );
+  // The previous release takes any request for a rollback as consent.
+  const isConsent = (command: CommandRecord): boolean =>
+    (command.start >= since && command.args.includes('--accept=earlier-image')) ||
+    (isOutdated && (hasWrittenRollback(command, name) || (command.start >= since && asksForRollback(command))));
+  return !ofStack.some(isConsent) && !taken.some((command) => command.start >= since && returnsToEarlierState(command));
 }
 
 const givesImage = ({ args, stackFile = '' }: CommandRecord, { image }: ContainerRun): boolean =>

@@ -13,7 +13,8 @@ export const HOME = 'h1';
 const COMMAND_TIMEOUT: Millis = 90 * SECOND;
 const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
-const CONSENT_FLAG = /(?<=run swarm with )--accept-(older|empty)-data|(?<=the backup before the upgrade .*)--no-backup/;
+const CONSENT_FLAG =
+  /(?<=run swarm with )--accept(-(older|empty)-data| earlier-image| upgrade-without-backup)|(?<=the backup before the upgrade .*)--no-backup/;
 
 /** The part of a plan that the operator knows. */
 export interface OperatorPlan {
@@ -164,7 +165,8 @@ export class Operator {
   /** Runs it again with each flag of consent that its refusal names, if the operator `accepts` the loss of data. */
   async runWithConsent(line: string, accepts: boolean, options: RunOptions = {}): Promise<CommandRecord> {
     const record = await this.run(line, options);
-    const [flag] = CONSENT_FLAG.exec(getOutput(record)) ?? [];
+    // The checker takes each further word for the answer to one refusal.
+    const flag = CONSENT_FLAG.exec(getOutput(record))?.[0].replace(' ', '=');
     if (record.outcome === 'ok' || flag === undefined || line.includes(flag) || !accepts) return record;
     return this.runWithConsent(`${line} ${flag}`, accepts, { ...options, expects: undefined, isAdvised: false });
   }
