@@ -89,6 +89,20 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
     await git.untilCopyIsGone();
   });
 
+  await chapter('a rollback and the old tag ask first, and name the way back', async () => {
+    const running = await findContainer();
+    git.setTag(OLD);
+    for (const command of ['stack rollback git', 'service rollback git_app', 'stack deploy git']) {
+      const refusal = await git.type(`swarm ${command}`, 1);
+      assertShownIn(GUIDE, '### If you roll back', refusal);
+      assert.ok(refusal.includes(`--set ${upgradeSet}`), refusal);
+    }
+    const viaDocker = await git.type('docker -H unix:///run/swarm/docker.sock service rollback git_app', 1);
+    assert.match(viaDocker, /--accept earlier-image/);
+    assert.equal((await findContainer())?.id, running?.id);
+    git.setTag(NEW);
+  });
+
   await chapter('the way back has the old version, and what was written during the rehearsal', async () => {
     await restore(upgradeSet);
     const afterUpgrade = git.confirmed.slice(-1);
@@ -113,32 +127,36 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
     await git.untilCopyIsGone();
   });
 
-  await chapter('a slow conversion outlasts its health check, behind the maintenance page', async () => {
-    git.setTag('slow', { healthcheck: HEALTH_CHECK });
-    const old = await findContainer();
-    const command = lab.start('h1', git.toArgv('swarm stack deploy git'));
-    const exited = once(command, 'close');
-    let output = '';
-    command.stdout?.on('data', (data: Buffer) => (output += data.toString()));
-    await until('the command shows the log', () => output.includes('Migrating table') || command.exitCode !== null);
-    const { id } = (await findContainer()) ?? assert.fail(output);
-    assert.notEqual(id, old?.id);
-    const readHealth = async () => (await cluster.engine('h1').getContainer(id).inspect()).State.Health?.Status;
-    await until('the engine calls it unhealthy', async () => (await readHealth()) === 'unhealthy');
-    const { status, body } = await git.curl.get(SITE + UNHELD_PATH);
-    assert.deepEqual([status, body.includes('down for maintenance')], [503, true]);
-    assert.match(await git.type('swarm status || true'), /git_app\.1 has not been healthy yet/);
-    await lab.must('h1', ['docker', 'exec', id, 'touch', '/tmp/finish']);
-    // The deploy ends once it has seen enough answers.
-    await git.whileWriting(async () => assert.deepEqual(await exited, [0, null], output));
-    assertShownIn(GUIDE, '### If the first start is slow', output);
-    assert.deepEqual([(await findContainer())?.id, await git.listMissing(beforeUpgrade)], [id, []]);
-  });
+  await chapter(
+    'a slow conversion outlasts its health check and a requested rollback, behind the maintenance page',
+    async () => {
+      git.setTag('slow', { healthcheck: HEALTH_CHECK });
+      const old = await findContainer();
+      const command = lab.start('h1', git.toArgv('swarm stack deploy --rollback-on-failure git'));
+      const exited = once(command, 'close');
+      let output = '';
+      command.stdout?.on('data', (data: Buffer) => (output += data.toString()));
+      await until('the command shows the log', () => output.includes('Migrating table') || command.exitCode !== null);
+      const { id } = (await findContainer()) ?? assert.fail(output);
+      assert.notEqual(id, old?.id);
+      const readHealth = async () => (await cluster.engine('h1').getContainer(id).inspect()).State.Health?.Status;
+      await until('the engine calls it unhealthy', async () => (await readHealth()) === 'unhealthy');
+      const { status, body } = await git.curl.get(SITE + UNHELD_PATH);
+      assert.deepEqual([status, body.includes('down for maintenance')], [503, true]);
+      assert.match(await git.type('swarm status || true'), /git_app\.1 has not been healthy yet/);
+      await lab.must('h1', ['docker', 'exec', id, 'touch', '/tmp/finish']);
+      // The deploy ends once it has seen enough answers.
+      await git.whileWriting(async () => assert.deepEqual(await exited, [0, null], output));
+      assertShownIn(GUIDE, '### If the first start is slow', output);
+      assert.deepEqual([(await findContainer())?.id, await git.listMissing(beforeUpgrade)], [id, []]);
+    },
+  );
 
-  await chapter('after a failed upgrade, the status offers the way back', async () => {
+  await chapter('a failed upgrade is not rolled back, and the status offers the way back', async () => {
     const written = await git.whileWriting(() => Promise.resolve());
     git.setTag('broken');
-    await git.type('swarm stack deploy git', 1);
+    assert.match(await git.type('swarm stack deploy --rollback-on-failure git', 1), /The stack is not rolled back/);
+    assert.match(cluster.service('git_app').spec.task_template.container_spec.image, /gitea:broken@/);
     const status = await git.type('swarm status || true');
     assertShownIn(GUIDE, '## Go back', status);
     await restore(/--set\s+(\w+)/.exec(status)?.[1] ?? assert.fail(status));
