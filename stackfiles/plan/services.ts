@@ -10,12 +10,13 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { matchesImageReference } from '../../model/image/reference.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { mapSecrets } from '../../model/route/secrets.js';
-import { getServiceMode } from '../../model/service/mode.js';
+import { isNewRun, getServiceMode } from '../../model/service/mode.js';
 import { normalizeTaskSpec } from '../../model/task/normalize-spec.js';
 import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { sortDependentsFirst } from '../../model/stack/dependency-order.js';
 import { diffFields, type FieldChange } from '../../model/words/field-changes.js';
+import type { StackSpecs } from '../stack-specs.js';
 import { createEmptyChanges, type ServiceOperation } from './operations.js';
 import { diffServiceSpecs } from '../../model/words/differences.js';
 import { FORCED_RESTARTS_KEY } from '../../model/words/service.js';
@@ -33,10 +34,7 @@ export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Pla
 
 interface ServicePlanInput {
   stack: string;
-  /**
-   * `defaultRestartJobs`: the names of the services that end with exit code 0 by default, and not by a policy in the files.
-   */
-  wanted: { services: ServiceSpecInput[]; defaultRestartJobs?: string[] };
+  wanted: Pick<StackSpecs, 'services' | 'defaultRestartJobs' | 'linkedDependencies'>;
   services: readonly Service[];
   networks: NetworkPlanner;
   secrets: ObjectPlanner<'secret'>;
@@ -66,11 +64,9 @@ export function planServices(input: ServicePlanInput): ServiceOperation[] {
     const owner = findOwner(spec);
     const finalSpec = owner ? withServiceImage(owner, spec) : spec;
     if (failedJobs.has(spec.name)) return { current, spec: withForcedRun(finalSpec) };
-    return {
-      current,
-      spec:
-        current && wanted.defaultRestartJobs?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec,
-    };
+    if (!current) return { current, spec: finalSpec };
+    const kept = wanted.defaultRestartJobs?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec;
+    return { current, spec: keepDependencies(kept, current, wanted.linkedDependencies?.[spec.name] ?? []) };
   });
   // A pre-deploy job is removed when its owner no longer has the `x-pre-deploy` key, even without `prune`, since the
   // key is just a setting of the owner.
@@ -93,6 +89,13 @@ function keepRestartPolicy(wanted: ServiceSpec, { spec: { task_template: live } 
   return staysRestarting || (runsOnce && isSameTaskTemplate(task_template, live))
     ? { ...wanted, task_template }
     : wanted;
+}
+
+/** Any change runs a job again. So the dependencies that only its `links` imply wait for its next real change. */
+function keepDependencies(wanted: ServiceSpec, { spec: live }: Service, linked: readonly string[]): ServiceSpec {
+  if (linked.length === 0 || !isNewRun(wanted, live)) return wanted;
+  const unlinked = { ...wanted, depends_on: wanted.depends_on.filter(({ service }) => !linked.includes(service)) };
+  return isSameMessage(normalizeSpec(unlinked), normalizeSpec(live)) ? unlinked : wanted;
 }
 
 /** Makes a failed migration run again, since its dependents would otherwise wait forever. */

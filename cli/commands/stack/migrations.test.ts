@@ -216,3 +216,14 @@ test('a route that only a failed release has dropped still counts as served', as
   await world.pass(5_000);
   assert.match((await run('swarm route maintenance on shoq.example.com')).err, /shop\.example/);
 });
+
+test('a job that an older release has stored without the dependency of its link does not run again for it', async (t) => {
+  const { world, deploy, runs } = await start(t);
+  const withJob = (tag: string, keys = '') =>
+    `services: {db: {image: "db:1"}, migrate: {image: "migrate:${tag}", deploy: {mode: replicated-job}, ${keys}}}`;
+  await deploy(withJob('1'));
+  assert.equal((await deploy(withJob('1', 'links: [db]'))).code, 0);
+  assert.deepEqual(runs, ['1']);
+  await deploy(withJob('2', 'links: [db]'));
+  assert.deepEqual([runs, world.named('shop_migrate').spec.depends_on[0]?.service], [['1', '2'], 'shop_db']);
+});
