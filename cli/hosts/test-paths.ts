@@ -5,8 +5,10 @@ import { getEffectiveEncryptionMode } from '../../model/network/encryption.js';
 import { listBrokenPaths, explainPaths } from '../../model/network/paths.js';
 import { assertNoTunnelProblems, listTunnelProblems } from '../../model/network/tunnels.js';
 import { getNodeName } from '../../model/node/name.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
+import { formatWarning } from '../render/warning.js';
 import { fetchSwarmView } from './view.js';
 
 export const PATH_TEST_TIMEOUT_MS = 90_000;
@@ -31,7 +33,9 @@ export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promis
  */
 async function testConnectivityOfNode({ cluster }: App, node: Node): Promise<NodeConnectivity> {
   const notTested = (why: string): NodeConnectivity => ({
-    lines: [`Warning: the paths of ${getNodeName(node)} were not tested: ${why}`],
+    lines: [
+      formatWarning(createWarning('paths_not_tested', `the paths of ${getNodeName(node)} were not tested: ${why}`)),
+    ],
     tunnelProblems: [],
   });
   try {
@@ -50,7 +54,7 @@ async function testConnectivityOfNode({ cluster }: App, node: Node): Promise<Nod
     const pathProblems = explainPaths(listBrokenPaths(current, nodes, paths));
     const lines = [
       ...(reachedNodes.length > 0 ? [`${getNodeName(node)} reaches ${names}, with small and large packets`] : []),
-      ...pathProblems.map(({ text, advice }) => `Warning: ${text}. ${advice}`),
+      ...pathProblems.map(({ text, advice }) => formatWarning(createWarning('path_broken', `${text}. ${advice}`))),
     ];
     return lines.length > 0 ? { lines, tunnelProblems } : notTested('nodes have stopped answering the managers');
   } catch (error) {

@@ -73,7 +73,7 @@ export const COMMAND_WARNING_REASONS = {
     init_report:
       'A new swarm has found leftovers, or tasks wait for data, or its address may be unreachable. Nothing is deleted.',
     docker_socket_taken: "Another program has the Docker API's socket. Commands that need it fail.",
-    join_report: 'A host has leftovers of a former swarm. Nothing is deleted.',
+    join_report: 'A host has leftovers of a former swarm, or its tunnels are untested. Nothing is deleted or leaks.',
     leave_report: 'Volumes, folders and images stay on a host that has left. Nothing is deleted.',
     manager_locked: 'A restarted manager is locked. Its containers run on, and `status` has it as a problem.',
     daemon_error: 'A restarted daemon reports an error, which `status` has as a problem.',
