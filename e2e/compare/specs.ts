@@ -39,9 +39,14 @@ export const ALLOWED: readonly Allowed[] = [
     when: ({ docker }) => docker === undefined,
   },
   {
-    field: /^TaskTemplate\.RestartPolicy$/,
+    field: /^TaskTemplate\.RestartPolicy\.Condition$/,
     reason: 'without restart and deploy, a service that exits with 0 is done, as in Compose',
-    when: ({ docker, swarm }) => docker === undefined && isDeepStrictEqual(swarm, { Condition: 'on-failure' }),
+    when: ({ docker, swarm }) => docker === 'any' && swarm === 'on-failure',
+  },
+  {
+    field: /^UpdateConfig\.OrderUnset$/,
+    reason: 'a service records that its file has chosen no order',
+    when: ({ docker }) => docker === undefined,
   },
 ];
 
