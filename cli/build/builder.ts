@@ -4,8 +4,10 @@ import { Readable } from 'node:stream';
 import { detectBuildKit, type BuildKitClient } from '../../host/buildkit.js';
 import { swarmError } from '../../lib/errors.js';
 import type { BuildLimits } from '../../model/follow/build-calls.js';
+import { createWarning } from '../../model/warnings/warning.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
+import { printWarning } from '../render/warning.js';
 import { toBuildCommand, toLimitFlags, type BuildCommand, type BuildTarget } from './build-command.js';
 import { findBuildKitNeed } from './buildkit-needs.js';
 import { dockerMissingError } from './local-engine.js';
@@ -66,7 +68,7 @@ export class ImageBuilder {
     const command = client === 'buildx' ? ['buildx', 'build', '--load'] : ['build'];
     const quiet = this.#isQuiet ? ['--quiet'] : [];
     const limits = this.#limits ? toLimitFlags(this.#limits, client !== 'none') : [];
-    if (this.#limits && limits.length === 0) this.#io.err(`Warning: ${NO_LIMITS}\n`);
+    if (this.#limits && limits.length === 0) printWarning(this.#io, createWarning('build_unlimited', NO_LIMITS));
     // On a terminal, the builder draws its own display.
     const output = this.#io.terminalSize ? STDERR : 'pipe';
     const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : output, output];

@@ -2,6 +2,8 @@
 export const COMMAND_WARNING_REASONS = {
   'Other commands': {
     credentials_unused: 'Credentials in the environment are not used for this connection. They are sent nowhere.',
+    build_unlimited:
+      "A commit's build has no limits on an old engine. At worst, the node's tasks slow down, or one is restarted.",
     emulator_unknown: 'A node may lack the emulator for an image. Its tasks then fail visibly.',
     image_not_copied: 'A node has not got an image. It gets it from the managers before a task starts there.',
     layers_not_stored: 'Each node gets a whole image from this machine. That costs only time.',
