@@ -26,8 +26,13 @@ const clientContexts = new WeakMap<Client, ClientContext>();
 
 type ClientIo = Omit<ClientContext, 'endpoint' | 'timeouts'> & { timeouts?: Partial<CallTimeouts>; env: EnvVariables };
 
-function connect<C extends Client>(service: 'Control' | 'LocalNode', endpoint: Endpoint, io: ClientIo): C {
-  const client = createLocalClient<C>(service, endpoint.createDialer(), getAuthor(io.env));
+function connect<C extends Client>(
+  service: 'Control' | 'LocalNode',
+  endpoint: Endpoint,
+  io: ClientIo,
+  headers?: Record<string, string>,
+): C {
+  const client = createLocalClient<C>(service, endpoint.createDialer(), getAuthor(io.env), headers);
   const { clock, random } = io;
   clientContexts.set(client, {
     endpoint,
@@ -39,7 +44,9 @@ function connect<C extends Client>(service: 'Control' | 'LocalNode', endpoint: E
   return client;
 }
 
-export const connectControl = (endpoint: Endpoint, io: ClientIo): ControlClient => connect('Control', endpoint, io);
+/** `headers` are sent with each call. */
+export const connectControl = (endpoint: Endpoint, io: ClientIo, headers?: Record<string, string>): ControlClient =>
+  connect('Control', endpoint, io, headers);
 export const connectNode = (endpoint: Endpoint, io: ClientIo): LocalNodeClient => connect('LocalNode', endpoint, io);
 
 export function getClientContext(client: Client): ClientContext {

@@ -36,6 +36,7 @@ import { pickSuccessor } from './cluster/members/plan.js';
 import { waitUntilExpelled } from './cluster/members/expulsion.js';
 import { createManagerBackup } from './cluster/recovery/backup.js';
 import { computeReconnectWindow } from './cluster/sessions/timing.js';
+import { withHiddenTargetAddresses } from './access/roles/hidden-targets.js';
 import { createClusterApi } from './control/api.js';
 import { createControlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
@@ -183,7 +184,7 @@ export class Manager {
     const { recentUse, networkDiagnostics, dial, auditEvents } = this.#agents;
     const { callNode, images, filesets } = this.#nodes;
     const { layerSupply } = images.cache;
-    return createClusterApi({
+    const api = createClusterApi({
       ...{ identity: dialer.identity, store, clock, random, log, barrier, dialer, leaderAddr },
       ...{ dial, callNode, auditEvents, networkDiagnostics, findSince, wasExplained },
       registry: images.registry,
@@ -197,6 +198,7 @@ export class Manager {
       group: raft,
       samples: recentUse,
     });
+    return withHiddenTargetAddresses(store, api);
   }
 
   #addRpcServices(asLeader: LoopOptions, nodeCa: NodeCaHandlers): void {

@@ -51,6 +51,8 @@ export interface ClusterCall {
   timeoutMs?: number;
   /** Whether another manager has forwarded the call on behalf of its own caller. */
   isForwarded?: boolean;
+  /** Set by the web UI's server, which reads with full rights what it shows to roles below `admin`. */
+  hidesTargetAddresses?: boolean;
   /**
    * The feature level of the caller: a version number that says which features its release of swarm-ts supports. Unset
    * if the caller is a part of this daemon.

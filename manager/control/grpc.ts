@@ -49,7 +49,7 @@ function createStreamHandler<Request extends object, Message extends object>(
   serve: (request: Request, call: ClusterCall, sink: StreamSink<Message>) => Promise<void>,
 ): (stream: ServerWritableStream<Request, Message>) => void {
   return (stream) => {
-    const { caller, signal } = buildCallContext(stream);
+    const { caller, signal, hidesTargetAddresses } = buildCallContext(stream);
     const closed = new AbortController(); // also aborts when this side has ended the stream
     stream.on('close', () => closed.abort());
     const sink: StreamSink<Message> = {
@@ -59,6 +59,7 @@ function createStreamHandler<Request extends object, Message extends object>(
     const call = {
       caller,
       signal: AbortSignal.any([signal, closed.signal]),
+      hidesTargetAddresses,
       isForwarded: isForwarded(stream.metadata),
     };
     serve(stream.request, call, sink).then(

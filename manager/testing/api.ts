@@ -2,6 +2,7 @@ import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { NO_SAMPLES } from '../../model/health/problem.js';
+import { withHiddenTargetAddresses } from '../access/roles/hidden-targets.js';
 import { createClusterApi } from '../control/api.js';
 
 type Options = Parameters<typeof createClusterApi>[0];
@@ -17,5 +18,5 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     networkDiagnostics: { findListeners: () => Promise.resolve({ listeners: [] }) },
     group: { status: () => ({ leader: undefined }) },
   };
-  return createClusterApi({ ...usual, ...given } as unknown as Options);
+  return withHiddenTargetAddresses(given.store, createClusterApi({ ...usual, ...given } as unknown as Options));
 }

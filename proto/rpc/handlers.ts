@@ -6,6 +6,7 @@ import { readAuthorHeader, resolveAuthor } from './author.js';
 import { getAuthorizedCall, type AuthorizedCall } from './authorize.js';
 import type { Caller } from './caller.js';
 import { adaptErrorToLevel, readFeatureLevel } from './feature-level.js';
+import { HIDE_TARGETS_HEADER } from './hidden-targets.js';
 import { asSwarmError, toStatus } from './to-status.js';
 
 export interface RpcCallContext {
@@ -19,6 +20,7 @@ export interface RpcCallContext {
    * it knows.
    */
   featureLevel: number;
+  hidesTargetAddresses: boolean;
   /** Who requests the change, for the revision history and the audit log. "" if the caller names nobody. */
   author: string;
 }
@@ -50,6 +52,7 @@ export function buildCallContext(call: AnyCall): RpcCallContext {
     peer,
     signal: createCancelSignal(call),
     featureLevel: readFeatureLevel(call.metadata),
+    hidesTargetAddresses: call.metadata.get(HIDE_TARGETS_HEADER).length > 0,
     author: resolveAuthor(caller, readAuthorHeader(call.metadata)),
   };
 }

@@ -207,10 +207,15 @@ export const isClientClosed = (client: Client): boolean => connections.get(clien
  * history of changes. The client's methods take the same arguments as those of grpc-js. Callers must `close()` it after
  * use.
  */
-export function createLocalClient<C extends Client>(service: string, endpoint: string | DaemonDialer, author = ''): C {
+export function createLocalClient<C extends Client>(
+  service: string,
+  endpoint: string | DaemonDialer,
+  author = '',
+  headers: Readonly<Record<string, string>> = {},
+): C {
   const dialer =
     typeof endpoint === 'string' ? { addr: () => endpoint, dial: () => Promise.resolve(connect(endpoint)) } : endpoint;
-  const connection = new DaemonConnection(dialer, author);
+  const connection = new DaemonConnection(dialer, author, headers);
   const methods = Object.entries(getServiceMethods(service)).map(
     ([name, { requestStream, requestType, responseType }]) => {
       const path = formatMethodPath(service, name);

@@ -41,8 +41,12 @@ export class DaemonConnection {
   #session: ClientHttp2Session | undefined;
   #wasClosedGracefully = false;
 
-  constructor(dialer: DaemonDialer, author: string) {
-    this.headers = { [FEATURE_LEVEL_HEADER]: String(FEATURE_LEVEL), [AUTHOR_KEY]: encodeAuthorHeader(author) };
+  constructor(dialer: DaemonDialer, author: string, headers: Readonly<Record<string, string>>) {
+    this.headers = {
+      ...headers,
+      [FEATURE_LEVEL_HEADER]: String(FEATURE_LEVEL),
+      [AUTHOR_KEY]: encodeAuthorHeader(author),
+    };
     this.dialer = dialer;
   }
 

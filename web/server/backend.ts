@@ -3,7 +3,7 @@ import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import type { ClusterApi } from '../../model/cluster-api.js';
+import type { ClusterApi, ClusterCall } from '../../model/cluster-api.js';
 import type { DeployMethod } from '../../client/context.js';
 import type { LocalSignInRegistry } from './access/local-sign-ins.js';
 
@@ -71,3 +71,10 @@ export interface WebUiBackend {
   random: Random;
   log: Log;
 }
+
+/** Returns the options of a call whose response all tabs share, whatever their roles are. */
+export const createSharedCall = (signal: AbortSignal): ClusterCall => ({
+  caller: { kind: 'local' },
+  hidesTargetAddresses: true,
+  signal,
+});

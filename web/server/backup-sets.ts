@@ -52,8 +52,7 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
 };
 
 async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallContext): Promise<BackupSetsStatus> {
-  const { cluster, clock, mirror } = context;
-  const call = createUserCall(context);
+  const { cluster, call, clock, mirror } = context;
   const [{ stacks: records }, { volumes }] = await Promise.all([
     cluster.listStackBackups({}, call),
     cluster.listVolumes({}, call),

@@ -24,10 +24,7 @@ export const withoutCancellation = (context: WebUiCallContext): WebUiCallContext
   call: { ...context.call, signal: new AbortController().signal },
 });
 
-/**
- * Returns call options that identify the signed-in user as the caller. Use them for responses that only a manager can
- * redact for the user's role. For example, the error of a backup may quote the address of the backup storage.
- */
+/** Returns call options that identify the signed-in user as the caller, so that the manager checks the request. */
 export const createUserCall = ({ call, user }: WebUiCallContext): ClusterCall => ({
   ...call,
   caller: { kind: 'user', holder: user },

@@ -10,7 +10,7 @@ import { getNodeName } from '../../model/node/name.js';
 import type { WatchEvent, WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNetwork, asStoredNode, asStoredService, asStoredTask } from '../../proto/objects.js';
 import type { Network, Node, Service, Task } from '../../proto/types.js';
-import type { WebUiBackend } from './backend.js';
+import { createSharedCall, type WebUiBackend } from './backend.js';
 import { StageLog } from './services/stage-log.js';
 
 export class MirrorTaskTable {
@@ -136,7 +136,7 @@ export class ClusterMirror {
         return true;
       };
       this.#failure = await cluster
-        .watch(WATCH_REQUEST, { caller: { kind: 'local' }, signal }, { write, onDrain: (listener) => listener() })
+        .watch(WATCH_REQUEST, createSharedCall(signal), { write, onDrain: (listener) => listener() })
         .then(
           () => swarmError('WATCH_RENEWED', { why: 'the manager has ended it' }),
           (error: Error) => error,

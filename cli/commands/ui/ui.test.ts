@@ -3,17 +3,18 @@ import { EventEmitter, once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type { PassThrough } from 'node:stream';
 import test, { type TestContext } from 'node:test';
+import { ResticContainer } from '../../../agent/backups/restic-container.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { Host } from '../../../node/testing/hosts.js';
+import { Host, unary } from '../../../node/testing/hosts.js';
 import { closed, Visitor } from '../../../web/server/testing/visitor.js';
 import type { Io } from '../../app.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 import { noTerminal } from '../../testing/no-terminal.js';
 
 /** Commands run against a whole daemon. The fake only provides their surroundings. */
-async function setUp(t: TestContext) {
-  const [fake, host] = [await FakeSwarm.start(), await (await Host.make(t)).start()];
+async function setUp(t: TestContext, options?: Parameters<Host['start']>[0]) {
+  const [fake, host] = [await FakeSwarm.start(), await (await Host.make(t)).start(options)];
   t.after(() => fake.stop());
   const env = { SWARM_HOST: `unix://${host.socket}`, SWARM_AUTHOR: 'ana', SUDO_USER: 'ana' };
   const surroundings = { env, clock: new SystemClock(), random: new SystemRandom() };
@@ -23,7 +24,7 @@ async function setUp(t: TestContext) {
 }
 
 test('ui: it prints only links, one more for Enter, and serves until Ctrl-C although its input has ended', async (t) => {
-  const { fake, host, env, ui } = await setUp(t);
+  const { fake, host, env, ui } = await setUp(t, { dockerApi: true });
   assert.match((await ui('--port 0')).err, /^Error: This node is not a swarm manager. Use "swarm init"/);
   await host.init();
 
@@ -43,6 +44,12 @@ test('ui: it prints only links, one more for Enter, and serves until Ctrl-C alth
   await visitor.signIn(await next);
   const tab = await visitor.openTab(await visitor.signIn(first));
   await assert.rejects(tab.ask('access', {}), { code: 'PAGE_ROLE_REFUSED' });
+  // Only restic could test the target.
+  t.mock.method(ResticContainer, 'use', () => Promise.resolve({ warnings: [] }), { times: 1 });
+  await unary(host.control, 'CreateBackupTarget', {
+    spec: { name: 'nas', address: '/hideout', credentials: { password: 'key' } },
+  });
+  await assert.rejects(tab.ask('volume', { name: 'in /hideout' }), /in \(target nas\)/);
 
   fake.interrupt();
   const { code, err } = await running;

@@ -3,7 +3,6 @@
  * role and the request, restricts the call's writes, and redacts the response.
  */
 import { filterLazyList } from '../../../lib/listing.js';
-import { hideTargetAddresses } from '../../../model/access/hidden-targets.js';
 import { splitFilters } from '../../../model/access/label-filter.js';
 import { checkRole } from '../../../model/access/roles.js';
 import type { MethodsWithMinRole } from '../../../model/access/table.js';
@@ -89,18 +88,12 @@ export async function runGuardedCall(
     check(request, createAuthorizer(), store.view);
   }
   const restrictedStore = createRestrictedStore(holder, store);
-  /** Removes the addresses of backup storage (S3, SFTP) from an error message, and rethrows the error. */
-  const hideAddresses = (error: unknown): never => {
-    if ((name === 'listBackups' || name === 'listBackupSets') && error instanceof Error)
-      error.message = hideTargetAddresses(error.message, store.view.backupTargets.values());
-    throw error;
-  };
   const filter = listFilters[name];
   if (filter) {
     const { safe: safeFilters, matchesLabels } = splitFilters((request as ListRequest).filters);
     return filter(redact(await serve(restrictedStore, { ...request, filters: safeFilters }, undefined)), matchesLabels);
   }
-  if (!sink) return redact(await serve(restrictedStore, request, undefined).catch(hideAddresses));
+  if (!sink) return redact(await serve(restrictedStore, request, undefined));
   return serve(restrictedStore, request, {
     write: (message) => sink.write(redact(message)),
     onDrain: (next) => sink.onDrain(next),

@@ -6,7 +6,6 @@
 import { HIDDEN } from '../../../lib/hidden.js';
 import { mapLazyList } from '../../../lib/listing.js';
 import { createHistoryHider } from '../../../model/access/hidden-history.js';
-import { hideTargetAddresses } from '../../../model/access/hidden-targets.js';
 import {
   hideNetworkValues,
   hideSecretOrConfigValues,
@@ -35,10 +34,6 @@ const redactSecretOrConfig = <Item extends Secret | Config>(item: Item, authoriz
   authorizer.owns(item.spec) ? item : hideSecretOrConfigValues(item);
 const redactTask: ObjectRedactor<Task> = (item, authorizer) =>
   authorizer.owns({ name: item.service_name, labels: item.service_labels }) ? item : hideTaskValues(item);
-
-/** Hides the addresses of backup storage (S3, SFTP) anywhere in the value. */
-const redactBackupAddresses = <Value>(value: Value, _authorizer: StackAuthorizer, view: StoreView): Value =>
-  hideTargetAddresses(value, view.backupTargets.values());
 
 /** Returns a function that hides the sensitive values in an earlier specification of a service. */
 const createHistoryRedactor = (view: StoreView) => createHistoryHider((name) => view.services.byName(name)?.spec);
@@ -156,15 +151,14 @@ export const RESPONSE_REDACTORS: {
 
   listAlertChannels: unchanged,
   getAlertChannel: unchanged,
-  getHealth: redactBackupAddresses,
+  getHealth: unchanged,
   listSilences: unchanged,
 
-  listBackups: redactBackupAddresses,
-  listBackupSets: redactBackupAddresses,
-  listStackBackups: redactBackupAddresses,
-  listVolumes: ({ volumes }, authorizer, view) =>
-    redactBackupAddresses({ volumes: volumes.map(hideVolumeValues) }, authorizer, view),
-  getVolume: (volume, authorizer, view) => redactBackupAddresses(hideVolumeValues(volume), authorizer, view),
+  listBackups: unchanged,
+  listBackupSets: unchanged,
+  listStackBackups: unchanged,
+  listVolumes: ({ volumes }) => ({ volumes: volumes.map(hideVolumeValues) }),
+  getVolume: hideVolumeValues,
   measureVolumes: unchanged,
   listAnonymousVolumes: unchanged,
   findImageVolumes: unchanged,
@@ -187,11 +181,9 @@ export const RESPONSE_REDACTORS: {
   serviceLogs: unchanged,
   searchLogs: unchanged,
   /** The cluster's event history and audit log. */
-  timeline: (message, authorizer, view) => ({
+  timeline: (message, authorizer) => ({
     ...message,
-    entries: redactBackupAddresses(message.entries, authorizer, view).map((entry) =>
-      authorizer.has(entry.stack) ? entry : hideEntryValues(entry),
-    ),
+    entries: message.entries.map((entry) => (authorizer.has(entry.stack) ? entry : hideEntryValues(entry))),
   }),
   getUsage: unchanged,
 };

@@ -15,7 +15,7 @@ import type {
   TableChange,
   TaskSummary,
 } from '../../protocol/picture.js';
-import type { WebUiBackend } from '../backend.js';
+import { createSharedCall, type WebUiBackend } from '../backend.js';
 import type { ClusterMirror } from '../mirror.js';
 import { repeatOnChange, type RefreshInterval } from '../repeat.js';
 import { isInSummary, toNodeSummary, toServiceSummary, toTaskSummary } from './summaries.js';
@@ -134,7 +134,7 @@ export class ClusterSummaryPublisher {
       this.#setOutage(this.#outage?.why ?? 'the managers do not answer'),
     );
     try {
-      const { time: _, traffic, ...health } = await cluster.getHealth({}, { caller: { kind: 'local' }, signal });
+      const { time: _, traffic, ...health } = await cluster.getHealth({}, createSharedCall(signal));
       if (!isDeepStrictEqual(health, this.#health)) this.#setHealth(health);
       if (!isDeepStrictEqual(traffic, this.#traffic)) this.#publish({ traffic: (this.#traffic = traffic) });
       this.#setOutage(health.is_own_copy ? 'this manager has no majority' : this.#mirror.failure?.message);
