@@ -101,6 +101,13 @@ export function listOwnVariables({ files, env_files, variables }: StackFiles): R
   return Object.fromEntries(Object.entries(variables).filter(([name, value]) => fromFiles.get(name) !== value));
 }
 
+/** Returns the values that the deploy has taken from its machine. Some are `OMITTED_VALUE`. */
+export function listCapturedValues({ files, ignores_env_file, variables }: StackFiles): Map<string, string> {
+  const envFile = files.find(({ path }) => path === DEFAULT_ENV_FILE && !ignores_env_file);
+  const fromFile = envFile ? parseDotenv(decodeOrEmpty(envFile.data), variables).variables : [];
+  return new Map([...fromFile, ...Object.entries(variables)]);
+}
+
 /** Returns a path relative to `folder`, unless the two have only the root in common, as with /etc/shop.env. */
 export const toPortablePath = (folder: string, path: string): string =>
   folder === '/' || path.split('/')[1] === folder.split('/')[1] ? relative(folder, path) : path;

@@ -48,10 +48,12 @@ export async function checkLocalValues(
   });
   const setNames = setEnvVariables.map(({ name }) => name);
   const conflicts: ShellValue[] = [];
+  const isChanged = ({ dependents, readings: [value = ''] }: ShellValue & { origin: 'shell' }): boolean =>
+    dependents.some((name) => stored.get(name)?.is_plain === true && !stored.get(name)?.value.includes(value));
   for (const local of differing) {
     // An imported env file has used this shell variable to compute others (its `dependents`). The shell variable itself
-    // was not stored, so we cannot tell whether its value has changed since the import.
-    if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name))
+    // was not stored, so a change of its value shows only if a plain one of them lacks it.
+    if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name) && !isChanged(local))
       warnings.push(
         `${local.name} of the shell does not change ${formatShortList(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
       );

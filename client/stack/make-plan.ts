@@ -7,7 +7,6 @@ import { collectItems } from '../../lib/listing.js';
 import { evaluateConvergence } from '../../model/convergence/converge.js';
 import { createObservedState } from '../../model/convergence/observed.js';
 import { matchesImageReference } from '../../model/image/reference.js';
-import { listChangedSourceWarnings } from '../../model/revision/sources.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import { isMigrationService } from '../../model/service/migration.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -25,16 +24,13 @@ import type { LocalFileset } from '../../stackfiles/project-files/reader.js';
 import type { ProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
+import type { VariableMention } from '../../stackfiles/variables/uses.js';
 import { checkDatabasesRecognized, warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
 import type { DeployContext, DeployReporter } from '../context.js';
-import { listEnvFileWarnings } from './env-file-warnings.js';
-import {
-  describeReplacedEdit,
-  hasOtherImageThanFile,
-  listKeptImageWarnings,
-  listUnstoredFileWarnings,
-} from './file-warnings.js';
+import { listEnvFileWarnings } from './env-file-syntax.js';
+import { hasOtherImageThanFile, listKeptImageWarnings, listUnstoredFileWarnings } from './file-warnings.js';
 import { withFileChanges } from './filesets.js';
+import { withFindings } from './findings.js';
 import { fetchStackHistory, fetchRevisionNeeds, type StackHistory } from '../history.js';
 import { checkLocalValues } from './local-values.js';
 import { checkNoValuesLost, withLatestVariables } from './variables.js';
@@ -69,6 +65,10 @@ export interface DeployRequest {
   localValues?: readonly LocalValue[] | undefined;
   /** Describes the input, such as the stack files, from which the deploy was made. It is stored in the revision. */
   sources?: DeploySources;
+  /** Where the files use variables. */
+  mentions?: readonly VariableMention[];
+  /** The files are the stored ones, edited in the web UI. */
+  isEdit?: boolean;
   /** The stack files, for the managers to store. Undefined if they are too large. */
   stackFiles?: StackFiles | undefined;
   /** The caller's own warnings, which the plan shows first. */
@@ -93,8 +93,6 @@ export interface PlannedDeploy {
   stackFiles?: StackFiles | undefined;
   /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
   settings?: VariableSetting[];
-  /** The plan's warning that the deploy replaces an edit that was made in the web UI. */
-  replacedEdit?: string | undefined;
 }
 
 export async function planDeploy(
@@ -141,22 +139,17 @@ export async function planDeploy(
   };
   const { converted = [] } = request.files ?? {};
   const basePlan = computePlan(input);
-  const lostValueWarnings = checkNoValuesLost(basePlan, wanted, history);
-  // A deploy that changes nothing stores no sources, so it would get their warning again each time.
-  const newSources = hasChanges(basePlan) || settings.length > 0 ? request.sources : undefined;
-  const plannedFiles = { plan: basePlan, stackFiles: request.stackFiles, filesets: request.files?.filesets };
-  const replacedEdit = newSources && (await describeReplacedEdit(context, history.revisions, plannedFiles));
+  checkNoValuesLost(basePlan, wanted, history);
+  // A deploy that changes nothing would repeat the warning each time.
+  const storesFiles = request.sources !== undefined && (hasChanges(basePlan) || settings.length > 0);
   const warnings = [
-    ...(replacedEdit === undefined ? [] : [replacedEdit]),
-    ...(newSources ? listChangedSourceWarnings(stack, history.revisions, newSources) : []),
-    ...(newSources ? listUnstoredFileWarnings(request.stackFiles) : []),
+    ...(storesFiles ? listUnstoredFileWarnings(request.stackFiles) : []),
     ...listKeptImageWarnings(basePlan),
     ...(request.warnings ?? []),
-    ...(await listEnvFileWarnings(context, { stack, wanted, services, history })),
+    ...listEnvFileWarnings(stack, wanted),
     ...localValueWarnings,
     ...backupWarnings,
     ...variableWarnings,
-    ...lostValueWarnings,
     ...(basePlan.warnings ?? []),
   ];
   /** `converted`: the host folders that this deploy copies into volumes (`--convert-folders`). */
@@ -166,17 +159,19 @@ export async function planDeploy(
     ...(settings.length > 0 && { setVariables: settings.map(({ name }) => name) }),
     ...(converted.length > 0 && { converted }),
   };
+  const plan = await withFileChanges(context, annotatedPlan, request.files);
+  const { sources, stackFiles, mentions = [], isEdit = false, files: { filesets = [] } = {} } = request;
+  const planned = { plan, wanted, mentions, services, history: history.revisions, stackFiles, filesets, isEdit };
   return {
-    plan: await withFileChanges(context, annotatedPlan, request.files),
+    plan,
     services,
     history,
     credentials,
-    filesets: request.files?.filesets ?? [],
+    filesets,
     projectPaths: wanted.projectPaths ?? [],
-    sources: request.sources,
-    stackFiles: request.stackFiles,
+    sources: sources && (await withFindings(context, { ...planned, sources })),
+    stackFiles,
     settings,
-    replacedEdit,
   };
 }
 

@@ -36,7 +36,9 @@ export function createConflictError(conflict: ShellConflict): SwarmError {
 
 function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConflict): string[] {
   const listUnique = (names: string[]): string[] => [...new Set(names)].filter((name) => !setNames.includes(name));
-  const shellNames = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
+  const shellNames = listUnique(
+    conflicts.flatMap(({ name, origin }) => (origin === 'shell' && stored.has(name) ? name : [])),
+  );
   const derivedNames = listUnique(
     conflicts.flatMap((shellValue) => (shellValue.origin === 'shell' ? shellValue.dependents : shellValue.name)),
   ).filter((name) => !shellNames.includes(name));
@@ -79,7 +81,8 @@ function describeDerivation(shellValue: ShellValue): string {
 function describeValue({ name, readings: [value = ''] }: ShellValue, { stored, setNames }: ShellConflict): string {
   const variable = stored.get(name);
   if (setNames.includes(name)) return `${name}: --set-env changes it`;
-  if (!variable?.is_plain) return `${name}: another value in the shell than the sealed one`;
+  if (!variable) return `${name}: another value in the shell than at the import`;
+  if (!variable.is_plain) return `${name}: another value in the shell than the sealed one`;
   const [shellText, storedValue] = [value, variable.value].map((text) => JSON.stringify(maskValue(name, text)));
   return `${name}: ${shellText} in the shell, but ${storedValue} in the cluster`;
 }

@@ -65,13 +65,11 @@ export async function withLatestVariables(
 }
 
 /**
- * Checks whether the deploy would drop a value that running services have, because a variable or an env file is
- * missing. Throws VARIABLE_UNSET if so. It only returns warnings if no loss is certain (all are `isDoubtful`).
- * `absent` lists the variables and files that were already missing at the last deploy.
+ * Throws VARIABLE_UNSET if the deploy would drop a value that running services have, because a variable or an env file
+ * is missing. A loss that may be intended is a question instead (findings.ts).
  */
-export function checkNoValuesLost(plan: DeployPlan, wanted: StackSpecs, { revisions }: StackHistory): string[] {
+export function checkNoValuesLost(plan: DeployPlan, wanted: StackSpecs, { revisions }: StackHistory): void {
   const losses = findLostValues(plan, wanted, findDeploySources(revisions)?.absent ?? []);
-  if (losses.some(({ isDoubtful }) => !isDoubtful))
+  if (losses.some(({ doubtful }) => !doubtful))
     throw swarmError('VARIABLE_UNSET', { stack: plan.stack, losses: losses.map(({ text }) => `\n  ${text}`).join('') });
-  return losses.map(({ text }) => `this deploy loses the running value of ${text}`);
 }

@@ -20,7 +20,10 @@ export const followErrors = {
   ),
   FOLLOW_INTERRUPTED: defineError('the deploy was interrupted: {why}', 'UNAVAILABLE', { retryable: true }),
   FOLLOW_ENDED_EARLY: defineError('the deploy has ended without a result: {why}', 'FAILED_PRECONDITION'),
-  FOLLOW_OTHER_REPOSITORY: defineError('{change}', 'FAILED_PRECONDITION'),
+  FOLLOW_NO_SERVICES: defineError(
+    'the commit selects no service, so nothing was changed. Check the profiles and files of "swarm stack follow {stack}". To remove the stack, use "swarm stack rm {stack}"',
+    'FAILED_PRECONDITION',
+  ),
   FOLLOW_BUILD_REFUSED: defineError(
     'the build of service {service} cannot use {key} in a followed branch: {why}',
     'PERMISSION_DENIED',

@@ -52,6 +52,34 @@ export const questionErrors = {
     '{changes}. To upgrade anyway, run swarm with --accept upgrade-without-backup',
     'Upgrade without a backup of that data?',
   ),
+  OTHER_REPOSITORY: defineQuestion(
+    '{changes}. To deploy over the stack, run swarm with --accept other-repository',
+    'Deploy from this repository?',
+  ),
+  REPLACED_EDIT: defineQuestion(
+    '{changes}. To replace the edit, run swarm with --accept replaced-edit',
+    'Replace the edit?',
+  ),
+  OMITTED_FILE: defineQuestion(
+    '{changes}. To deploy with only these files, run swarm with --accept omitted-file',
+    'Deploy with only these files?',
+  ),
+  UNSELECTED_SERVICE: defineQuestion(
+    '{changes}. To remove it, run swarm with --accept unselected-service',
+    'Remove it?',
+  ),
+  EMPTY_VARIABLE: defineQuestion(
+    '{changes}. To go on with the empty value, run swarm with --accept empty-variable',
+    'Go on with the empty value?',
+  ),
+  CHANGED_VARIABLE: defineQuestion(
+    '{changes}. To go on with the other value, run swarm with --accept changed-variable',
+    'Go on with the other value?',
+  ),
+  ENV_FILE_SYNTAX: defineQuestion(
+    '{changes}. To go on with these values, run swarm with --accept env-file-syntax',
+    'Go on with these values?',
+  ),
   PORT_TAKEOVER: defineQuestion(
     '{changes}. To take the port anyway, run swarm with --accept port-takeover',
     'Take the port anyway?',

@@ -4,10 +4,10 @@
  * often means that the user is deploying to the wrong stack. Pure.
  */
 import { limits } from '../../lib/limits.js';
+import type { DeployFindings } from '../../proto/gen/swarm/v1/DeployFindings.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
-import { DEFINITIONS_LEVEL, REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/levels.js';
-import { describeRepository, isOtherRepository } from './repository.js';
+import { DEFINITIONS_LEVEL, QUESTIONS_LEVEL, REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/levels.js';
 
 /**
  * Returns the sources of `revision`. A rollback inherits them from the revision that it returns to, whose number is in
@@ -23,58 +23,45 @@ export function findDeploySources(history: readonly StackRevision[], revision = 
 
 /** The source name of variables that are stored in the cluster. */
 export const STORED_VARIABLES_SOURCE = 'the cluster';
+export const SHELL_SOURCE = 'shell';
 
-/** Leaves out what the managers of a cluster with this feature level cannot store. */
+export const NO_FINDINGS: DeployFindings = {
+  unset_variables: [],
+  changed_variables: [],
+  unread_files: [],
+  replaced_edit: '',
+  changed_services: [],
+  reread_values: [],
+  inactive_services: [],
+};
+
+/** Leaves out the findings, and what the managers of a cluster with this feature level cannot store. */
 export function toStorableSources(sources: DeploySources | null, level: number): DeploySources | null {
   if (!sources || level < SOURCES_LEVEL) return null;
-  if (Buffer.byteLength(JSON.stringify(sources)) > limits.deploy_sources_bytes_max) return null;
-  return {
+  const storable = {
     ...sources,
+    findings: null,
     ...(level < REPOSITORIES_LEVEL && { repository: null }),
     ...(level < DEFINITIONS_LEVEL && { is_from_web_ui: false }),
+    ...(level < QUESTIONS_LEVEL && { is_from_branch: false, shell_variables: [], unset_variables: [] }),
   };
+  return Buffer.byteLength(JSON.stringify(storable)) > limits.deploy_sources_bytes_max ? null : storable;
 }
 
 export const describeVariableSources = ({ variables }: DeploySources): string =>
   variables.length > 0 ? `variables from ${variables.join(', ')}` : 'no variables';
 export const describeSourceFiles = ({ files }: DeploySources): string => files.join(', ');
 
-/** Deploys from outside a repository, as in the web UI, do not make the stack forget its last one. */
-export function describeRepositoryChange(
-  stack: string,
-  history: readonly StackRevision[],
-  { repository: next }: DeploySources,
-): string | undefined {
-  const last =
-    findDeploySources(history)?.repository ??
-    history.findLast(({ sources }) => sources?.repository)?.sources?.repository;
-  if (!last || !next || !isOtherRepository(last, next)) return undefined;
-  return (
-    `stack ${stack} was deployed from the git repository ${describeRepository(last)}, but this deploy is from the repository ${describeRepository(next)}. ` +
-    'It replaces the services of the same names, and gets their volumes. If this is another project, give it another stack name'
+/**
+ * Returns the last deploy whose files had the service. A rollback or a change of stored variables has a step for every
+ * service, but only repeats the files of an earlier revision.
+ */
+export function findDeployOfService(history: readonly StackRevision[], service: string): StackRevision | undefined {
+  const repeatsFiles = ({ sources }: StackRevision, index: number): boolean =>
+    Boolean(sources?.definition_id) &&
+    history.slice(0, index).some((earlier) => earlier.sources?.definition_id === sources?.definition_id);
+  return history.findLast(
+    (revision, index) =>
+      !repeatsFiles(revision, index) && revision.steps.some((step) => step.service === service && !step.removes),
   );
-}
-
-export function listChangedSourceWarnings(
-  stack: string,
-  history: readonly StackRevision[],
-  next: DeploySources,
-): string[] {
-  const aboutRepository = describeRepositoryChange(stack, history, next);
-  const last = findDeploySources(history);
-  if (aboutRepository !== undefined) return [aboutRepository];
-  if (!last || last.is_from_web_ui) return [];
-  // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other
-  // sources.
-  const isSwitchToStoredVariables =
-    next.variables.includes(STORED_VARIABLES_SOURCE) &&
-    next.variables.every((source) => source === STORED_VARIABLES_SOURCE || last.variables.includes(source));
-  const changed = (
-    isSwitchToStoredVariables ? [describeSourceFiles] : [describeSourceFiles, describeVariableSources]
-  ).filter((describe) => describe(last) !== describe(next));
-  if (changed.length === 0) return [];
-  const [before, now] = [last, next].map((sources) => changed.map((describe) => describe(sources)).join(' and '));
-  return [
-    `stack ${stack} was deployed with ${before}, but this deploy has ${now}. Check that you mean this stack and these files`,
-  ];
 }

@@ -14,8 +14,8 @@ import type { DeployPlan } from './operations.js';
 
 export interface LostValue {
   text: string;
-  /** The loss may be intended, so it only causes a warning, and never stops a deploy. */
-  isDoubtful: boolean;
+  /** Set if the loss may be intended, which makes it a question instead of a refusal. */
+  doubtful?: { name: string; service: string };
 }
 
 const isBlank = (text: string | null): boolean => text === null || text === '""';
@@ -50,9 +50,8 @@ export function findLostValues(
   const updates = operations.filter((item) => item.kind === 'service').filter(({ action }) => action === 'update');
   const losses = gaps.flatMap((gap): LostValue[] => {
     const [section, key, ...setting] = gap.keys;
-    const createLoss = (what: string, isDoubtful = false): LostValue => ({
+    const createLoss = (what: string): LostValue => ({
       text: `${what}, since ${GAP_CAUSES[gap.kind](gap.source)}`,
-      isDoubtful,
     });
     const isNewGap = !absent.includes(gap.source);
     if (section === 'configs') {
@@ -80,7 +79,13 @@ export function findLostValues(
           ? (setting[0] === 'environment' && isBlank(item.new)) || (isNewGap && isValueLost(item, gap))
           : isNewGap && item.new === null && !dropsStoredValue(item) && !explicitKeys.has(item.key),
       )
-      .map((item) => createLoss(`${item.key} of ${stack}_${key}`, gap.kind === 'optional file' && !hasPassword(item)));
+      .map((item) => ({
+        ...createLoss(`${item.key} of ${stack}_${key}`),
+        ...(gap.kind === 'optional file' &&
+          !hasPassword(item) && {
+            doubtful: { name: item.key.replace(/^environment[.[]|\]$/g, ''), service: `${stack}_${key}` },
+          }),
+      }));
   });
   return [...new Map(losses.map((loss) => [loss.text, loss])).values()];
 }
@@ -89,7 +94,7 @@ export function findLostValues(
  * Whether `key` is the setting `outer` or a part of it. The digest of a mount's uploaded files (".files") does not
  * count, since it does not come from the stack file.
  */
-const isWithin = (key: string, outer: string): boolean =>
+export const isWithin = (key: string, outer: string): boolean =>
   key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
 
 /**

@@ -53,6 +53,9 @@ export type PlanAction = 'create' | 'update' | 'unchanged' | 'remove';
 export const hasChanges = ({ operations, setVariables }: DeployPlan): boolean =>
   setVariables !== undefined || operations.some(({ action }) => action !== 'unchanged');
 
+export const listPlannedSpecs = ({ operations }: DeployPlan): ServiceSpec[] =>
+  operations.flatMap((operation) => (operation.kind === 'service' && operation.spec) || []);
+
 interface ChangeDescription {
   /** The changed fields for scripts, named as in `inspect`. */
   changes: FieldChange[];

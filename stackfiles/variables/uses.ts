@@ -1,5 +1,5 @@
 /**
- * Records where a stack's files use variables, since that cannot be seen after interpolation. It records two things.
+ * Records where a stack's files use variables, since that cannot be seen after interpolation.
  *
  * A "gap" is a use of a variable or env file that is missing. A deploy checks the gaps, so that it does not
  * accidentally drop a value that a running service has.
@@ -7,7 +7,9 @@
  * A service's "recipe" has its environment before interpolation. When a variable that the cluster stores changes later,
  * the environment is recomputed from the recipe, without the stack files.
  */
+import { isPasswordName, maskPasswords } from '../../model/access/passwords.js';
 import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentRecipe.js';
+import type { VariableFinding } from '../../proto/gen/swarm/v1/VariableFinding.js';
 import { getVariable } from '../origin.js';
 import { findChild, type ReadContext } from '../schema/read.js';
 import type { ScalarNode, StackNode } from '../yaml/parse.js';
@@ -27,8 +29,18 @@ export interface VariableGap {
   keys: string[];
 }
 
+/** A setting that names a variable. */
+export interface VariableMention {
+  name: string;
+  /** As in `VariableGap`. Empty if the place is not known, as for a default in an env file. */
+  keys: string[];
+  /** Set if the variable has become empty here, and the files do not call it optional: what it stands for. */
+  unsetUse?: VariableFinding['use'];
+}
+
 export interface VariableUses {
   gaps: VariableGap[];
+  mentions: VariableMention[];
   /** The environment recipes, by service key. Not every service has one. */
   recipes: Map<string, EnvironmentRecipe>;
   /** The variables that `build.args` names. */
@@ -41,6 +53,18 @@ export interface VariableUses {
 export const listAbsentSources = ({ gaps }: VariableUses): string[] => [
   ...new Set(gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source))),
 ];
+
+/** Adds the variables that the files use elsewhere than in a setting. */
+export function listVariableMentions({
+  uses: { mentions },
+  usedVariables,
+}: {
+  uses: VariableUses;
+  usedVariables: ReadonlySet<string>;
+}): VariableMention[] {
+  const unlocated = usedVariables.difference(new Set(mentions.map(({ name }) => name)));
+  return [...mentions, ...[...unlocated].map((name) => ({ name, keys: [] }))];
+}
 
 type UsesContext = Pick<ReadContext, 'stored' | 'envFiles'>;
 
@@ -64,11 +88,12 @@ function* walkScalars(node: StackNode, keys: string[]): Generator<[keys: string[
 export function collectVariableUses(tree: StackNode | undefined, context: UsesContext): VariableUses {
   const uses: VariableUses = {
     gaps: [],
+    mentions: [],
     recipes: new Map(),
     buildArgVariables: new Set(),
     settingVariables: new Set(),
   };
-  for (const [keys, { value, template: explicitTemplate, origin }] of tree ? walkScalars(tree, []) : []) {
+  for (const [keys, { value, template: explicitTemplate, origin, path }] of tree ? walkScalars(tree, []) : []) {
     /** `services.NAME.environment.KEY` without a value takes the value of the variable KEY. */
     const isInherited = value === null && keys.length === 4 && keys[2] === 'environment';
     const template = explicitTemplate ?? (isInherited ? `\${${keys[3]}}` : undefined);
@@ -80,8 +105,13 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
       (isBuildArg ? uses.buildArgVariables : uses.settingVariables).add(name);
     const absent = new Set<string>();
     const result = interpolate(template, (name) => getVariable(origin.env, name) ?? void absent.add(name));
-    for (const source of absent)
-      uses.gaps.push({ kind: 'unset' in result && result.unset.includes(source) ? 'unset' : 'default', source, keys });
+    const unset = 'unset' in result ? result.unset : [];
+    for (const source of absent) uses.gaps.push({ kind: unset.includes(source) ? 'unset' : 'default', source, keys });
+    for (const name of isExtension ? [] : new Set(listSettableVariables(template))) {
+      // A key without a value asks for the variable only if there is one.
+      const isUnset = unset.includes(name) && !isInherited;
+      uses.mentions.push({ name, keys, ...(isUnset && { unsetUse: classifyUse(name, template, keys, path) }) });
+    }
   }
   const services = findChild(tree, 'services');
   for (const [name, { value: service }] of services?.kind === 'map' ? services.entries : []) {
@@ -89,12 +119,33 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
     const keys = ['services', name, 'environment'];
     for (const { file, unset, gap } of files) {
       if (gap) uses.gaps.push({ kind: gap, source: file, keys });
-      for (const [key, source] of unset) uses.gaps.push({ kind: 'unset', source, keys: [...keys, key] });
+      for (const [key, source] of unset) {
+        uses.gaps.push({ kind: 'unset', source, keys: [...keys, key] });
+        const unsetUse = [key, source].some(isPasswordName) ? 'password' : 'other';
+        uses.mentions.push({ name: source, keys: [...keys, key], unsetUse });
+      }
     }
     const recipe = context.stored.isEmpty ? undefined : buildRecipe(findChild(service, 'environment'), files, context);
     if (recipe) uses.recipes.set(name, recipe);
   }
   return uses;
+}
+
+/** Stands for a variable's value, to show where in a setting it ends up. */
+const MARKER = 'value0of0variable';
+
+/** `path` is the setting's YAML path, which unlike `keys` leads into the items of lists. */
+function classifyUse(name: string, template: string, keys: readonly string[], path: string): VariableFinding['use'] {
+  const result = interpolate(template, (other) => (other === name ? MARKER : 'other'));
+  const text = 'text' in result ? result.text : '';
+  const [section, , key, environmentKey = ''] = keys;
+  const isInSource = path.endsWith('.source') || (path.endsWith(']') && text.split(':', 1).join().includes(MARKER));
+  if (section === 'services' && key === 'volumes' && isInSource) return 'mount_source';
+  if (section === 'volumes' && ['name', 'external', 'driver_opts'].includes(key ?? '')) return 'mount_source';
+  const isMasked = text.includes(MARKER) && !maskPasswords(text).includes(MARKER);
+  return isMasked || isPasswordName(name) || (key === 'environment' && isPasswordName(environmentKey))
+    ? 'password'
+    : 'other';
 }
 
 /**

@@ -1,5 +1,5 @@
 /** `swarm stack deploy-commit`: the client that the leader starts for each commit of a followed branch. */
-import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { planDeploy } from '../../../client/stack/make-plan.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
@@ -7,9 +7,7 @@ import { listConsents } from '../../../model/questions/consent.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
 import { formatCommit, formatReleaseName } from '../../../model/revision/commit.js';
 import { normalizeRemote } from '../../../model/revision/repository.js';
-import { describeRepositoryChange } from '../../../model/revision/sources.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { hasChanges } from '../../../stackfiles/plan/operations.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -36,9 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
         if (!input.startsWith('{'))
           throw swarmError('USAGE', { why: 'only the leader runs this command. Use "swarm stack follow STACK --now"' });
         return deployCommit(app, JSON.parse(input) as CommitDeployJob).catch((error: unknown) => {
-          const consents = hasCode(error, 'FOLLOW_OTHER_REPOSITORY')
-            ? ['FOLLOW_OTHER_REPOSITORY']
-            : listConsents(listAskedQuestions(error));
+          const consents = listConsents(listAskedQuestions(error));
           if (consents.length > 0) app.result.add({ missing_consents: consents });
           throw toLoggedError(error);
         });
@@ -70,18 +66,20 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     ...({ build: true, prune: true, withRegistryAuth: true, resolveImage: 'changed' } as const),
   };
   const request = await buildDeployRequest(app, stack, flags, new CommitCheckoutGuard(app.io, job));
+  if (request.wanted.services.length === 0) throw swarmError('FOLLOW_NO_SERVICES', { stack });
   const sources = request.sources && {
     ...request.sources,
+    is_from_branch: true,
     repository: { remote: normalizeRemote(spec.url), root_commit: '' },
   };
   const planned = await planDeploy(
     createClusterContext(app),
-    { ...request, ...(sources && { sources }) },
+    // An image that was set by hand goes, like any other change by hand.
+    { ...request, resolveImage: 'differing', ...(sources && { sources }) },
     createProgressPrinter(app),
   );
   const specs = planned.plan.operations.flatMap((operation) => (operation.kind === 'service' && operation.spec) || []);
   checkCheckoutUnmounted(specs, job.checkout);
-  if (!consents.includes('FOLLOW_OTHER_REPOSITORY')) checkSameRepository(planned);
   const options: DeployOptions = {
     accept: consents,
     commit,
@@ -99,9 +97,4 @@ function checkCheckoutUnmounted(specs: readonly ServiceSpec[], checkout: string)
     ),
   );
   if (service) throw swarmError('FOLLOW_CHECKOUT_MOUNTED', { service: service.name });
-}
-
-function checkSameRepository({ plan, history, sources }: PlannedDeploy): void {
-  const change = sources && describeRepositoryChange(plan.stack, history.revisions, sources);
-  if (change !== undefined && hasChanges(plan)) throw swarmError('FOLLOW_OTHER_REPOSITORY', { change });
 }

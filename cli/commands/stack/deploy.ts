@@ -6,19 +6,16 @@
 import { Option } from 'commander';
 import { formatReleaseName } from '../../../model/revision/commit.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
-import { describeRepositoryChange } from '../../../model/revision/sources.js';
 import { formatRouteUrl } from '../../../model/route/hosts.js';
-import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { planDeploy } from '../../../client/stack/make-plan.js';
 import { hasChanges } from '../../../stackfiles/plan/operations.js';
-import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
 import { createProgressPrinter } from '../../progress/deploy.js';
-import { addConsentOptions } from '../consent.js';
+import { acceptWithFlag, addConsentOptions } from '../consent.js';
 import { printRouteStatus } from '../route/print-status.js';
-import { confirm, isInteractive } from '../../confirm.js';
 import type { AddCommand } from '../shared.js';
 import { createSkipBackupOption } from '../skip-backup.js';
 import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
@@ -52,6 +49,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.addOption(
     createYesOption('Do not ask before a deploy from another git repository, or over an edit in the web UI'),
   );
+  acceptWithFlag(command, '--yes', ['OTHER_REPOSITORY', 'REPLACED_EDIT']);
   command.addHelpText(
     'after',
     `
@@ -90,7 +88,6 @@ Examples:
       const request = await buildDeployRequest(app, operand, options);
       const planned = await planDeploy(createClusterContext(app), request, createProgressPrinter(app));
       if (options.dryRun) return printPlan(app, planned, options);
-      if (!(await confirmReplacement(app, planned))) return exitCodes.failed;
       const commit = await readGitCommit(app.io, request.workingDir);
       const message = options.message ?? (commit ? formatReleaseName(commit) : '');
       const code = await executePlan(app, planned, { ...options, message, commit });
@@ -104,18 +101,3 @@ Examples:
     }),
   );
 };
-
-/**
- * On a terminal, asks before a deploy from another git repository, and before one that replaces an edit of the web UI.
- * Scripts only get the plan's warnings.
- */
-async function confirmReplacement(app: App, { plan, history, sources, replacedEdit }: PlannedDeploy): Promise<boolean> {
-  const aboutRepository =
-    sources && hasChanges(plan) && describeRepositoryChange(plan.stack, history.revisions, sources);
-  const warnings = [replacedEdit, aboutRepository].flatMap((warning) => warning || []);
-  if (warnings.length === 0 || !isInteractive(app)) return true;
-  app.warn(warnings);
-  if (await confirm(app, `Deploy over stack ${plan.stack}?`)) return true;
-  app.io.err('Nothing was changed.\n');
-  return false;
-}

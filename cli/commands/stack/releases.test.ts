@@ -117,7 +117,7 @@ test('a release is named by its git commit, or by --message', async (t) => {
   assert.match((await deploy(file('5'), '--rollback-within 2h')).err, /--rollback-within.*at most 1h/);
 });
 
-test('a deploy from another git repository asks on a terminal, and warns elsewhere', async (t) => {
+test('a deploy from another git repository is a question, which --yes answers too', async (t) => {
   const { world, run } = await liveSwarm(t);
   const checkout = (project: string, remote?: string): string => {
     const cwd = mkdtempSync(join(tmpdir(), 'swarm-git-'));
@@ -145,12 +145,13 @@ test('a deploy from another git repository asks on a terminal, and warns elsewhe
   assert.deepEqual(await deploy(bySsh, '2', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:2' });
   assert.deepEqual(await deploy('/', '3', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:3' });
   assert.deepEqual(await deploy(wiki, '3', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:3' }, 'no change');
-  assert.deepEqual(await deploy(wiki, '4', '', TERMINAL), { code: 1, isWarned: true, runs: 'web:3' });
+  assert.deepEqual(await deploy(wiki, '4', '', TERMINAL), { code: 130, isWarned: true, runs: 'web:3' });
   assert.deepEqual(await deploy(wiki, '4', '--dry-run'), { code: 0, isWarned: true, runs: 'web:3' });
   const agreeing = { ...TERMINAL, readLine: () => Promise.resolve('y') };
   assert.deepEqual(await deploy(wiki, '4', '', agreeing), { code: 0, isWarned: true, runs: 'web:4' });
   assert.deepEqual(await deploy(wiki, '5', '', TERMINAL), { code: 0, isWarned: false, runs: 'web:5' });
-  assert.deepEqual(await deploy(shop, '6'), { code: 0, isWarned: true, runs: 'web:6' });
+  assert.deepEqual(await deploy(shop, '6', '--prune'), { code: 1, isWarned: true, runs: 'web:5' }, 'a script');
+  assert.deepEqual(await deploy(shop, '6', '--accept other-repository'), { code: 0, isWarned: true, runs: 'web:6' });
   assert.deepEqual(await deploy(checkout('blog'), '7', '-y', TERMINAL), { code: 0, isWarned: true, runs: 'web:7' });
   assert.match(transcript.join(''), /repository git.example.com\/acme\/shop, but .* git.example.com\/acme\/wiki\./);
   assert.doesNotMatch(transcript.join('') + JSON.stringify(world.revisions), /s3cret|ci:/);

@@ -9,6 +9,7 @@ import { previewVariableChanges } from '../../../client/stack/variables.js';
 import type { LoadInput } from '../../../stackfiles/load.js';
 import type { ProjectReader } from '../../../stackfiles/project-files/reader.js';
 import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
+import { listVariableMentions } from '../../../stackfiles/variables/uses.js';
 import type { App, Io } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { createProjectReader } from '../../project/reader.js';
@@ -97,6 +98,7 @@ export async function buildDeployRequest(
     settings: variableChanges,
     localValues,
     sources,
+    mentions: listVariableMentions(project.source),
     stackFiles: captureFiles(),
     warnings,
     prune: options.prune === true,

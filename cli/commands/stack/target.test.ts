@@ -9,8 +9,7 @@ const FILES = {
   '.env.staging': 'TAG=2',
   '.env.bad': 'TAG=bad',
 };
-const DIFFERS =
-  /^Warning: stack shop was deployed with variables from \.env, but this deploy has variables from \.env\.staging\./m;
+const DIFFERS = /TAG came from \.env, and has another value now, which changes shop_web\./;
 
 async function project(t: TestContext) {
   const { run, env } = await liveSwarm(t);
@@ -22,7 +21,7 @@ async function project(t: TestContext) {
   return { stack, host: env.SWARM_HOST };
 }
 
-test('a deploy and a plan begin with their target on stderr, and warn if the last deploy had other sources', async (t) => {
+test('a deploy and a plan begin with their target on stderr, and ask if another env file changes a value', async (t) => {
   const { stack, host } = await project(t);
   const first = await stack('deploy');
   assert.deepEqual(first.err.split('\n', 2), [
@@ -34,8 +33,12 @@ test('a deploy and a plan begin with their target on stderr, and warn if the las
   assert.match((await stack('plan', FILES, { TAG: '3' })).err, /^Target: stack shop .*; variables from \.env, shell\n/);
   assert.doesNotMatch((await stack('plan -c /another/checkout/compose.yaml')).out, /Warning/);
   assert.match((await stack('deploy --env-file .env.staging')).err, DIFFERS);
+  assert.equal((await stack('deploy --env-file .env.staging --accept changed-variable=TAG')).code, 0);
 
-  for (const wayBack of ['rollback shop', 'deploy --env-file .env.bad --rollback-on-failure']) {
+  for (const wayBack of [
+    'rollback shop',
+    'deploy --env-file .env.bad --accept changed-variable --rollback-on-failure',
+  ]) {
     assert.match((await stack(wayBack)).err, /^Target: stack shop on [^]*is back at revision/);
     assert.doesNotMatch((await stack('plan')).out, /Warning/);
     assert.match((await stack('plan --env-file .env.staging')).out, DIFFERS);

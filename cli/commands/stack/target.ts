@@ -4,16 +4,18 @@
  * files, as in Compose, and a revision is the stored record of an earlier deploy. `app.result` collects the command's
  * JSON output. The line goes to stderr, since scripts read stdout.
  */
-import { join, relative, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve } from 'node:path';
 import { fetchStackHistory } from '../../../client/history.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import {
   describeSourceFiles,
   describeVariableSources,
-  listChangedSourceWarnings,
+  NO_FINDINGS,
+  SHELL_SOURCE,
   STORED_VARIABLES_SOURCE,
 } from '../../../model/revision/sources.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
+import type { StackRevision } from '../../../proto/types.js';
 import type { LoadedStack } from '../../../stackfiles/load.js';
 import { getVariable } from '../../../stackfiles/origin.js';
 import type { Project } from '../../../stackfiles/project.js';
@@ -82,16 +84,14 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
   try {
     const loaded = await load({ ...io, err: (text) => void bufferedOutput.push(Buffer.from(text).toString()) });
     const { stack, project, builds, found } = loaded;
-    const [sources, { revisions }] = await Promise.all([
-      listDeploySources(io, project, found),
-      fetchStackHistory(createClusterContext(app), stack, { withServices: false }),
-    ]);
+    const { revisions } = await fetchStackHistory(createClusterContext(app), stack, { withServices: false });
+    const sources = await listDeploySources(io, project, found, revisions);
     const isNew = revisions.length === 0 && (await fetchStackServices(app, stack)).length === 0;
     printDeployTarget(app, { stack, isNew, sources }, flags);
     const warnings = isRemote ? listOverrideWarnings(found) : [];
     // The plan is printed only after the images are built. Warn now, so that the user can press Ctrl-C during the
     // build.
-    if (builds.length > 0) app.warn([...listChangedSourceWarnings(stack, revisions, sources), ...warnings]);
+    if (builds.length > 0) app.warn(warnings);
     return { ...loaded, sources, warnings };
   } finally {
     for (const text of bufferedOutput) io.err(text);
@@ -108,8 +108,6 @@ function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths):
   ];
 }
 
-const SHELL_SOURCE = 'shell';
-
 /**
  * Lists the stack files and the sources of variables (env files, the shell, and the variables stored in the cluster)
  * that a deploy has read. The deploy prints and records this list. `absent` has the variables and optional env files
@@ -119,6 +117,7 @@ async function listDeploySources(
   io: Io,
   { services, source }: Project,
   { files, envFile }: StackFilePaths,
+  history: readonly StackRevision[],
 ): Promise<DeploySources> {
   const exists = (path: string): boolean => fileExists(io, path);
   // Names are relative to the git repository, so that prod/compose.yaml differs from staging/compose.yaml.
@@ -140,19 +139,31 @@ async function listDeploySources(
     ...(envFile ?? [join(source.folder, '.env')].filter(exists)),
     ...serviceEnvFiles.filter(exists).sort(),
   ].filter((path) => !storedVariables.isImported(resolve(io.cwd, path)));
-  const usesShell = [...source.usedVariables].some(
+  const shellVariables = [...source.usedVariables].filter(
     (name) => !storedVariables.get(name) && getVariable(io.env, name) !== undefined,
   );
+  const names = files.map(toDisplayName);
+  // Outside a repository, files are often generated under a new name for each deploy.
+  const earlierNames = history.flatMap(({ sources }) =>
+    checkout !== undefined && sources?.repository && !sources.is_from_web_ui ? sources.files : [],
+  );
+  const unread = [...new Set(earlierNames)].filter(
+    (name) => !names.includes(name) && !isAbsolute(name) && exists(join(root, name)),
+  );
   return {
-    files: files.map(toDisplayName),
+    files: names,
     definition_id: '',
     is_from_web_ui: false,
+    is_from_branch: false,
+    shell_variables: shellVariables.sort(),
+    unset_variables: [],
+    findings: { ...NO_FINDINGS, unread_files: unread },
     repository: checkout === undefined ? null : await identifyGitRepository(io, checkout),
     absent: listAbsentSources(source.uses),
     variables: [
       ...(storedVariables.isEmpty ? [] : [STORED_VARIABLES_SOURCE]),
       ...new Set(envFiles.map(toDisplayName)),
-      ...(usesShell ? [SHELL_SOURCE] : []),
+      ...(shellVariables.length > 0 ? [SHELL_SOURCE] : []),
     ],
   };
 }

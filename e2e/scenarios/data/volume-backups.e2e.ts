@@ -148,7 +148,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
     };
     const file = write('shop.yml', JSON.stringify(STACK));
     await cluster.swarm('stack', 'deploy', '-c', file, '-c', write('home.yml', JSON.stringify(atHome)), 'shop');
-    await cluster.swarm('stack', 'deploy', '-c', file, 'shop');
+    await cluster.swarm('stack', 'deploy', '-c', file, '--accept', 'omitted-file', 'shop');
     for (const method of METHODS) {
       await shop.written(method);
       const before = await shop.container(method);

@@ -141,12 +141,13 @@ export function planDefinitionUpdate(
   history: History,
   foundRevision: StackRevision | undefined,
   { sources, newDefinition }: SourcesToStore,
-  request: Pick<DeployStackRequest, 'services'>,
+  request: Pick<DeployStackRequest, 'services' | 'sources'>,
 ): StoreChange[] {
   const last = listRevisionsSinceRemoval(history).at(-1);
   // A record of services that do not run well would count as a failed deploy.
   const revision = last ?? (foundRevision?.state === 'succeeded' ? foundRevision : undefined);
-  if (!revision || !sources || !newDefinition) return [];
+  const definition = newDefinition ?? view.stackDefinitions.get(sources?.definition_id ?? '');
+  if (!revision || !request.sources || !sources || !definition) return [];
   const previous = last && findDeploySources(history);
   // If an edit has added a service, which this deploy leaves running, the edit's files are the only ones that have it.
   const hasAllServices = revision.services.every(({ name }) =>
@@ -155,14 +156,18 @@ export function planDefinitionUpdate(
   if (previous?.is_from_web_ui && !sources.is_from_web_ui) {
     const edited = view.stackDefinitions.get(previous.definition_id)?.files;
     const lost = edited?.edit
-      ? listLostEdits(edited.edit, toStackContent(edited), toStackContent(newDefinition.files))
+      ? listLostEdits(edited.edit, toStackContent(edited), toStackContent(definition.files))
       : [];
     if (!hasAllServices || lost.length > 0) return [];
   }
+  if (previous && !newDefinition && previous.is_from_web_ui !== sources.is_from_web_ui) return [];
+  // Equal services do not prove that two repositories are one project. The names of files must still tell which deploy
+  // had the services that this one leaves out.
   const updated =
     previous && !previous.is_from_web_ui
-      ? { ...previous, definition_id: newDefinition.id, is_from_web_ui: sources.is_from_web_ui }
+      ? { ...sources, repository: previous.repository, ...(!hasAllServices && { files: previous.files }) }
       : sources;
+  if (isSameMessage(previous, updated)) return [];
   return withDefinition([writeRevision(last ? 'update' : 'create', { ...revision, sources: updated })], newDefinition);
 }
 

@@ -12,15 +12,26 @@ import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
 import { findPortTakeovers } from './port-takeover.js';
 import { findRenamedStack } from './renamed-stack.js';
+import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
+import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
 import { findDroppedVolumeOptions, findForeignVolumes } from './volumes.js';
 
 /** In the order in which users read the questions. */
 const RULES: readonly QuestionRule[] = [
-  findAppUpgradeRisks,
+  // What a deploy is made from.
+  findOtherRepository,
+  findReplacedEdit,
+  findOmittedFiles,
+  findUnselectedServices,
+  findEmptyVariables,
+  findChangedVariables,
+  findRereadValues,
+  // What it does to services.
   findIgnoredSnapshots,
   findDumpPipes,
   findPortTakeovers,
   findOpenDatabases,
+  findAppUpgradeRisks,
   (proposal, context) =>
     collectRiskQuestions(
       { ...proposal, isDeploy: proposal.deploy !== undefined, hidesHostPaths: context.isRestricted },

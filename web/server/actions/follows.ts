@@ -15,7 +15,6 @@ import type { FollowSpecInput } from '../../../proto/gen/swarm/v1/FollowSpec.js'
 import type { FollowStackRequest } from '../../../proto/gen/swarm/v1/FollowStackRequest.js';
 import type { StackFollow } from '../../../proto/types.js';
 import { fetchStackFollows } from '../../../client/stack/follows.js';
-import { fetchStoredFiles } from '../../../client/stack/stored-files.js';
 import type { ActionByKind, ActionPlan } from '../../protocol/actions.js';
 import { nameSchema } from '../call-handler.js';
 import type { WebUiCallContext } from '../context.js';
@@ -62,7 +61,7 @@ export const followActions: ActionHandlers<'follow-stack' | 'control-follow' | '
       if (action === 'pause' && follow.pause) return createNoOpAction(command, 'the following is paused already');
       if (action === 'resume' && !follow.pause) return createNoOpAction(command, 'the following is not paused');
       if (follow.pause && action !== 'resume') throw swarmError('FOLLOW_PAUSED', { stack });
-      const { result, ...parts } = await describeControl({ action, commit }, follow, context);
+      const { result, ...parts } = describeControl({ action, commit }, follow);
       return {
         plan: createPlan(command, [follow.spec, parts], parts),
         async run() {
@@ -119,12 +118,7 @@ async function prepareFollow(action: ActionByKind<'follow-stack'>, context: WebU
   const serverKeyNote = `the server has the host key ${fingerprint}, which will be pinned. Compare it with what your provider publishes`;
   return {
     plan: createPlan(formatFollowCommand(planned, request), [spec, host_key, stored?.spec, isDeployed], {
-      losses: [
-        ...(isDeployed
-          ? [`the branch replaces what stack ${stack} runs now, and removes the services that it lacks`]
-          : []),
-        ...(stored?.pause ? [] : await listReplacedEdits(context, stack)),
-      ],
+      losses: isDeployed ? [`the branch replaces what stack ${stack} runs now`] : [],
       changes: [
         createChange(stored ? 'update' : 'create', 'stack', stack, { why: `follows ${describeFollowSource(planned)}` }),
       ],
@@ -186,19 +180,11 @@ function formatFollowCommand({ id, spec, host_key }: StackFollow, { token }: Fol
   return formatSwarmCommand('stack', 'follow', id, spec.url, ...flags);
 }
 
-async function listReplacedEdits(context: WebUiCallContext, stack: string): Promise<string[]> {
-  const { edit } = (await fetchStoredFiles(context, stack, { withMountedFiles: false })) ?? {};
-  const edited = edit ? [...edit.originals.map(({ path }) => path), ...edit.variables] : [];
-  if (edited.length === 0) return [];
-  return [`${formatShortList(edited)} was edited here. To keep that, first commit the editor's patch to the branch`];
-}
-
 /** `result` is the message after the action has run. */
-async function describeControl(
+function describeControl(
   { action, commit }: Pick<ActionByKind<'control-follow'>, 'action' | 'commit'>,
   follow: StackFollow,
-  context: WebUiCallContext,
-): Promise<Partial<Pick<ActionPlan, 'losses' | 'notes' | 'nameToConfirm'>> & { result: string }> {
+): Partial<Pick<ActionPlan, 'losses' | 'notes' | 'nameToConfirm'>> & { result: string } {
   const { id: stack, attempt, spec } = follow;
   switch (action) {
     case 'check':
@@ -213,7 +199,7 @@ async function describeControl(
     case 'resume': {
       const undone = [`this undoes what was changed by hand in stack ${stack}`];
       return {
-        losses: follow.tried_commit === '' && attempt ? [...undone, ...(await listReplacedEdits(context, stack))] : [],
+        losses: follow.tried_commit === '' && attempt ? undone : [],
         notes: [`stack ${stack} gets the newest commit of branch ${spec.branch}`],
         result: `stack ${stack} follows branch ${spec.branch} again`,
       };

@@ -101,7 +101,7 @@ test('edit: a checkout is told that it replaces an edit, and the files follow ro
   await deploy(edit(first, 'one', 'two'));
   assert.match((await plan(edit(first, 'one', 'three'))).losses.join(), /other files from ana since you opened these/);
   await ana('env set shop UNUSED=1');
-  assert.match(await ana('deploy shop'), /replaces an edit of stack shop .* web UI \(revision 2, by ana\)/);
+  assert.match(await ana('deploy --yes shop'), /replaces an edit of stack shop .* web UI \(revision 2, by ana\)/);
   assert.equal(await readMode(), 'one');
   await ana('rollback shop');
   assert.equal(await readMode(), 'two');

@@ -2,10 +2,12 @@
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { maskValue } from '../../../model/access/passwords.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
-import { describeReplacedEdit, listUnstoredFileWarnings } from '../../../client/stack/file-warnings.js';
+import { fetchStackHistory } from '../../../client/history.js';
+import { listUnstoredFileWarnings } from '../../../client/stack/file-warnings.js';
 import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
 import { formatDeployProgress } from '../../../client/stack/progress-lines.js';
 import { prepareRedeploy } from '../../../client/stack/redeploy.js';
+import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import { describeOrphans } from '../../../stackfiles/plan/format.js';
 import type { DeployPlan, PlanOperation } from '../../../stackfiles/plan/operations.js';
 import type { ActionPlan, PlannedChange } from '../../protocol/actions.js';
@@ -41,13 +43,14 @@ export async function prepareDeploy(
       ...plan,
       changes,
       isNothing,
-      losses: [...(isNothing ? [] : await listReplacedFiles(request, read, planned, context)), ...plan.losses],
+      losses: [...(isNothing ? [] : listReplacedFiles(request, read, planned)), ...plan.losses],
       notes: [...(isTextOnly ? ['no service changes. Only the stored files do'] : []), ...plan.notes],
       warnings: [
         ...describeOrphans(orphans, inactive, 'Prune'),
         ...(edited?.leftOut ?? []).map((path) => `${path} is left out: the stack neither reads it, nor has it mounted`),
         ...warnings,
-        ...(isNothing ? [] : listUnstoredFileWarnings(planned.stackFiles)),
+        // The plan has this warning if a service changes.
+        ...(isTextOnly ? listUnstoredFileWarnings(planned.stackFiles) : []),
         ...plan.warnings,
       ],
     },
@@ -59,7 +62,7 @@ async function planUpload(
   { checked: { name: stack }, ready, stored, storedFiles, edited }: ValidStack,
   context: WebUiCallContext,
 ): Promise<{ planned: PlannedDeploy; warnings: string[] }> {
-  const { specs, edit, localValues, absent } = ready;
+  const { specs, edit, localValues, absent, mentions, env } = ready;
   const content = edit
     ? await prepareRedeploy(context, {
         stack,
@@ -73,15 +76,37 @@ async function planUpload(
     storedFiles && edited
       ? withEditRecord(ready.stackFiles, storedFiles, edited)
       : { stackFiles: ready.stackFiles, warnings: [] as string[] };
+  const last = findDeploySources((await fetchStackHistory(context, stack, { withServices: false })).revisions);
+  const isEdit = storedFiles !== undefined;
+  const sources: DeploySources = {
+    // A checkout names its files from the top of its repository, and the editor from the stack's folder.
+    files: isEdit && last?.files.length === upload.compose.length ? last.files : upload.compose,
+    variables: last?.variables ?? [],
+    shell_variables: isEdit ? (last?.shell_variables ?? []) : [...env.keys()].sort(),
+    unset_variables: [],
+    absent,
+    repository: last?.repository ?? null,
+    definition_id: '',
+    is_from_web_ui: true,
+    is_from_branch: false,
+    findings: null,
+  };
   const planned = await planDeploy(
     context,
-    { ...content, stack, localValues, stackFiles, prune, credentials: () => Promise.resolve('') },
+    {
+      ...content,
+      stack,
+      localValues,
+      sources,
+      mentions,
+      isEdit,
+      stackFiles,
+      prune,
+      credentials: () => Promise.resolve(''),
+    },
     (progress) => warnings.push(...formatDeployProgress(progress).map(({ text }) => text)),
   );
-  // The sources are added only now, since a plan would warn that they differ from those of the checkout.
-  const { repository = null, variables = [] } = findDeploySources(planned.history.revisions) ?? {};
-  const sources = { files: upload.compose, variables, absent, repository, definition_id: '', is_from_web_ui: true };
-  return { planned: { ...planned, plan: withoutFinishedRollbacks(planned.plan), sources }, warnings };
+  return { planned: { ...planned, plan: withoutFinishedRollbacks(planned.plan) }, warnings };
 }
 
 /** A deploy clears the status that a rollback has left on a service. That alone is no change to a user. */
@@ -104,19 +129,14 @@ const listTextChanges = ({ changed, content }: UploadEdit): PlannedChange[] =>
     effects: [],
   }));
 
-/** Names the work of others that the deploy replaces. */
-async function listReplacedFiles(
+/** Names the files that others have deployed since the editor was opened. */
+function listReplacedFiles(
   { upload }: UploadDeployRequest,
   { storedFiles }: ValidStack,
   planned: PlannedDeploy,
-  context: WebUiCallContext,
-): Promise<string[]> {
+): string[] {
+  if (!storedFiles || identifyStoredFiles(storedFiles) === upload.base) return [];
   const { revisions } = planned.history;
-  if (!storedFiles) {
-    const replacedEdit = await describeReplacedEdit(context, revisions, planned, { onlyIfRecorded: true });
-    return replacedEdit === undefined ? [] : [replacedEdit];
-  }
-  if (identifyStoredFiles(storedFiles) === upload.base) return [];
   const author = storedFiles.edit?.author || revisions.at(-1)?.author;
   const changed = `stack ${planned.plan.stack} has got other files${author ? ` from ${author}` : ''} since you opened these`;
   return [`${changed}. This deploy replaces them`];

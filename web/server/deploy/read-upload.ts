@@ -20,7 +20,7 @@ import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import type { EnvFileDialect } from '../../../stackfiles/variables/env-file.js';
 import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
 import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
-import { listAbsentSources } from '../../../stackfiles/variables/uses.js';
+import { listAbsentSources, listVariableMentions, type VariableMention } from '../../../stackfiles/variables/uses.js';
 import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
 import { toProjectMessage, type ProjectMessage } from './project-transfer.js';
 import { UploadedFiles, withUserPaths } from './uploaded-files.js';
@@ -41,6 +41,7 @@ export interface ValidUpload {
   localValues: LocalValue[];
   /** As in `DeploySources`. */
   absent: string[];
+  mentions: VariableMention[];
   stackFiles: StackFiles | undefined;
   /** Set for an edit, whose `specs` still lack the deployed project files, images and secrets. */
   edit?: { project: ProjectMessage; builds: ServiceBuild[] };
@@ -110,9 +111,10 @@ export function readUpload(upload: UploadToRead): UploadReadResult {
     parsedStack.project,
   );
   const absent = listAbsentSources(parsedStack.project.source.uses);
+  const mentions = listVariableMentions(parsedStack.project.source);
   return {
     checked,
-    ready: { specs, env, localValues, absent, stackFiles: parsedStack.captureFiles(), ...(edit && { edit }) },
+    ready: { specs, env, localValues, absent, mentions, stackFiles: parsedStack.captureFiles(), ...(edit && { edit }) },
   };
 }
 

@@ -40,12 +40,12 @@ test('way back: the patch has all edits, applies in a subfolder of a repository,
   assert.equal(await stack('export --patch shop'), offered.text);
 
   const questions: string[] = [];
-  const refused = await stack('deploy shop', 1, terminal('n', questions));
+  const refused = await stack('deploy shop', 130, terminal('n', questions));
   assert.match(
     refused,
     /replaces an edit .*revision 3, by ana\), in .*limits\.ini.*"swarm stack export --patch shop 3/,
   );
-  assert.deepEqual([questions, containerOf('shop_web').env], [['Deploy over stack shop? [y/N] '], ['MODE=two']]);
+  assert.deepEqual([questions, containerOf('shop_web').env], [['Replace the edit? [y/N] '], ['MODE=two']]);
 
   applyPatch(path, offered.text);
   assert.deepEqual(['compose.yaml', 'conf/a/limits.ini', 'my site.ini'].map(read), [
@@ -63,12 +63,13 @@ test('way back: the patch has all edits, applies in a subfolder of a repository,
   assert.equal(questions.length, 1);
 });
 
-test('way back: a script is warned, and gets the replaced edit from its revision', async (t) => {
+test('way back: a script needs --yes, and gets the replaced edit from its revision', async (t) => {
   const { checkout, open, deploy } = await startEditor(t);
   const { path, stack, read } = checkout(SHOP);
   await stack('deploy shop');
   await deploy(edit(await open(), 'size=1', 'size=2'));
-  assert.match(await stack('deploy shop'), /Warning: this deploy replaces an edit .* in conf\/a\/limits\.ini\./);
+  assert.match(await stack('deploy shop', 1), /Error: this deploy replaces an edit .* in conf\/a\/limits\.ini\./);
+  await stack('deploy --yes shop');
   await stack('export -o ../old shop 2');
   assert.deepEqual(['../old/conf/a/limits.ini', '../old/conf/b', '../old/compose.yaml'].map(read), [
     'size=2\n',
@@ -87,7 +88,7 @@ test('way back: files that no checkout has preceded have no patch, but are asked
   await deploy(uploadOf({ 'compose.yml': compose }));
   await deploy(edit(await open(), 'one', 'two'));
   assert.match(await stack('export --patch shop', 1), /there is no patch/);
-  assert.match(await stack('deploy shop', 1, terminal('n')), /run "swarm stack export -o FOLDER shop 2"/);
+  assert.match(await stack('deploy shop', 130, terminal('n')), /run "swarm stack export -o FOLDER shop 2"/);
   await stack('export -o out shop 2');
   assert.equal(read('out/compose.yml'), compose.replace('one', 'two'));
 });

@@ -197,7 +197,8 @@ for (const keys of ['', 'environment: [TAG]'])
 test('a variable of the shell that an imported one was built from, and that is not stored, is named', async (t) => {
   const files = { 'compose.yaml': 'services: {web: {image: "${IMAGE}"}}' };
   const { shell } = await importedShop(t, files, 'IMAGE=web:${TAG:-1}');
-  assert.match(await shell({ TAG: '2' })('plan shop'), /Warning: .*TAG.*IMAGE/);
+  assert.match(await shell({ TAG: '1' })('plan shop'), /Warning: .*TAG.*IMAGE/);
+  assert.match(await shell({ TAG: '2' })('plan shop', 1), /TAG: another value in the shell than at the import/);
   assert.match(await shell()('plan --set-env TAG=2 shop', 1), /--set-env IMAGE=/);
 });
 

@@ -1,6 +1,7 @@
 // Original file: proto/revision.proto
 
 import type { GitRepositoryInput as _swarm_v1_GitRepositoryInput, GitRepository as _swarm_v1_GitRepository } from '../../swarm/v1/GitRepository.js';
+import type { DeployFindingsInput as _swarm_v1_DeployFindingsInput, DeployFindings as _swarm_v1_DeployFindings } from '../../swarm/v1/DeployFindings.js';
 
 export interface DeploySourcesInput {
   'files'?: (string)[];
@@ -9,6 +10,10 @@ export interface DeploySourcesInput {
   'repository'?: (_swarm_v1_GitRepositoryInput | null);
   'definition_id'?: (string);
   'is_from_web_ui'?: (boolean);
+  'is_from_branch'?: (boolean);
+  'shell_variables'?: (string)[];
+  'unset_variables'?: (string)[];
+  'findings'?: (_swarm_v1_DeployFindingsInput | null);
 }
 
 export interface DeploySources {
@@ -18,4 +23,8 @@ export interface DeploySources {
   'repository': (_swarm_v1_GitRepository | null);
   'definition_id': (string);
   'is_from_web_ui': (boolean);
+  'is_from_branch': (boolean);
+  'shell_variables': (string)[];
+  'unset_variables': (string)[];
+  'findings': (_swarm_v1_DeployFindings | null);
 }

@@ -1,14 +1,14 @@
-/** Warns where the dialect of env files gives a stack other values than its user or its databases expect. */
+/** Finds where the dialect of env files gives a stack other values than its user or its databases expect. */
 import { SwarmError } from '../../lib/errors.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
+import { fillPlaceholders } from '../../model/variables/placeholders.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Service, ServiceSpec } from '../../proto/types.js';
+import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import { listLiteralEnvFileWarnings } from '../../stackfiles/variables/env-file.js';
 import type { DeployContext } from '../context.js';
-import type { StackHistory } from '../history.js';
 
 type Context = DeployContext<'findComposeProjects'>;
 
@@ -17,18 +17,26 @@ interface PlannedStack {
   wanted: StackSpecs;
   /** Of the whole cluster. */
   services: readonly Service[];
-  history: StackHistory;
+  history: readonly StackRevision[];
 }
 
-export async function listEnvFileWarnings(context: Context, planned: PlannedStack): Promise<string[]> {
+const usesDockerDialect = ({ services }: StackSpecs): boolean =>
+  services.every((spec) => makeServiceSpec(spec).env_file_dialect === 'docker_stack');
+
+export const listEnvFileWarnings = (stack: string, wanted: StackSpecs): string[] =>
+  wanted.ambiguousEnvFiles && usesDockerDialect(wanted)
+    ? listLiteralEnvFileWarnings(wanted.ambiguousEnvFiles, `stack ${stack} reads env files as Docker does`)
+    : [];
+
+/** Describes the values that another dialect would give differently, where data or a running service may rely on that. */
+export async function describeRereadValues(context: Context, planned: PlannedStack): Promise<string[]> {
   const { stack, wanted, services, history } = planned;
+  if (usesDockerDialect(wanted)) return [];
   const files = wanted.ambiguousEnvFiles ?? new Map<string, Set<string>>();
   const specs = wanted.services.map((spec) => makeServiceSpec(spec));
-  if (specs.every((spec) => spec.env_file_dialect === 'docker_stack'))
-    return listLiteralEnvFileWarnings(files, `stack ${stack} reads env files as Docker does`);
   const stored = services.map(({ spec }) => spec).filter(({ labels }) => labels[STACK_LABEL] === stack);
-  if (stored.length > 0) return specs.flatMap((spec) => listInlinedValueWarnings(spec, stored));
-  const volumes = files.size > 0 && history.revisions.length === 0 ? await findEarlierVolumes(context, specs) : [];
+  if (stored.length > 0) return specs.flatMap((spec) => describeInlinedValues(spec, stored));
+  const volumes = files.size > 0 && history.length === 0 ? await findEarlierVolumes(context, specs) : [];
   if (volumes.length === 0) return [];
   return [...files].map(
     ([file, names]) =>
@@ -53,13 +61,13 @@ async function findEarlierVolumes({ cluster, call }: Context, specs: readonly Se
 const UNRESOLVED_ENTRY = /^[^=]*=(["'].*["']\s*$|\$[A-Z_]|.*(\$\{|\s#))/s;
 
 /** The output of `stack config` repeats the values of env files under `environment`, in Docker's dialect. */
-function listInlinedValueWarnings(spec: ServiceSpec, stored: readonly ServiceSpec[]): string[] {
+function describeInlinedValues(spec: ServiceSpec, stored: readonly ServiceSpec[]): string[] {
   const before = stored.find(({ name }) => name === spec.name);
   if (before?.env_file_dialect !== 'compose') return [];
   const toName = (entry: string): string => entry.split('=', 1)[0] ?? '';
   const { env: oldEntries } = before.task_template.container_spec;
   const names = spec.task_template.container_spec.env
-    .filter((entry) => UNRESOLVED_ENTRY.test(entry) && !oldEntries.includes(entry))
+    .filter((entry) => UNRESOLVED_ENTRY.test(fillPlaceholders(entry, () => 'value')) && !oldEntries.includes(entry))
     .map(toName)
     .filter((name) => oldEntries.some((entry) => toName(entry) === name));
   if (names.length === 0) return [];
