@@ -163,6 +163,7 @@ async function planVariableChange(
       plan: { stack, operations, skipped, warnings },
       services,
       history,
+      unstoredVariables: set,
       credentials: () => Promise.resolve(''),
     },
     message,

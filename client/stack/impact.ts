@@ -25,6 +25,7 @@ import { encodeSkipBackup } from '../skip-backup.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { describeSlowChecks } from './slow-checks.js';
 import type { DeployOptions } from './submit-revision.js';
+import { selectUnstoredValues } from './unstored-values.js';
 
 export interface DeployImpact extends PlanImpact {
   /** What the user must accept. `warnings` begins with one for each. */
@@ -39,7 +40,7 @@ export interface DeployImpact extends PlanImpact {
  */
 export async function predictPlanImpact(
   access: WarningRuleAccess,
-  { plan, services: existing, credentials, projectPaths, sources }: PlannedDeploy,
+  { plan, services: existing, credentials, projectPaths, sources, settings = [], unstoredVariables }: PlannedDeploy,
   { withNotes = true, ...options }: DeployOptions & { withNotes?: boolean } = {},
 ): Promise<DeployImpact> {
   const serviceOperations = plan.operations.filter((operation) => operation.kind === 'service');
@@ -65,7 +66,7 @@ export async function predictPlanImpact(
     stack: plan.stack,
     ...(filledVolumes.length > 0 && { populated_volumes: { values: filledVolumes } }),
     ...(sources && { sources }),
-    ...(plan.inactive && { inactive_services: { values: plan.inactive } }),
+    unstored: selectUnstoredValues(plan, unstoredVariables ?? settings),
     ...encodeSkipBackup(options),
     ...(options.rehearse && { rehearse: true }),
   };

@@ -93,6 +93,8 @@ export interface PlannedDeploy {
   stackFiles?: StackFiles | undefined;
   /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
   settings?: VariableSetting[];
+  /** The variables that another call stores before the plan is executed. */
+  unstoredVariables?: VariableSetting[];
 }
 
 export async function planDeploy(

@@ -80,6 +80,10 @@ export const questionErrors = {
     '{changes}. To go on with these values, run swarm with --accept env-file-syntax',
     'Go on with these values?',
   ),
+  DATABASE_PASSWORD: defineQuestion(
+    '{changes}. To change the variable anyway, run swarm with --accept database-password',
+    'Change the variable anyway?',
+  ),
   PORT_TAKEOVER: defineQuestion(
     '{changes}. To take the port anyway, run swarm with --accept port-takeover',
     'Take the port anyway?',

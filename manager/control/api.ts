@@ -188,7 +188,7 @@ const createQuestionFinder =
             createMethod(options, callInfo)(...args),
       ),
       call: { caller: { kind: 'local' }, signal },
-      isRestricted: findRestrictedHolder(caller) !== undefined,
+      holder: findRestrictedHolder(caller),
       callNode: options.callNode,
     });
 

@@ -31,7 +31,7 @@ export async function ask(
   const questions = await collectQuestions(
     {
       ...{ services, removed: [], isRollback, skipsBackup: false },
-      ...(stack !== undefined && { deploy: { stack, sources: null, inactiveServices: [] } }),
+      ...(stack !== undefined && { deploy: { stack, sources: null } }),
     },
     { view, now: clock.now(), cluster, call: access.call, callNode: () => Promise.reject(new Error('no node')) },
   );

@@ -1,4 +1,5 @@
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
+import type { UnstoredValues } from '../../proto/gen/swarm/v1/UnstoredValues.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Question } from './question.js';
 
@@ -13,6 +14,7 @@ export interface ChangeProposal {
   removed: readonly string[];
   /** The new volumes that get their data before any task starts. */
   populatedVolumes?: readonly string[];
+  unstored?: UnstoredValues | null | undefined;
   isRollback: boolean;
   skipsBackup: boolean;
   /** Set if the change is a deploy or a rollback of a stack. */
@@ -20,8 +22,6 @@ export interface ChangeProposal {
     stack: string;
     /** Null if it has read no files. */
     sources: DeploySources | null;
-    /** The services that the files have only for profiles that are not active. */
-    inactiveServices: readonly string[];
   };
 }
 

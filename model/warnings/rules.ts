@@ -10,7 +10,6 @@ import { listAppUpgradeWarnings } from './app-upgrades.js';
 import { listBindMountWarnings } from './bind-mounts.js';
 import { listFirstVersionWarnings } from './canary.js';
 import { listDataDirectoryWarnings } from './data-directories.js';
-import { listDatabasePasswordWarnings } from './database-password.js';
 import { listDependencyWarnings } from './dependencies.js';
 import { listDockerSocketWarnings } from './docker-socket.js';
 import { listEncryptionWarnings } from './encryption.js';
@@ -88,7 +87,6 @@ const RULES = {
   volumes: listVolumeWarnings,
   archives: listEndedArchiveWarnings,
   sealed: applyToEachService([listSealedVariableWarnings]),
-  password: applyToEachUpdate(listDatabasePasswordWarnings),
   folders: listBindMountWarnings,
   socket: listDockerSocketWarnings,
 } satisfies Record<string, WarningRule>;

@@ -390,6 +390,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "DeleteStackBackupsResponse": () => ({ repositories: [], kept: [] }),
   "DeleteStackBackupsResponse.Repository": () => ({ address: "", volume: "", snapshots: 0, wal_parts: 0 }),
   "Question": () => ({ objects: [], code: "", text: "" }),
+  "UnstoredValues": () => ({ variables: {}, secrets: {} }),
   "AgentMessage": () => ({  }),
   "OpenRequests": () => ({ task_ids: [], long_task_ids: [], cut_task_ids: [] }),
   "WithdrawalRequest": () => ({  }),

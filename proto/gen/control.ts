@@ -498,6 +498,7 @@ import type { TunnelsClient as _swarm_v1_TunnelsClient, TunnelsDefinition as _sw
 import type { UlimitInput as _swarm_v1_UlimitInput, Ulimit as _swarm_v1_Ulimit } from './swarm/v1/Ulimit.js';
 import type { UnfollowStackRequestInput as _swarm_v1_UnfollowStackRequestInput, UnfollowStackRequest as _swarm_v1_UnfollowStackRequest } from './swarm/v1/UnfollowStackRequest.js';
 import type { UnfollowStackResponseInput as _swarm_v1_UnfollowStackResponseInput, UnfollowStackResponse as _swarm_v1_UnfollowStackResponse } from './swarm/v1/UnfollowStackResponse.js';
+import type { UnstoredValuesInput as _swarm_v1_UnstoredValuesInput, UnstoredValues as _swarm_v1_UnstoredValues } from './swarm/v1/UnstoredValues.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from './swarm/v1/UpdateBackupTargetRequest.js';
 import type { UpdateClusterRequestInput as _swarm_v1_UpdateClusterRequestInput, UpdateClusterRequest as _swarm_v1_UpdateClusterRequest } from './swarm/v1/UpdateClusterRequest.js';
 import type { UpdateConfigInput as _swarm_v1_UpdateConfigInput, UpdateConfig as _swarm_v1_UpdateConfig } from './swarm/v1/UpdateConfig.js';
@@ -1052,6 +1053,7 @@ export interface ProtoGrpcType {
       Ulimit: MessageTypeDefinition<_swarm_v1_UlimitInput, _swarm_v1_Ulimit>
       UnfollowStackRequest: MessageTypeDefinition<_swarm_v1_UnfollowStackRequestInput, _swarm_v1_UnfollowStackRequest>
       UnfollowStackResponse: MessageTypeDefinition<_swarm_v1_UnfollowStackResponseInput, _swarm_v1_UnfollowStackResponse>
+      UnstoredValues: MessageTypeDefinition<_swarm_v1_UnstoredValuesInput, _swarm_v1_UnstoredValues>
       UpdateBackupTargetRequest: MessageTypeDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_UpdateBackupTargetRequest>
       UpdateClusterRequest: MessageTypeDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_UpdateClusterRequest>
       UpdateConfig: MessageTypeDefinition<_swarm_v1_UpdateConfigInput, _swarm_v1_UpdateConfig>

@@ -10,6 +10,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Ledger } from '../ledger.js';
+import { changePostgresPassword } from './password-change.js';
 import { clusterWith } from './postgres-stack.js';
 import { deployStagingBesideProduction, renameDatabase } from './second-server.js';
 import { stallDaemonOnSharedStorage } from './shared-storage.js';
@@ -80,6 +81,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
   const nodesOf = (service: string): string[] => cluster.running(service).map(({ node_id }) => node_id);
 
   await backUpUnsavedWrites(t, cluster, chapter);
+  await changePostgresPassword(cluster, chapter);
   await renameDatabase(cluster, chapter);
   await deployStagingBesideProduction(cluster, chapter);
   await stallDaemonOnSharedStorage(cluster, chapter);

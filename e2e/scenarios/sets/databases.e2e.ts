@@ -6,6 +6,7 @@ import { mariadbImage } from '../../images/mariadb.js';
 import { sqliteImage } from '../../images/sqlite.js';
 import { until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
+import { changeMariadbPassword } from '../data/password-change.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
 import { Vault } from './vault.js';
@@ -71,4 +72,5 @@ test('backup sets: MariaDB, and SQLite in WAL mode, pass their own checks after 
     assert.equal(await ask('audit', client, 'SELECT sum(amount) FROM entries'), '0\n');
     assert.equal(await ask('audit', client, 'SELECT note FROM entries WHERE amount = 0'), 'before the backup\n');
   }
+  await changeMariadbPassword(cluster, 'audit_db');
 });

@@ -1,4 +1,5 @@
 /** Turns the requests for a preview and for a deploy into the same input for the rules. */
+import { toVariableValues } from '../../../model/questions/database-passwords.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -18,13 +19,13 @@ export const toPreviewProposal = (view: StoreView, request: PreviewRequest): Cha
   services: compareWithStored(view, request.specs),
   removed: request.remove_services,
   populatedVolumes: request.populated_volumes?.values ?? [],
+  unstored: request.unstored,
   isRollback: request.is_rollback ?? false,
   skipsBackup: request.skip_backup ?? false,
   ...(request.stack !== undefined && {
     deploy: {
       stack: request.stack,
       sources: request.sources ?? null,
-      inactiveServices: request.inactive_services?.values ?? [],
     },
   }),
 });
@@ -36,11 +37,11 @@ export const toDeployProposal = (view: StoreView, request: DeployStackRequest): 
   ),
   removed: request.remove_services,
   populatedVolumes: request.convert_folders.map(({ volume }) => volume),
+  unstored: { variables: toVariableValues(request.set_variables), secrets: {} },
   isRollback: request.restores !== 0,
   skipsBackup: request.skip_backup ?? false,
   deploy: {
     stack: request.stack,
     sources: request.sources,
-    inactiveServices: request.inactive_services?.values ?? [],
   },
 });

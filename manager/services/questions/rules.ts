@@ -7,6 +7,7 @@ import { findLeftAnonymousData } from './anonymous-data.js';
 import { findAppUpgradeRisks } from './app-upgrades.js';
 import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
+import { findNewDatabasePasswords } from './database-password.js';
 import { findDumpPipes } from './dump-pipe.js';
 import { findKeycloakOverlaps } from './keycloak.js';
 import { findOpenDatabases } from './open-database.js';
@@ -27,6 +28,7 @@ const RULES: readonly QuestionRule[] = [
   findChangedVariables,
   findRereadValues,
   // What it does to services.
+  findNewDatabasePasswords,
   findIgnoredSnapshots,
   findDumpPipes,
   findPortTakeovers,
@@ -34,7 +36,7 @@ const RULES: readonly QuestionRule[] = [
   findAppUpgradeRisks,
   (proposal, context) =>
     collectRiskQuestions(
-      { ...proposal, isDeploy: proposal.deploy !== undefined, hidesHostPaths: context.isRestricted },
+      { ...proposal, isDeploy: proposal.deploy !== undefined, hidesHostPaths: context.holder !== undefined },
       context,
     ),
   findLeftAnonymousData,

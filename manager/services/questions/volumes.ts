@@ -13,9 +13,9 @@ import type { QuestionRule } from './context.js';
  * A stack's own volume may be another stack's by a fixed `name`, as in a file that is also deployed as staging. Or the
  * names meet by chance, as with "shop" + "db_data" and "shop_db" + "data".
  */
-export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, isRestricted }) => {
+export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, holder }) => {
   // The store refuses such a user, unless an administrator has shared the volume.
-  if (isRestricted) return [];
+  if (holder) return [];
   const stored = deploy ? [...view.services.byStack(deploy.stack)].map(({ spec }) => spec) : [];
   const mounted = [...stored, ...services.flatMap(({ before }) => before ?? [])].flatMap(listMountedVolumes);
   const previous = new Set(mounted.map(([name]) => name));

@@ -12,7 +12,7 @@ import type { App } from '../../../app.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../../exit-codes.js';
 import { addResultFormat } from '../../../flags/scripting.js';
-import { addConsentOptions } from '../../consent.js';
+import { addConsentOptions, runWithConsentPrompts } from '../../consent.js';
 import { addDeployOptions, executePlan, type DeployFlags } from '../execute-plan.js';
 import type { PlanFormatFlags } from '../options.js';
 import { printPlan } from '../plan.js';
@@ -42,7 +42,13 @@ export async function changeVariables(
   const isNewStack = !preview.planned.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
   printDeployTarget(app, { stack, isNew: isNewStack }, flags);
   const { before: variablesBefore } = preview;
-  if (!flags.dryRun) await checkPlan(context, preview.planned, flags);
+  // The questions come first, so that a refusal stores nothing.
+  const consent = flags.dryRun
+    ? {}
+    : await runWithConsentPrompts(app, flags, async (answers) => {
+        await checkPlan(context, preview.planned, { ...flags, ...answers });
+        return answers;
+      });
   const {
     planned,
     stored: variablesAfter,
@@ -78,7 +84,7 @@ export async function changeVariables(
 
   const changesServices = planned.plan.operations.length > 0;
   if (flags.dryRun && (changesServices || flags.format === 'json')) await printPlan(app, planned, flags);
-  else if (changesServices) return executePlan(app, planned, { ...flags, message });
+  else if (changesServices) return executePlan(app, planned, { ...flags, ...consent, message });
   else app.warn(planned.plan.warnings ?? []);
   return exitCodes.done;
 }

@@ -182,15 +182,30 @@ test('a deploy without the .env blanks no running value', async (t) => {
   await folder({ ...files, '.env': 'KEY=' })('plan shop');
 });
 
-test('a new password of a database comes with a warning', async (t) => {
-  const { folder } = await teamSwarm(t);
-  const ci = folder(one('environment: {POSTGRES_PASSWORD: "${PW}"}, volumes: ["db:/data"]', 'volumes: {db: {}}'));
-  await ci('env set shop PW=a');
-  assert.doesNotMatch(await ci('deploy shop'), /ALTER USER/);
-  assert.match(
-    await ci('env set --dry-run shop PW=b'),
-    /does not change the password in an existing database.*ALTER USER/,
-  );
+test('a new password of a database is a question, but the same one from another source is not', async (t) => {
+  const { run, folder, containerOf } = await teamSwarm(t);
+  const files = {
+    'compose.yaml': `services:
+  db: {image: "postgres:15", environment: {POSTGRES_PASSWORD: "\${PW}"}, volumes: ["db:/var/lib/postgresql/data"]}
+  app: {image: "app:1", environment: {POSTGRES_PASSWORD: "\${PW}"}, volumes: ["html:/var/www/html"]}
+volumes: {db: {}, html: {}}`,
+    '.env': `PW=${PLANTED}`,
+  };
+  const ana = folder(files);
+  await ana('deploy shop');
+  await ana('env import shop');
+  const question = /shop_db gets a new POSTGRES_PASSWORD, and the swarm cannot try it.*--accept database-password/;
+  for (const line of ['env set shop PW=b', 'deploy --set-env PW=b shop']) {
+    const refusal = await ana(line, 1);
+    assert.match(refusal, question);
+    assert.doesNotMatch(refusal, /shop_app gets/);
+  }
+  assert.match((await run('swarm service update --env-add POSTGRES_PASSWORD=b shop_db')).err, question);
+  await ana('deploy shop');
+  assert.deepEqual(containerOf('shop_db').env, [`POSTGRES_PASSWORD=${PLANTED}`]);
+  const agreeing = { terminalSize: () => ({ columns: 80, rows: 24 }), readLine: () => Promise.resolve('y') };
+  await folder(files, agreeing)('env set shop PW=b');
+  assert.deepEqual(containerOf('shop_db').env, ['POSTGRES_PASSWORD=b']);
 });
 
 test('neither an import nor --generate costs a password by a slip', async (t) => {

@@ -4,6 +4,7 @@ import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _sw
 import type { NetworkSpecInput as _swarm_v1_NetworkSpecInput, NetworkSpec as _swarm_v1_NetworkSpec } from '../../swarm/v1/NetworkSpec.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
+import type { UnstoredValuesInput as _swarm_v1_UnstoredValuesInput, UnstoredValues as _swarm_v1_UnstoredValues } from '../../swarm/v1/UnstoredValues.js';
 
 export interface PreviewRequestInput {
   'specs'?: (_swarm_v1_ServiceSpecInput)[];
@@ -16,7 +17,7 @@ export interface PreviewRequestInput {
   'rehearse'?: (boolean);
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
-  'inactive_services'?: (_swarm_v1_StringListInput | null);
+  'unstored'?: (_swarm_v1_UnstoredValuesInput | null);
   'populated_volumes'?: (_swarm_v1_StringListInput | null);
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
@@ -25,7 +26,7 @@ export interface PreviewRequestInput {
   '_rehearse'?: "rehearse";
   '_stack'?: "stack";
   '_sources'?: "sources";
-  '_inactive_services'?: "inactive_services";
+  '_unstored'?: "unstored";
   '_populated_volumes'?: "populated_volumes";
 }
 
@@ -40,6 +41,6 @@ export interface PreviewRequest {
   'rehearse'?: (boolean);
   'stack'?: (string);
   'sources'?: (_swarm_v1_DeploySources | null);
-  'inactive_services'?: (_swarm_v1_StringList | null);
+  'unstored'?: (_swarm_v1_UnstoredValues | null);
   'populated_volumes'?: (_swarm_v1_StringList | null);
 }
