@@ -36,6 +36,8 @@ export interface VariableMention {
   keys: string[];
   /** Set if the variable has become empty here, and the files do not call it optional: what it stands for. */
   unsetUse?: VariableFinding['use'];
+  /** The variable has a line in an env file, which names an unset one. That name may be a part of a password. */
+  isIncomplete?: boolean;
 }
 
 export interface VariableUses {
@@ -110,7 +112,9 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
     for (const name of isExtension ? [] : new Set(listSettableVariables(template))) {
       // A key without a value asks for the variable only if there is one.
       const isUnset = unset.includes(name) && !isInherited;
-      uses.mentions.push({ name, keys, ...(isUnset && { unsetUse: classifyUse(name, template, keys, path) }) });
+      const isIncomplete = origin.diagnostics.get(name)?.unreadable === false;
+      const unsetUse = isUnset || isIncomplete ? classifyUse(name, template, keys, path) : undefined;
+      uses.mentions.push({ name, keys, ...(unsetUse && { unsetUse, isIncomplete }) });
     }
   }
   const services = findChild(tree, 'services');
@@ -122,7 +126,7 @@ export function collectVariableUses(tree: StackNode | undefined, context: UsesCo
       for (const [key, source] of unset) {
         uses.gaps.push({ kind: 'unset', source, keys: [...keys, key] });
         const unsetUse = [key, source].some(isPasswordName) ? 'password' : 'other';
-        uses.mentions.push({ name: source, keys: [...keys, key], unsetUse });
+        uses.mentions.push({ name: key, keys: [...keys, key], unsetUse, isIncomplete: true });
       }
     }
     const recipe = context.stored.isEmpty ? undefined : buildRecipe(findChild(service, 'environment'), files, context);

@@ -73,10 +73,11 @@ test('an unset password or mount source is a question, and its answer holds', as
   const { deploy, listServices } = await startShop(t);
   const redis = 'command: "redis-server --requirepass \'${REDIS_PASSWORD}\'"';
   for (const [files, effect] of [
-    [web(redis), /REDIS_PASSWORD is not set, so shop_web would get an empty password/],
-    [web('environment: {ADMIN_PASSWORD: "${A}"}'), /empty password/],
-    [web('environment: ["URL=postgres://shop:${A}@db"]'), /empty password/],
-    [{ ...web('env_file: app.env'), 'app.env': 'API_TOKEN=${A}' }, /empty password/],
+    [web(redis), /REDIS_PASSWORD is not set, so shop_web would get an empty or incomplete password/],
+    [web('environment: {ADMIN_PASSWORD: "${A}"}'), /empty or incomplete password/],
+    [web('environment: ["URL=postgres://shop:${A}@db"]'), /empty or incomplete password/],
+    [{ ...web('env_file: app.env'), 'app.env': 'API_TOKEN=${A}' }, /empty or incomplete password/],
+    [{ ...web(redis), '.env': 'REDIS_PASSWORD=$ecret' }, /REDIS_PASSWORD names an unset variable in its env file/],
     [web('volumes: ["${DATA}/db:/data"]'), /DATA is not set, so shop_web would mount another folder/],
     [web('volumes: [{type: bind, source: "/srv/${A}", target: /data}]'), /another folder/],
     [web('volumes: ["db:/data"]', 'volumes: {db: {name: "db${A}"}}'), /another folder or volume/],
@@ -84,9 +85,9 @@ test('an unset password or mount source is a question, and its answer holds', as
     assert.match(await deploy(files, 1), new RegExp(`${effect.source}.*--accept empty-variable`));
   assert.deepEqual(listServices(), []);
   await deploy(web(redis), 0, '--accept empty-variable=REDIS_PASSWORD');
-  assert.doesNotMatch(await deploy(web(redis.replace('--', '--save 1 1 --'))), /empty password/);
+  assert.doesNotMatch(await deploy(web(redis.replace('--', '--save 1 1 --'))), /empty or incomplete password/);
   const second = { 'compose.yaml': compose(service('web', redis), service('cache', redis)) };
-  assert.match(await deploy(second, 1), /so shop_cache would get an empty password/);
+  assert.match(await deploy(second, 1), /so shop_cache would get an empty or incomplete password/);
 });
 
 test('optional and harmless variables meet no question', async (t) => {

@@ -8,9 +8,9 @@ import type { StackRevision } from '../../../proto/types.js';
 import type { QuestionRule } from './context.js';
 
 const UNSET_EFFECTS: Record<VariableFinding['use'], string> = {
-  password: 'would get an empty password',
+  password: 'would get an empty or incomplete password',
   mount_source: 'would mount another folder or volume',
-  other: 'would get an empty value',
+  other: 'would get an empty or incomplete value',
 };
 
 /** Nobody reads the warnings of a commit, so it asks about each unset variable. */
@@ -18,10 +18,13 @@ export const findEmptyVariables: QuestionRule = ({ deploy }, { view }) => {
   if (!deploy?.sources?.findings) return [];
   const { findings, is_from_branch: isCommit } = deploy.sources;
   const unsetBefore = findDeploySources(view.stackRevisions.byStack(deploy.stack))?.unset_variables ?? [];
-  return findings.unset_variables.flatMap(({ name, services, use }) => {
+  return findings.unset_variables.flatMap(({ name, services, use, is_missing: isMissing }) => {
     const affected = services.filter((service) => !unsetBefore.includes(name) || !view.services.byName(service));
     if (affected.length === 0 || (use === 'other' && !isCommit)) return [];
-    const text = `${name} is not set, so ${formatShortList(affected)} ${UNSET_EFFECTS[use]}. Set it, or write \${${name}:-} if it is optional`;
+    const effect = `${formatShortList(affected)} ${UNSET_EFFECTS[use]}`;
+    const text = isMissing
+      ? `${name} is not set, so ${effect}. Set it, or write \${${name}:-} if it is optional`
+      : `${name} names an unset variable in its env file, so ${effect}. Set that, or write $$ for a dollar sign`;
     return createQuestion('EMPTY_VARIABLE', [name], text);
   });
 };
