@@ -5,7 +5,9 @@ import { listPlannedSpecs, type DeployPlan } from '../../stackfiles/plan/operati
 
 /** Returns the logins of databases that the managers do not have yet, so that a preview can try them. */
 export function selectUnstoredValues(plan: DeployPlan, settings: readonly VariableSetting[]): UnstoredValues {
-  const sources = listPlannedSpecs(plan).flatMap(({ task_template }) => listAccountSources(task_template.container_spec));
+  const sources = listPlannedSpecs(plan).flatMap(({ task_template }) =>
+    listAccountSources(task_template.container_spec),
+  );
   const variableNames = new Set(sources.flatMap(({ variables }) => variables.map(({ name }) => name)));
   const secretNames = new Set(sources.map(({ secret }) => secret?.secret_name));
   const secrets = plan.operations.flatMap((operation) =>

@@ -48,7 +48,12 @@ export function findUnsetVariables(plan: DeployPlan, mentions: readonly Variable
     const affected = places.map((place) => ({ ...place, services: listAffectedServices(plan, place.keys) }));
     const risky = affected.filter(({ unsetUse, services }) => unsetUse !== 'other' && services.length > 0);
     const services = (risky.length > 0 ? risky : affected).flatMap((place) => place.services);
-    return { name, services: listNames(services), use: risky[0]?.unsetUse ?? 'other', is_missing: !places[0]?.isIncomplete };
+    return {
+      name,
+      services: listNames(services),
+      use: risky[0]?.unsetUse ?? 'other',
+      is_missing: !places[0]?.isIncomplete,
+    };
   });
 }
 
