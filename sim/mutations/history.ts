@@ -194,6 +194,16 @@ export const historyMutations: readonly HistoryMutation[] = [
     seed: 23,
   },
   {
+    title: 'gives converted data an earlier image without a question',
+    file: 'manager/services/questions/app-upgrades.ts',
+    find: '!later',
+    replace: 'true',
+    rule: 'older version',
+    only: ['app upgrade'],
+    isPromising: hasNotesBackups,
+    seed: 3,
+  },
+  {
     title: 'takes a truncated log for lost data',
     file: 'model/volume/suspect.ts',
     find: 'after > limits.backup_empty_files_bytes',
