@@ -51,7 +51,7 @@ for (const away of [15_000, 2 * MINUTE])
     await assert.rejects(volumes.promoteStandby('data'), /primary's node is up/);
     world.answers = { clone: null }; // no successor finishes its clone
     await world.doubleFault(away);
-    await world.after(volumes.promoteStandby('data'));
+    await world.after(volumes.promoteStandby('data', true));
     assert.equal(cluster.shown('db'), `running on ${standby}`);
     assert.deepEqual(
       nodes.requests('standby-promote').map((request) => request.clone),
@@ -93,7 +93,9 @@ for (const isForced of [false, true])
     nodes.more['standby-promote'] = () => {
       throw swarmError('STANDBY_FAILED', { why: 'the server has crashed' });
     };
-    await (isForced ? world.doubleFault().then(() => world.volumes.promoteStandby('data')) : cluster.setDown(primary));
+    await (isForced
+      ? world.doubleFault().then(() => world.volumes.promoteStandby('data', true))
+      : cluster.setDown(primary));
     await world.pass(10_000);
     await cluster.setUp(primary);
     assert.match(world.problem('failover_blocked'), /the server has crashed/);

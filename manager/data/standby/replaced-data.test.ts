@@ -19,9 +19,9 @@ test('standby: files that are copied into the primary get a new standby', async 
 
 const RESTORE = { ref: 'data', node: '', test: false, replace: false, alone: false, before_revision: 0, backup: null };
 const WAYS: Record<string, (world: StandbyWorld) => Promise<unknown>> = {
-  'another copy': ({ volumes, spare }) => volumes.use({ ref: 'data', node: spare }, NEVER),
-  'an empty volume': ({ volumes }) => volumes.use({ ref: 'data', node: '' }, NEVER),
-  'a backup': ({ backups }) => backups.restore(RESTORE, NEVER),
+  'another copy': ({ volumes, spare }) => volumes.use({ ref: 'data', node: spare, force: true }, NEVER),
+  'an empty volume': ({ volumes }) => volumes.use({ ref: 'data', node: '', force: true }, NEVER),
+  'a backup': ({ backups }) => backups.restore({ ...RESTORE, replace: true }, NEVER),
 };
 for (const [name, choose] of Object.entries(WAYS))
   test(`standby: its volume is kept as a split copy when ${name} replaces a lost primary`, async () => {
@@ -84,7 +84,7 @@ test('standby: its volume stays if a database is removed whose primary fails', a
 test('standby: its split volume is advised by name, and only the choice of the copy in use gives it up', async () => {
   const world = await StandbyWorld.inSync();
   const { volumes, clone, spare, standby } = world;
-  const use = (node: string) => world.after(volumes.use({ ref: 'data', node }, NEVER));
+  const use = (node: string) => world.after(volumes.use({ ref: 'data', node, force: true }, NEVER));
   await world.doubleFault();
   await use(spare);
   await use(standby);

@@ -110,7 +110,7 @@ test('survey: after a recovery, a copy that a restore of older data has replaced
   const copies = [{ node_id: 'h2', since: formatRfc3339(10) }];
   const world = await surveying(
     { h1: { modified: 5 }, h2: { modified: 9 }, h3: 'silent' },
-    { ...ON_H1, copies, survey: 'after_recovery' },
+    { ...ON_H1, copies, survey: 'after_recovery', policy: { on_loss: 'empty' } },
   );
   await world.clock.advance(limits.volume_recovery_ms + 20_000);
   assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db; stale on h2']]);

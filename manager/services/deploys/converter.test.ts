@@ -2,19 +2,26 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { sleep } from '../../../lib/clock.js';
+import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 
 const CONVERT = { convert_folders: [{ node_id: 'n1', path: '/srv/db', volume: 'data' }] };
-const db = (source: string, image = 'db:1', more: ServiceSpecInput = {}): ServiceSpec =>
-  shop('db', image, {
+const db = (source: string, image = 'db:1', more: ServiceSpecInput = {}): ServiceSpec => ({
+  ...shop('db', image, {
     ...more,
     task_template: {
-      container_spec: { mounts: [{ type: source === 'data' ? 'volume' : 'bind', source, target: '/db' }] },
+      container_spec: {
+        mounts: [{ type: source === 'data' ? 'volume' : 'bind', source, target: '/db' }],
+        project_mounts: source === 'data' ? [{ path: './db', volume: source, is_data: true }] : [],
+      },
     },
-  });
+  }),
+  // A failed app upgrade is never rolled back.
+  labels: { [STACK_LABEL]: 'shop', [CONVERTS_DATA_LABEL]: 'false' },
+});
 
 /** A database on a folder of its host. Each call to its node takes a second. */
 async function setUp() {

@@ -1,6 +1,5 @@
 import { generateId } from '../../../../lib/id.js';
 import { runToCompletion } from '../../../../lib/slices.js';
-import { LATEST_DEFAULTS } from '../../../../model/defaults.js';
 import { NO_SAMPLES } from '../../../../model/health/problem.js';
 import { buildHealthReport } from '../../../../model/health/report.js';
 import { computeAlertTimes } from '../../../../model/health/times.js';
@@ -64,11 +63,8 @@ export class UpgradeWorld {
     };
   }
 
-  static async open(specs = [createAppSpec('1')], defaults: string = LATEST_DEFAULTS): Promise<UpgradeWorld> {
+  static async open(specs = [createAppSpec('1')]): Promise<UpgradeWorld> {
     const world = new UpgradeWorld(await SetWorld.openEmpty());
-    const cluster = world.cluster.view.cluster()!;
-    const object = { ...cluster, spec: { ...cluster.spec, defaults } };
-    await world.cluster.change({ action: 'update', kind: 'cluster', object });
     await world.deploy(specs);
     world.starts.length = 0;
     return world;
