@@ -14,6 +14,7 @@ import { isSameTaskTemplate, isSameVersion } from '../../model/revision/version.
 import { isMigration } from '../../model/service/migration.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import { sortForDeploy } from '../../model/stack/deploy-order.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { SetStackVariablesRequest } from '../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
@@ -56,8 +57,10 @@ export interface PlannedVariables {
 }
 
 /** Shown when a stored variable replaces a literal value. */
-const STILL_READABLE_WARNING =
-  'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know';
+const STILL_READABLE_WARNING = createWarning(
+  'values_still_readable',
+  'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know',
+);
 
 /** A dry run of the change. Throws the error with which the change would be refused. */
 export async function previewVariables(
@@ -147,7 +150,10 @@ async function planVariableChange(
   const warnings = [
     ...(failedRevision && operations.length > 0
       ? [
-          `${formatRevisionTitle(failedRevision)} has failed, and ${staysFailed ? 'so will this change: deploy again to repeat the migration' : 'this change tries its release again'}`,
+          createWarning(
+            'variables_retry_release',
+            `${formatRevisionTitle(failedRevision)} has failed, and ${staysFailed ? 'so will this change: deploy again to repeat the migration' : 'this change tries its release again'}`,
+          ),
         ]
       : []),
     ...listWordSplitWarnings(specs, changed),
@@ -177,12 +183,15 @@ function describeOutdatedDerivedVariables(
   { set }: VariablesRequest,
   before: VariableList,
   requested: readonly StoredVariable[],
-): string[] {
+): Warning[] {
   const changed = requested.filter(({ secret_id }) => !before.variables.some((item) => item.secret_id === secret_id));
   return before.variables.flatMap(({ name, derived_from }) => {
     const sources = derived_from.filter((source) => changed.some((item) => item.name === source));
     if (sources.length === 0 || set.some((item) => item.name === name)) return [];
-    return `${name} keeps its value, although the import has built it from ${formatShortList(sources)}. Set it too`;
+    return createWarning(
+      'derived_variable_kept',
+      `${name} keeps its value, although the import has built it from ${formatShortList(sources)}. Set it too`,
+    );
   });
 }
 

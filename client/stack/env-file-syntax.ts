@@ -4,6 +4,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { fillPlaceholders } from '../../model/variables/placeholders.js';
+import type { Warning } from '../../model/warnings/warning.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
@@ -23,7 +24,7 @@ interface PlannedStack {
 const usesDockerDialect = ({ services }: StackSpecs): boolean =>
   services.every((spec) => makeServiceSpec(spec).env_file_dialect === 'docker_stack');
 
-export const listEnvFileWarnings = (stack: string, wanted: StackSpecs): string[] =>
+export const listEnvFileWarnings = (stack: string, wanted: StackSpecs): Warning[] =>
   wanted.ambiguousEnvFiles && usesDockerDialect(wanted)
     ? listLiteralEnvFileWarnings(wanted.ambiguousEnvFiles, `stack ${stack} reads env files as Docker does`)
     : [];

@@ -12,6 +12,7 @@ import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { mayBeImportedValue } from '../../model/variables/imported.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import type { DeployContext } from '../context.js';
@@ -29,7 +30,7 @@ export async function checkLocalValues(
   stack: string,
   localValues: readonly LocalValue[],
   setEnvVariables: readonly { name: string }[],
-): Promise<string[]> {
+): Promise<Warning[]> {
   if (localValues.length === 0) return [];
   const { variables, removed_names } = await fetchStoredVariables(context, stack);
   const stored = new Map(variables.map((variable) => [variable.name, variable]));
@@ -44,7 +45,10 @@ export async function checkLocalValues(
     const names = formatShortList(locals.map(({ name }) => name).sort());
     const isImported = locals.some((local) => local.origin === 'file' && local.isImported);
     const explanation = isImported ? 'Deploys ignore it since the import' : 'The stored values win';
-    return `${origin} differs from the stored variables in ${names}. ${explanation}. "swarm stack env set" changes them`;
+    return createWarning(
+      'local_value_ignored',
+      `${origin} differs from the stored variables in ${names}. ${explanation}. "swarm stack env set" changes them`,
+    );
   });
   const setNames = setEnvVariables.map(({ name }) => name);
   const conflicts: ShellValue[] = [];
@@ -55,7 +59,10 @@ export async function checkLocalValues(
     // was not stored, so a change of its value shows only if a plain one of them lacks it.
     if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name) && !isChanged(local))
       warnings.push(
-        `${local.name} of the shell does not change ${formatShortList(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
+        createWarning(
+          'shell_value_not_imported',
+          `${local.name} of the shell does not change ${formatShortList(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
+        ),
       );
     else if (local.origin === 'shell' || local.origin === 'derived') conflicts.push(local);
   }

@@ -4,6 +4,7 @@
  */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { findDeploySources } from '../../model/revision/sources.js';
+import type { Warning } from '../../model/warnings/warning.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -49,7 +50,7 @@ export async function withLatestVariables(
   stack: string,
   wanted: StackSpecs,
   settings: VariableSetting[],
-): Promise<{ wanted: StackSpecs; warnings: string[] }> {
+): Promise<{ wanted: StackSpecs; warnings: Warning[] }> {
   if (!wanted.services.some(({ task_template }) => task_template?.container_spec?.variables?.length))
     return { wanted, warnings: [] };
   const { variables: stored } = await previewVariableChanges(context, stack, settings);

@@ -145,7 +145,8 @@ export const WARNING_REASONS = {
   'Stack files': {
     ignored_options: 'Keys for development on one host, such as `develop`, are ignored, as in Docker Swarm.',
     build_not_requested: 'Without `--build`, a service runs the image that its file names, as in Docker Swarm.',
-    variable_unset: 'A variable is not set. It is blank, as under Compose.',
+    variable_unset:
+      'A variable is not set. It is blank, as under Compose. For a password or the source of a mount, that is a question.',
     deprecated_options: 'Keys that a swarm does not need, such as `expose`, are ignored.',
     ignored_build_key: 'A key of `build` has no effect. The image gets the same files.',
     ignored_network_key: 'A key such as `ipv4_address` has no effect. Services find each other by name.',
@@ -169,10 +170,26 @@ export const WARNING_REASONS = {
     env_file_read_as_compose: 'Docker would refuse an env file. It gives the values that it gives under Compose.',
     env_file_variable_unset: 'An env file uses a variable that is not set. It is blank, as under Compose.',
     env_value_incomplete: 'A value of `.env` uses a variable that is not set. It is blank, as under Compose.',
+    env_file_read_as_docker:
+      'A stack reads an env file as Docker Swarm does. Its services keep the values that they have.',
+    override_file_deployed:
+      'An override file is deployed for the first time. Compose reads it too, and the output names it.',
     selinux_label: 'Folders are not relabelled for SELinux. At worst, access is denied.',
     default_file_mode: 'A script or an SSH key gets the mode 0444, as in Docker Swarm. Its use then fails visibly.',
     decimal_file_mode: 'A mode without a leading zero is decimal, as in Docker. Only the task itself sees the file.',
     path_not_copied: 'A path of this machine is mounted from the nodes. Nothing of this machine is sent.',
+  },
+  'Stored variables': {
+    local_value_ignored:
+      "An env file or a variable of the login differs from a stored value. The stack's own value stays.",
+    shell_value_not_imported:
+      'The shell has a variable from which an import has built others. Their running values stay.',
+    variable_is_one_argument: 'A sealed value with spaces is one argument. It reaches the program whole.',
+    variable_awaits_deploy: 'A variable decides how a database runs. The database stays as it is until a deploy.',
+    setting_awaits_deploy: 'A setting also needs a variable that is not stored. It keeps its value until a deploy.',
+    derived_variable_kept: 'An import has built a variable from the one that changes. It keeps its running value.',
+    variables_retry_release: 'A change of variables follows a failed deploy. If it fails too, so does the command.',
+    values_still_readable: 'Earlier revisions have the values that are sealed now. Nobody new can read them.',
   },
 } as const;
 

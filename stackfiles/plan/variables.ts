@@ -19,6 +19,7 @@ import {
   filterUsedReferences,
   collectVariableNames,
 } from '../../model/variables/placeholders.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
@@ -82,11 +83,14 @@ function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableCh
   });
 }
 
-export const describeDeferredVariables = (spec: ServiceSpec, change: VariableChange): string[] =>
+export const describeDeferredVariables = (spec: ServiceSpec, change: VariableChange): Warning[] =>
   listDeferredReferences(spec, change)
     .filter(({ name, secret_id }) => change.stored.get(name)?.secret_id !== secret_id)
-    .map(
-      ({ name }) => `${spec.name}: ${name} changes only with the next deploy, since it decides how the database runs`,
+    .map(({ name }) =>
+      createWarning(
+        'variable_awaits_deploy',
+        `${spec.name}: ${name} changes only with the next deploy, since it decides how the database runs`,
+      ),
     );
 
 /**
@@ -235,7 +239,7 @@ export function findOverwritingVariables(
  * Warns about environment variables that the cluster cannot recompute, because part of their value came from the
  * machine that deployed.
  */
-export function listUnappliedVariableWarnings(specs: readonly ServiceSpec[], names: readonly string[]): string[] {
+export function listUnappliedVariableWarnings(specs: readonly ServiceSpec[], names: readonly string[]): Warning[] {
   return specs.flatMap(({ name: service, environment_recipe: recipe, task_template }) =>
     Object.entries(recipe?.templates ?? {}).flatMap(([key, template]) => {
       const local = listTemplateVariables(template).find((name) => recipe?.local_variables.includes(name));
@@ -244,7 +248,12 @@ export function listUnappliedVariableWarnings(specs: readonly ServiceSpec[], nam
       const isMissed = listTemplateVariables(template).some(
         (name) => names.includes(name) && !placeholders.includes(name),
       );
-      return isMissed ? `${service}: ${key} changes only with the next deploy, since ${local} is not stored` : [];
+      return isMissed
+        ? createWarning(
+            'setting_awaits_deploy',
+            `${service}: ${key} changes only with the next deploy, since ${local} is not stored`,
+          )
+        : [];
     }),
   );
 }
@@ -280,7 +289,7 @@ function withContainerFields(
  * Warns if a value with spaces (the shape `words`) is a single argument of a command. Compose would have split it into
  * several arguments.
  */
-export function listWordSplitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
+export function listWordSplitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): Warning[] {
   return stored
     .filter(({ shape }) => shape === 'words')
     .flatMap(({ name }) =>
@@ -292,9 +301,11 @@ export function listWordSplitWarnings(specs: readonly ServiceSpec[], stored: rea
             },
           }) => [...command, ...args].includes(formatPlaceholder(name)),
         )
-        .map(
-          (spec) =>
+        .map((spec) =>
+          createWarning(
+            'variable_is_one_argument',
             `${spec.name}: ${name} has spaces, and is one argument of its command. For several, store it with --plain, and deploy`,
+          ),
         ),
     );
 }

@@ -1,6 +1,7 @@
 /** Parses env files in Docker's simple format, and defines the results that all parsers of env files return. */
 import { formatShortList } from '../../lib/short-list.js';
 import { describeUndecodableValue } from '../../model/variables/values.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { getVariable, type Environment } from '../origin.js';
 
 /**
@@ -71,10 +72,15 @@ export function parseEnvFile(text: string, env: Environment): EnvFile {
 }
 
 /** Warns about each file of `ProjectSource.ambiguousEnvFiles`. `reason` says why Docker's dialect applies. */
-export const listLiteralEnvFileWarnings = (files: ReadonlyMap<string, ReadonlySet<string>>, reason: string): string[] =>
-  [...files].map(
-    ([file, names]) =>
+export const listLiteralEnvFileWarnings = (
+  files: ReadonlyMap<string, ReadonlySet<string>>,
+  reason: string,
+): Warning[] =>
+  [...files].map(([file, names]) =>
+    createWarning(
+      'env_file_read_as_docker',
       `${file} gives other values than in Compose for ${formatShortList([...names].sort())}. ` +
-      `Quotes, "$", "#" and outer spaces stay in the values, since ${reason}. ` +
-      `To read the file as Compose does, list it in env_file as "- path: FILE". To keep the values, add "format: raw" below that`,
+        `Quotes, "$", "#" and outer spaces stay in the values, since ${reason}. ` +
+        `To read the file as Compose does, list it in env_file as "- path: FILE". To keep the values, add "format: raw" below that`,
+    ),
   );

@@ -60,6 +60,8 @@ test('an override file that nobody has named gets a warning, unless the cluster 
     (await stack('deploy', files, remote)).err,
     /^Warning: compose\.override\.yaml goes to a remote .*"-c compose\.yaml"/m,
   );
+  const changed = await stack('deploy', { ...files, '.env': 'TAG=2' }, remote);
+  assert.doesNotMatch(changed.err, /goes to a remote/);
 });
 
 test("staging starts no second server on production's volume", async (t) => {

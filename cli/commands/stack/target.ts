@@ -10,10 +10,12 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import {
   describeSourceFiles,
   describeVariableSources,
+  findDeploySources,
   NO_FINDINGS,
   SHELL_SOURCE,
   STORED_VARIABLES_SOURCE,
 } from '../../../model/revision/sources.js';
+import { createWarning, type Warning } from '../../../model/warnings/warning.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../../proto/types.js';
 import type { LoadedStack } from '../../../stackfiles/load.js';
@@ -78,7 +80,7 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
   app: App,
   flags: TargetLineOptions & { io: Io; isRemote: boolean },
   load: (io: Io) => Promise<Stack>,
-): Promise<Stack & { sources: DeploySources; warnings: string[] }> {
+): Promise<Stack & { sources: DeploySources; warnings: Warning[] }> {
   const { io, isRemote } = flags;
   const bufferedOutput: string[] = [];
   try {
@@ -88,7 +90,9 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
     const sources = await listDeploySources(io, project, found, revisions);
     const isNew = revisions.length === 0 && (await fetchStackServices(app, stack)).length === 0;
     printDeployTarget(app, { stack, isNew, sources }, flags);
-    const warnings = isRemote ? listOverrideWarnings(found) : [];
+    const lastFiles = findDeploySources(revisions)?.files ?? [];
+    const hasNewFile = sources.files.some((file) => !lastFiles.includes(file));
+    const warnings = isRemote && hasNewFile ? listOverrideWarnings(found) : [];
     // The plan is printed only after the images are built. Warn now, so that the user can press Ctrl-C during the
     // build.
     if (builds.length > 0) app.warn(warnings);
@@ -100,11 +104,14 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
 }
 
 /** Warns that a Compose override file, which was found by its default name, is being deployed to a remote cluster. */
-function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths): string[] {
+function listOverrideWarnings({ files: [file = ''], override }: StackFilePaths): Warning[] {
   if (override === undefined) return [];
   return [
-    `${override} goes to a remote cluster, although no -c names it. Such a file often has the ports and settings of development. ` +
-      `To leave it out, add "-c ${shellQuote(file)}". To keep it, name both files`,
+    createWarning(
+      'override_file_deployed',
+      `${override} goes to a remote cluster, although no -c names it. Such a file often has the ports and settings of development. ` +
+        `To leave it out, add "-c ${shellQuote(file)}". To keep it, name both files`,
+    ),
   ];
 }
 
