@@ -9,6 +9,7 @@
  * - Writes: removals of the secrets that hold these values.
  * - Never: removes a current value, or a value that a service, a task, a revision or a restore refers to.
  */
+import { isTerminal } from '../../../model/task/state.js';
 import { parseVariableSecretName } from '../../../model/variables/names.js';
 import { getStackActivity } from '../../../model/volume/activity.js';
 import type { Secret, TaskSpec } from '../../../proto/types.js';
@@ -66,8 +67,11 @@ function listUnusedValues(view: StoreView, stack: string): Secret[] {
   const specs = [
     ...view.removedObjects.byStack(stack).flatMap(({ service }) => service?.spec ?? []),
     ...services.flatMap(({ id }) => view.serviceRevisions.byService(id).map(({ spec }) => spec)),
-    // The node of a task that has ended still redacts its values from its log.
-    ...services.flatMap(({ id }) => [...view.tasks.byService(id)].map(({ spec }) => ({ task_template: spec }))),
+    ...services.flatMap(({ id }) =>
+      [...view.tasks.byService(id)]
+        .filter(({ status }) => !isTerminal(status.state))
+        .map(({ spec }) => ({ task_template: spec })),
+    ),
   ];
   const used = new Set([
     ...(view.variableSets.get(stack)?.secret_ids ?? []),
