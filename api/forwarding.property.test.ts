@@ -122,6 +122,11 @@ async function cluster(t: TestContext) {
 }
 
 const lineOf = ({ method, url, body }: Seen): string => `${method} ${url.replace(/^\/v1\.41/, '')} ${body.toString()}`;
+/** Before it passes on a log of its own host, the API asks whether that container has sealed values. */
+const listInspections = ({ method, path }: Request, way: { at: string; prefix: string }): string[] =>
+  method === 'GET' && path.endsWith('/logs') && way.at !== 'tunnel' && way.prefix === ''
+    ? [`GET ${path.replace(/logs$/, 'json')} `]
+    : [];
 const isRead = ({ method, path, framing, upgrade }: Request): boolean =>
   PATHS[path]?.readOnly.includes(method) === true && framing.body === '' && upgrade !== 'tcp';
 const isForManagers = ({ method, path }: Request): boolean => PATHS[path]?.tunnel.includes(method) === true;
@@ -152,7 +157,10 @@ for (const { name, at, prefix, allows } of WAYS)
         .filter((line) => !line.startsWith('GET /last'));
       const { method, path, framing } = request;
       const isPassed = allows(request) && framing.body !== undefined;
-      assert.deepEqual(got, isPassed ? [`${method} ${path} ${framing.body}`] : []);
+      assert.deepEqual(
+        got,
+        isPassed ? [...listInspections(request, { at, prefix }), `${method} ${path} ${framing.body}`] : [],
+      );
       passed += Number(isPassed);
     });
     await fc.assert(property, RUNS);
@@ -165,6 +173,8 @@ for (const { name, at, prefix, allows } of WAYS)
     const allowed = new Set<string>();
     const property = fc.property(fc.array(requests, { minLength: 2, maxLength: 4 }), async (all) => {
       for (const { method, path, framing } of all.filter(allows)) allowed.add(`${method} ${path} ${framing.body}`);
+      for (const line of all.filter(allows).flatMap((request) => listInspections(request, { at, prefix })))
+        allowed.add(line);
       await send(staged[at], all.map((request) => textOf(request, prefix)).join(''));
       for (const line of staged.seen.splice(0).map(lineOf)) assert.ok(allowed.has(line), line);
     });

@@ -121,14 +121,14 @@ export function findResponseRedactor(
  * That holds for every caller, since log shippers use the socket with full access too. Throws LOG_WITHHELD.
  */
 export async function findLocalLogRedaction(
-  { request, target, call }: ApiRequest,
+  { request, target }: ApiRequest,
   engine: EngineClient,
   host: Pick<HostApi, 'findLogRedaction'>,
 ): Promise<(LogRedaction & { containerId: string }) | undefined> {
   const ref = parseLogRequest(request.method, target.path);
   if (ref === undefined) return undefined;
   const container = await engine
-    .get<InspectedContainer>(`/containers/${encodeURIComponent(ref)}/json`, { signal: call.signal })
+    .get<InspectedContainer>(`/containers/${encodeURIComponent(ref)}/json`)
     .catch((error: unknown) => {
       if (error instanceof EngineFailure && error.statusCode === HTTP_NOT_FOUND) return undefined;
       throw error;
