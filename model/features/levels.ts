@@ -14,8 +14,6 @@ export const REVISIONS_LEVEL = 3;
 export const MONITORING_LEVEL = 3;
 /** From this level on, a node can use extensions of the ingress network: networks that add addresses to it. */
 export const EXTENSIONS_LEVEL = 5;
-/** From this level on, each certificate of a client has a stored name, role and expiry. */
-export const ROLES_LEVEL = 6;
 /** From this level on, a node runs a proxy for the routes of services. */
 export const ROUTES_LEVEL = 7;
 /**

@@ -49,26 +49,6 @@ const choosing = (on_loss: 'wait' | 'empty', source = 'data'): SpecOverrides => 
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
 const backedUp = (backup: BackupPolicyInput): SpecOverrides => ({ volumes: [{ source: 'data', backup }] });
 
-test('an upgraded cluster names the services that would start empty, and the one command', async () => {
-  const upgraded = { cluster: { spec: {} } };
-  const safe = [
-    db({ name: 'chosen', ...choosing('empty') }),
-    db({ name: 'saved', ...backedUp({ method: 'stop' }) }),
-    db({ name: 'covered', stack_backup: { target: 'vault' } }),
-    db({ name: 'pinned', on: 'h1' }),
-    db({ name: 'many', ...replicas(2) }),
-  ];
-  const slots = db({ name: 'slots', ...replicas(2), mount: { source: 'd-{{.Task.Slot}}' } });
-  assert.match(
-    await warnings([slots, ...safe, db()], upgraded),
-    /volumes: db, slots\. .*"swarm update --on-loss wait"$/,
-  );
-  assert.equal(await warnings(db(), { ...upgraded, record: { has_driver: true } }), '');
-  assert.equal(await warnings(db()), '');
-  assert.equal(await warnings(db(), { cluster: { spec: { on_loss: 'empty' } } }), '');
-  assert.equal(await warnings(db(), { cluster: { spec: {}, feature_level: 1 } }), '', 'the command would be refused');
-});
-
 test('a choice has no effect on tasks that use the copy of their node, or a driver', async () => {
   const wait = choosing('wait');
   assert.match(await warnings(db({ ...wait, ...replicas(2) })), /changes nothing .* "data-\{\{\.Task\.Slot\}\}"$/m);

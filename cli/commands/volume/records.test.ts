@@ -100,12 +100,9 @@ test('service ls: tells people, but not scripts, of a task that waits for its da
   assert.equal((await swarm('service ls -q')).err, '');
 });
 
-test('an upgraded cluster that has not chosen names the services at risk in info and volume ls', async () => {
+test('an upgraded cluster that has never chosen shows that its tasks wait', async () => {
   record();
   fake.cluster = makeCluster({ feature_level: 2 });
-  for (const command of ['info', 'volume ls'])
-    assert.match((await swarm(command)).err, /empty volumes: db\. .*"swarm update --on-loss wait"$/m);
-  fake.cluster = makeCluster({ feature_level: 2, spec: { on_loss: 'wait' } });
   const { out, err } = await swarm('info');
   assert.deepEqual([/^ On Loss: (.*)$/m.exec(out)?.[1], err], ['wait', '']);
 });
