@@ -158,7 +158,7 @@ test('a deploy from another git repository is a question, which --yes answers to
 });
 
 const database = (tag: string, volume: string): string =>
-  `{ services: { db: { image: "postgres:${tag}", volumes: ["db:/data"] } }, volumes: { db: { ${volume} } } }`;
+  `{ services: { db: { image: "postgres:${tag}", volumes: ["db:/data"], deploy: { x-converts-data: false } } }, volumes: { db: { ${volume} } } }`;
 const NO_STANDBY = /Warning: a rollback does not bring back x-standby of volume shop_db/;
 
 test('each kind of rollback says that it does not bring back the policy of a volume', async (t) => {

@@ -126,7 +126,8 @@ export class Site {
     const context = { cluster: api, call, clock: this.#clock, random: this.#around.dice };
     const before = this.revision;
     try {
-      const options = { timeout: millisToNanos(TIMEOUT) };
+      // No image of the site converts data.
+      const options = { timeout: millisToNanos(TIMEOUT), accept: ['EARLIER_IMAGE'] };
       const { revision, specs } = await deploy(context, await plan(context), options, ignore);
       if (!revision) return { end: 'unchanged', message: '' };
       const ended = await followRevision(context, { revision, until: 'over', deployed: specs }, (progress) => {

@@ -69,7 +69,9 @@ export class Workload {
   }
 
   #update({ api }: Manager, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
-    const request = updates.canonical({ ref: id, version: version.index, ...change });
+    // No image of the workload converts data.
+    const accepted = { values: ['EARLIER_IMAGE'] };
+    const request = updates.canonical({ ref: id, version: version.index, accepted, ...change });
     ask(this.#around, what, (call) => api.updateService(request, call));
   }
 }
