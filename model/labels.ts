@@ -83,11 +83,8 @@ export const CONVERTS_DATA_LABEL = 'swarm.converts-data';
 /** On a service: "true" if each of its app upgrades is first tried on a copy of its stack. */
 export const REHEARSE_LABEL = 'swarm.rehearse';
 
-/**
- * Marks a service with automatic updates whose user has written the failure action `rollback`. For such a service that
- * is also the default, which does not apply to an app upgrade.
- */
-export const EXPLICIT_ROLLBACK_LABEL = 'swarm-ts.update.explicit-rollback';
+/** Has no effect. A service that an earlier release has given it keeps it, so that its redeploy changes nothing. */
+export const RETIRED_ROLLBACK_LABEL = 'swarm-ts.update.explicit-rollback';
 
 /** On a service: "off" for no alerts. It is also the prefix of the other labels that configure alerts. */
 export const ALERTS_LABEL = 'swarm.alerts';

@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { EXPLICIT_ROLLBACK_LABEL } from '../../model/labels.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { ensureRolloutConfig, type ServiceDraft } from './draft.js';
 import { isJob } from '../../model/service/mode.js';
@@ -7,16 +6,12 @@ import { isJob } from '../../model/service/mode.js';
 /**
  * When a command turns on automatic image updates for a service (`auto_update`, a schedule, or "" for off), this
  * changes the update failure action from "pause" to "rollback", because nobody watches these updates. An explicit
- * --update-failure-action wins. A label tells a "rollback" that a user has chosen from that default, since only the
- * former applies to an app upgrade. `previous` is the specification before this command.
+ * --update-failure-action wins. `previous` is the specification before this command.
  */
 export function applyAutoUpdateFailureAction(draft: ServiceDraft, command: Command, previous?: ServiceSpec): void {
   const { auto_update: schedule } = draft.spec;
-  const { labels } = draft.spec;
   const isGiven = command.getOptionValueSource('updateFailureAction') === 'cli';
-  if (schedule === '' || isJob(draft.spec) || (previous && previous.auto_update !== '' && !isGiven)) return;
+  if (schedule === '' || isJob(draft.spec) || (previous && previous.auto_update !== '')) return;
   const config = ensureRolloutConfig(draft, 'update');
-  if (config.failure_action === 'rollback') labels[EXPLICIT_ROLLBACK_LABEL] = 'true';
-  else delete labels[EXPLICIT_ROLLBACK_LABEL];
   if (config.failure_action === 'pause' && !isGiven) config.failure_action = 'rollback';
 }

@@ -1,13 +1,5 @@
 /** Reads how far the app upgrade of a service or a deploy has come. */
-import type {
-  AppUpgrade,
-  AppUpgradeGate,
-  Service,
-  ServiceRevision,
-  ServiceSpec,
-  StackRevision,
-} from '../../proto/types.js';
-import { EXPLICIT_ROLLBACK_LABEL } from '../labels.js';
+import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, StackRevision } from '../../proto/types.js';
 import { keepsStableVersion } from '../service/canary.js';
 import { getServiceImage, includesImage, isSameImage } from './definition.js';
 
@@ -52,7 +44,3 @@ export function wouldRollBackUpgrade(
 /** Returns the upgrade that has brought the service's present image. */
 export const findCurrentAppUpgrade = ({ spec, app_upgrade: upgrade }: UpgradedService): AppUpgrade | undefined =>
   upgrade && isSameImage(upgrade.image, getServiceImage(spec)) ? upgrade : undefined;
-
-/** Whether a user has written the failure action `rollback`. For automatic updates, that is also the default. */
-export const hasExplicitRollback = ({ update_config, auto_update, labels }: ServiceSpec): boolean =>
-  update_config?.failure_action === 'rollback' && (auto_update === '' || EXPLICIT_ROLLBACK_LABEL in labels);

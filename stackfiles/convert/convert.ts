@@ -24,7 +24,7 @@ import { convertLabelSettings } from './label-settings.js';
 import { computeLinkedDependencies, withLinkedDependencies } from './links.js';
 import { convertAttachments, convertNetworks, findHostOrNoneNetwork, type ServiceNames } from './networks.js';
 import { convertConfigs, convertSecrets } from './objects.js';
-import { EXPLICIT_ROLLBACK_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
+import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
@@ -130,8 +130,6 @@ function convertService(
     labels: {
       ...deploy.labels,
       ...convertLabelSettings(deploy),
-      ...(isAutoUpdated(deploy) &&
-        deploy.update_config?.failure_action === 'rollback' && { [EXPLICIT_ROLLBACK_LABEL]: 'true' }),
       [STACK_LABEL]: stack,
       [STACK_IMAGE_LABEL]: service.image ?? '',
     },

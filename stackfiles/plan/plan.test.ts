@@ -312,3 +312,16 @@ test('plan: says what Compose would restart or run again, only when that matters
   assert.match(describe('user: db', ''), /^st_web: "restart: true" in depends_on has no effect[^\n]*$/);
   assert.equal(describe('user: db', 'user: web'), 'st_migrate is not run again, since it has not changed');
 });
+
+test('a service keeps the label that an earlier release has set for its failure action', () => {
+  const file = `services: {web: {image: "web:1", x-auto-update: "0 4 * * *", deploy: {update_config: {failure_action: rollback}}}}`;
+  const services = deployed(file).map((service) => {
+    const labels = { ...service.spec.labels, 'swarm-ts.update.explicit-rollback': 'true' };
+    return { ...service, spec: { ...service.spec, labels } };
+  });
+  const operations = planned(services, file).operations.filter(({ kind }) => kind === 'service');
+  assert.deepEqual(
+    operations.map(({ action }) => action),
+    ['unchanged'],
+  );
+});

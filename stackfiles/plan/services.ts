@@ -8,6 +8,7 @@ import { isSameTaskTemplate } from '../../model/revision/version.js';
 import { parseVariableSecretName } from '../../model/variables/names.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { matchesImageReference } from '../../model/image/reference.js';
+import { RETIRED_ROLLBACK_LABEL } from '../../model/labels.js';
 import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { mapSecrets } from '../../model/route/secrets.js';
 import { isNewRun, getServiceMode } from '../../model/service/mode.js';
@@ -205,9 +206,11 @@ function keepLiveSettings(wanted: ServiceSpec, current: Service | null, images: 
       : undefined;
   const { image, platforms } = images.get(container_spec.image) ??
     pinned ?? { image: container_spec.image, platforms: [] };
+  const retired = current?.spec.labels[RETIRED_ROLLBACK_LABEL];
   const basePlacement = placement ?? { constraints: [], preferences: [], max_replicas: 0, platforms: [] };
   return {
     ...wanted,
+    labels: { ...wanted.labels, ...(retired !== undefined && { [RETIRED_ROLLBACK_LABEL]: retired }) },
     task_template: {
       ...task,
       force_update: before?.force_update ?? task.force_update,

@@ -4,7 +4,6 @@
  * The copy shares nothing with the original stack but its images. It has no published ports, HTTP routes, schedules,
  * backups or privileges. Pure.
  */
-import { hasExplicitRollback } from '../../../model/app-upgrade/state.js';
 import { COPY_LABEL, PRE_DEPLOY_LABEL, REHEARSE_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { getPublishedPorts, listClusterNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
@@ -65,12 +64,6 @@ export function toCopyName(name: string, originalStack: string, copyStack: strin
   if (name === '') return '';
   return `${copyStack}_${name.startsWith(prefix) ? name.slice(prefix.length) : `ext-${name}`}`;
 }
-
-/** Automatic updates make a rollback the default. In a copy, which has none, it would count as a user's choice. */
-const withoutImpliedRollback = (spec: ServiceSpec): ServiceSpec['update_config'] =>
-  spec.update_config?.failure_action === 'rollback' && !hasExplicitRollback(spec)
-    ? { ...spec.update_config, failure_action: 'pause' }
-    : spec.update_config;
 
 class ManifestCopier {
   readonly warnings: string[] = [];
@@ -164,7 +157,6 @@ class ManifestCopier {
           .map((dependency) => ({ ...dependency, service: this.#rename(dependency.service) })),
         endpoint_spec: spec.endpoint_spec && { ...spec.endpoint_spec, ports: [] },
         volumes: spec.volumes.map(copyPolicy),
-        update_config: withoutImpliedRollback(spec),
         ...{ routes: [], canary: null, schedule: '', auto_update: '', stack_backup: null },
       },
     };
