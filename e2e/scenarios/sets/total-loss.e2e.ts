@@ -111,7 +111,10 @@ test('total loss: a new host serves the site from the target alone, and each row
     const disk = '/var/lib/docker/volumes';
     const source = `--target vault --cluster ${lostCluster}`;
     const run = (script: string) => lab.exec('h3', ['sh', '-ec', script]);
-    await lab.must('h3', ['mount', '-t', 'tmpfs', '-o', 'size=15m', 'small', disk]);
+    // The small disk hides all volumes, but restic needs its cache.
+    const shrink = `cp -a ${disk}/swarm-restic-cache /run/cache; mount -t tmpfs -o size=15m small ${disk}
+      cp -a /run/cache ${disk}/swarm-restic-cache`;
+    await lab.must('h3', ['sh', '-ec', shrink]);
     const rehearsal = await run(`swarm stack restore --test ${source} shop`);
     assert.match(rehearsal.stderr, /the copy of shop-rehearsal_db needs \d.* of which 1\.5 MiB must stay free/);
     const extract = await run(`swarm volume extract ${source} ${ALBUM_VOLUME} . ${disk}/album`);
