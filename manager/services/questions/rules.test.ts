@@ -7,6 +7,7 @@ import { findIgnoredSnapshots } from './append-only.js';
 import type { QuestionContext, QuestionRule } from './context.js';
 import { findDumpPipes } from './dump-pipe.js';
 import { findOpenDatabases } from './open-database.js';
+import { findLoneSqliteFiles } from './sqlite-file.js';
 
 async function ask(rule: QuestionRule, spec: ServiceSpecInput, before: ServiceSpecInput | null, addr = '10.0.0.1') {
   const nodes = new Map([['n', makeNode({ id: 'n', description: { hostname: 'h1' }, status: { addr } })]]);
@@ -49,4 +50,20 @@ test('a pipe in a dump is asked about when it is new, unless it passes failures 
   assert.equal(await ask(findDumpPipes, dump('pg_dump | gzip'), dump('pg_dump | gzip')), '');
   for (const script of ['pg_dump || exit 1', 'set -o pipefail; pg_dump | gzip'])
     assert.equal(await ask(findDumpPipes, dump(script), null), '');
+});
+
+test('a SQLite file without its log is asked about once, when its backups begin, unless it is a cache', async () => {
+  const file = {
+    type: 'volume',
+    source: 'data',
+    target: '/srv/app.db',
+    volume_options: { subpath: 'app.db' },
+  } as const;
+  const unprotected: ServiceSpecInput = { task_template: { container_spec: { mounts: [file] } } };
+  const backedUp: ServiceSpecInput = { ...unprotected, stack_backup: { target: 'vault' } };
+  assert.equal(await ask(findLoneSqliteFiles, backedUp, unprotected), 'LONE_SQLITE_FILE');
+  assert.equal(await ask(findLoneSqliteFiles, backedUp, backedUp), '');
+  assert.equal(await ask(findLoneSqliteFiles, unprotected, null), '');
+  const cache: ServiceSpecInput = { ...backedUp, volumes: [{ source: 'data', on_loss: 'empty' }] };
+  assert.equal(await ask(findLoneSqliteFiles, cache, null), '');
 });

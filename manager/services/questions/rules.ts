@@ -15,6 +15,7 @@ import { findPortTakeovers } from './port-takeover.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
+import { findLoneSqliteFiles } from './sqlite-file.js';
 import { findDroppedVolumeOptions, findForeignVolumes } from './volumes.js';
 
 /** In the order in which users read the questions. */
@@ -31,6 +32,7 @@ const RULES: readonly QuestionRule[] = [
   findNewDatabasePasswords,
   findIgnoredSnapshots,
   findDumpPipes,
+  findLoneSqliteFiles,
   findPortTakeovers,
   findOpenDatabases,
   findAppUpgradeRisks,
