@@ -34,7 +34,7 @@ import {
   UNCONFIRMED_HOST,
   type ResticSnapshot,
 } from './snapshots.js';
-import { createRepository, listDiskWarnings, probeRepository } from './target.js';
+import { createRepository, probeRepository } from './target.js';
 import { assertTaskContainer, streamCommandOutput, runHook } from './task-commands.js';
 import { withLockRecovery } from './unlock.js';
 
@@ -107,7 +107,7 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
         snapshot: must(summary.snapshot_id, 'the id of the snapshot that restic has stored'),
         bytes: (summary.total_bytes_processed ?? seedBytes) - seedBytes,
         addedBytes: summary.data_added_packed ?? 0,
-        warnings: await listDiskWarnings(container),
+        warnings: [],
         ...(snapshots && { backups: toStoredBackups(snapshots) }),
       };
     });

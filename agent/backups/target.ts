@@ -59,7 +59,7 @@ async function addToIndex(restic: Restic, { clusterId, volumeId }: RepositoryNam
  * Warns if a folder target is on the same disk as the node's volumes. restic's cache is a volume, so it shows which
  * disk that is.
  */
-export async function listDiskWarnings(container: ResticContainer): Promise<string[]> {
+async function listDiskWarnings(container: ResticContainer): Promise<string[]> {
   const { kind, text } = container.access.address;
   if (kind !== 'folder') return [];
   const { layout } = container;

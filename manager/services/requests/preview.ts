@@ -11,6 +11,7 @@ import { makeNetwork, makeService, makeServiceSpec } from '../../../proto/object
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { findSharingProblems } from '../../rules/directories/problems.js';
 import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
+import { selectFurtherDowntimes } from '../../rules/disruption/upgrade-backup.js';
 import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { checkAttachable } from '../../rules/validate/attachments.js';
@@ -109,7 +110,7 @@ export function* previewServiceChanges(
   const app_upgrade = previewAppUpgrades({ view, now }, { ...request, specs });
   return {
     services,
-    downtimes: [...(app_upgrade?.backup?.downtimes ?? []), ...downtimes],
+    downtimes: [...selectFurtherDowntimes(app_upgrade?.backup?.downtimes ?? [], downtimes), ...downtimes],
     app_upgrade,
     questions,
     data_problems: [
