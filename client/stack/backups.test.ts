@@ -10,7 +10,7 @@ import { makeCluster, makeService } from '../../proto/objects.js';
 import { makeBackupSet } from '../../proto/stack-backup-objects.js';
 import { convertProject } from '../../stackfiles/convert/convert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
+import { findOtherClusterBackups, withFeasibleBackups } from './backups.js';
 
 function specsOf(volume = '') {
   const db = '{image: "postgres:18", volumes: ["db:/var/lib/postgresql"]}';
@@ -27,22 +27,25 @@ const contextWith = (listBackupSets: ClusterApi['listBackupSets'], exec_off = fa
 const setOf = (cluster_id: string) => () =>
   Promise.resolve({ sets: [makeBackupSet({ cluster_id, time: '2026-01-02T03:00:00.000Z' })], warnings: [] });
 
-test("only a first deploy warns, and only of another cluster's sets", async () => {
-  const [warning = ''] = await warnAboutOtherClusterBackups(contextWith(setOf('lost')), request, []);
-  assert.match(warning, /another cluster \(lost\).*2026-01-02.*"swarm stack restore shop"/);
-  assert.deepEqual(await warnAboutOtherClusterBackups(contextWith(setOf('own')), request, []), []);
+test("only a first deploy looks for backups, and finds only another cluster's sets", async () => {
+  const { found } = await findOtherClusterBackups(contextWith(setOf('lost')), request, []);
+  assert.match(found, /another cluster \(lost\).*2026-01-02.*"swarm stack restore shop"/);
+  assert.deepEqual(await findOtherClusterBackups(contextWith(setOf('own')), request, []), { found: '', warnings: [] });
   const stored = request.wanted.services.map((spec) => makeService({ spec }));
-  assert.deepEqual(await warnAboutOtherClusterBackups(contextWith(setOf('lost')), request, stored), []);
+  assert.deepEqual(await findOtherClusterBackups(contextWith(setOf('lost')), request, stored), {
+    found: '',
+    warnings: [],
+  });
 });
 
 test('a target that fails or hangs is only a warning', async () => {
   const failing = contextWith(() => Promise.reject(swarmError('USAGE', { why: 'refused' })));
-  assert.match((await warnAboutOtherClusterBackups(failing, request, [])).join(), /^cannot tell .*refused/);
+  assert.match((await findOtherClusterBackups(failing, request, [])).warnings.join(), /^cannot tell .*refused/);
   let signal: AbortSignal | undefined;
   const hanging = contextWith((_, call) => new Promise(() => (signal = call.signal)));
-  const warned = warnAboutOtherClusterBackups(hanging, request, []);
+  const warned = findOtherClusterBackups(hanging, request, []);
   await hanging.clock.advance(limits.set_first_deploy_wait_ms);
-  assert.match((await warned).join(), /has not answered/);
+  assert.match((await warned).warnings.join(), /has not answered/);
   assert.ok(signal?.aborted);
 });
 

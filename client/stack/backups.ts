@@ -72,16 +72,16 @@ export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, exis
 }
 
 /**
- * Warns on a stack's first deploy if its backup target has backups of the whole stack ("backup sets") from another
+ * On a stack's first deploy, describes the backups of the whole stack ("backup sets") that its target has from another
  * cluster. After the loss of a cluster, a deploy is the obvious step, but the stack would start with empty data.
  */
-export async function warnAboutOtherClusterBackups(
+export async function findOtherClusterBackups(
   { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,
   { stack, wanted }: { stack: string; wanted: StackSpecs },
   existing: readonly Service[],
-): Promise<string[]> {
+): Promise<{ found: string; warnings: Warning[] }> {
   const target = wanted.services[0]?.stack_backup?.target;
-  if (!target || existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return [];
+  if (!target || existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return { found: '', warnings: [] };
   const describeUnknown = (reason: string): Warning =>
     createWarning(
       'earlier_backups_unknown',
@@ -93,16 +93,16 @@ export async function warnAboutOtherClusterBackups(
   try {
     const responses = Promise.all([cluster.listBackupSets({ stack, target }, shortCall), cluster.getCluster({}, call)]);
     if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([responses]))))
-      return [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)];
+      return { found: '', warnings: [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)] };
     const [{ sets: stackBackups, warnings }, { id }] = await responses;
-    const latestForeignBackup = stackBackups.findLast(({ cluster_id }) => cluster_id !== id);
-    if (!latestForeignBackup) return warnings.map(describeUnknown);
-    return [
-      `the target ${target} has backups of ${stack} from another cluster (${latestForeignBackup.cluster_id}), the last from ${truncateToSecond(latestForeignBackup.time)}. ` +
-        `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`,
-    ];
+    const latest = stackBackups.at(-1);
+    if (!latest || latest.cluster_id === id) return { found: '', warnings: warnings.map(describeUnknown) };
+    const found =
+      `the target ${target} has backups of ${stack} from another cluster (${latest.cluster_id}), the last from ${truncateToSecond(latest.time)}. ` +
+      `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`;
+    return { found, warnings: [] };
   } catch (error) {
-    if (error instanceof SwarmError) return [describeUnknown(error.message)];
+    if (error instanceof SwarmError) return { found: '', warnings: [describeUnknown(error.message)] };
     throw error;
   } finally {
     controller.abort();

@@ -18,7 +18,7 @@ import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { hasChanges, toPlanStep, type ServiceOperation } from '../../stackfiles/plan/operations.js';
 import { checkAnswered } from '../../model/questions/consent.js';
-import type { DeployContext, DeployReporter } from '../context.js';
+import type { DeployContext, DeployProgress, DeployReporter } from '../context.js';
 import { reportRehearsal } from './rehearsal.js';
 import { sendFilesets } from './filesets.js';
 import { followRevision, type FollowProgress } from '../follow.js';
@@ -27,6 +27,7 @@ import type { PlannedDeploy } from './make-plan.js';
 import { prepareObjects, removeUnusedSecretsAndConfigs } from './objects.js';
 import { predictPlanImpact } from './impact.js';
 import { applyStepByStep } from './step-by-step.js';
+import { selectNews } from './unchanged.js';
 
 export type DeployResult = {
   /** The specifications of the plan, as they were sent. */
@@ -62,9 +63,10 @@ export async function deploy(
   report: DeployReporter,
 ): Promise<DeployResult> {
   const { plan, history } = planned;
-  report({ type: 'checked', ...(await checkPlan(context, planned, options)) });
+  const remarks: DeployProgress[] = [{ type: 'checked', ...(await checkPlan(context, planned, options)) }];
   if (plan.orphans)
-    report({ type: 'orphans', services: plan.orphans, ...(plan.inactive && { inactive: plan.inactive }) });
+    remarks.push({ type: 'orphans', services: plan.orphans, ...(plan.inactive && { inactive: plan.inactive }) });
+  for (const news of remarks.flatMap((remark) => selectNews(remark, planned))) report(news);
   await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
   const result =

@@ -24,6 +24,8 @@ interface PlannedSources extends PlannedFiles {
   history: readonly StackRevision[];
   /** The files are the stored ones, which a user has edited with all their variables in view. */
   isEdit: boolean;
+  /** As in `DeployFindings`. */
+  earlierBackups: string;
 }
 
 export async function withFindings(context: DeployContext, planned: PlannedSources): Promise<DeploySources> {
@@ -48,6 +50,7 @@ export async function withFindings(context: DeployContext, planned: PlannedSourc
       replaced_edit: replacedEdit ?? '',
       changed_services: changedServices,
       reread_values: rereadValues,
+      earlier_backups: planned.earlierBackups,
       inactive_services: wanted.inactiveServices ?? [],
     },
   };

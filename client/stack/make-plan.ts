@@ -25,7 +25,7 @@ import type { ProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
 import type { LocalValue } from '../../stackfiles/variables/local-values.js';
 import type { VariableMention } from '../../stackfiles/variables/uses.js';
-import { checkDatabasesRecognized, warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
+import { checkDatabasesRecognized, findOtherClusterBackups, withFeasibleBackups } from './backups.js';
 import type { DeployContext, DeployReporter } from '../context.js';
 import { listEnvFileWarnings } from './env-file-syntax.js';
 import { hasOtherImageThanFile, listKeptImageWarnings, listUnstoredFileWarnings } from './file-warnings.js';
@@ -33,6 +33,7 @@ import { withFileChanges } from './filesets.js';
 import { withFindings } from './findings.js';
 import { fetchStackHistory, fetchRevisionNeeds, type StackHistory } from '../history.js';
 import { checkLocalValues } from './local-values.js';
+import { isUnchangedRedeploy } from './unchanged.js';
 import { checkNoValuesLost, withLatestVariables } from './variables.js';
 
 /**
@@ -95,6 +96,8 @@ export interface PlannedDeploy {
   settings?: VariableSetting[];
   /** The variables that another call stores before the plan is executed. */
   unstoredVariables?: VariableSetting[];
+  /** Set for an unchanged redeploy, with the warnings about local values that the stored ones override. */
+  unchanged?: { ignoredValues: readonly string[] };
 }
 
 export async function planDeploy(
@@ -117,13 +120,13 @@ export async function planDeploy(
    * below. `ofRevisions` has the ids that revisions use. `history.unavailable` is set if the revisions cannot be read.
    */
   const hasPayloads = secrets.length + configs.length > 0;
-  const [sameSecrets, tasks, ofRevisions, images, failedJobs, backupWarnings] = await Promise.all([
+  const [sameSecrets, tasks, ofRevisions, images, failedJobs, earlierBackups] = await Promise.all([
     matchSecrets(context, listSecretsToMatch(wanted, stack, secrets)),
     hasPayloads ? fetchLiveTasks(context, stack, services) : [],
     hasPayloads && history.unavailable === undefined ? fetchRevisionPayloadIds(context) : undefined,
     resolveImages(context, request, services, report),
     findFailedMigrations(context, stack, services),
-    warnAboutOtherClusterBackups(context, request, services),
+    findOtherClusterBackups(context, request, services),
   ]);
   const input = {
     stack,
@@ -150,7 +153,7 @@ export async function planDeploy(
     ...(request.warnings ?? []),
     ...listEnvFileWarnings(stack, wanted),
     ...localValueWarnings,
-    ...backupWarnings,
+    ...earlierBackups.warnings,
     ...variableWarnings,
     ...(basePlan.warnings ?? []),
   ];
@@ -164,6 +167,7 @@ export async function planDeploy(
   const plan = await withFileChanges(context, annotatedPlan, request.files);
   const { sources, stackFiles, mentions = [], isEdit = false, files: { filesets = [] } = {} } = request;
   const planned = { plan, wanted, mentions, services, history: history.revisions, stackFiles, filesets, isEdit };
+  const isUnchanged = !request.isDryRun && (await isUnchangedRedeploy(context, planned));
   return {
     plan,
     services,
@@ -171,9 +175,10 @@ export async function planDeploy(
     credentials,
     filesets,
     projectPaths: wanted.projectPaths ?? [],
-    sources: sources && (await withFindings(context, { ...planned, sources })),
+    sources: sources && (await withFindings(context, { ...planned, sources, earlierBackups: earlierBackups.found })),
     stackFiles,
     settings,
+    ...(isUnchanged && { unchanged: { ignoredValues: localValueWarnings } }),
   };
 }
 

@@ -2,12 +2,14 @@
 import type { ClusterMethods } from '../../model/cluster-api.js';
 import { accessTo } from '../../model/warnings/testing/cluster.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import { collectQuestions } from '../services/questions/rules.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from './volume-cluster.js';
 
 interface Setting {
   /** Set for a deploy. */
   stack?: string;
+  sources?: DeploySources;
   isRollback?: boolean;
   anonymous?: AnonymousVolume[];
   /** Names of volumes that engines have without a record. */
@@ -18,7 +20,7 @@ interface Setting {
 export async function ask(
   { view, clock }: VolumeCluster,
   byService: Record<string, SpecOverrides>,
-  { stack, isRollback = false, anonymous = [], existing = [] }: Setting = {},
+  { stack, sources, isRollback = false, anonymous = [], existing = [] }: Setting = {},
 ): Promise<string> {
   const services = Object.entries(byService).map(([name, overrides]) => ({
     spec: specOf(name, overrides),
@@ -31,7 +33,7 @@ export async function ask(
   const questions = await collectQuestions(
     {
       ...{ services, removed: [], isRollback, skipsBackup: false },
-      ...(stack !== undefined && { deploy: { stack, sources: null } }),
+      ...(stack !== undefined && { deploy: { stack, sources: sources ?? null } }),
     },
     { view, now: clock.now(), cluster, call: access.call, callNode: () => Promise.reject(new Error('no node')) },
   );

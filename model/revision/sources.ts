@@ -32,6 +32,7 @@ export const NO_FINDINGS: DeployFindings = {
   replaced_edit: '',
   changed_services: [],
   reread_values: [],
+  earlier_backups: '',
   inactive_services: [],
 };
 

@@ -251,7 +251,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "StackRevision.Fault": () => ({ kind: "crashes", service: "", text: "", at: "" }),
   "DeployedValue": () => ({ name: "", secret_id: "", former_secret_id: "" }),
   "DeploySources": () => ({ files: [], variables: [], absent: [], shell_variables: [], unset_variables: [], repository: null, definition_id: "", is_from_web_ui: false, is_from_branch: false, findings: null }),
-  "DeployFindings": () => ({ unset_variables: [], changed_variables: [], unread_files: [], changed_services: [], reread_values: [], inactive_services: [], replaced_edit: "" }),
+  "DeployFindings": () => ({ unset_variables: [], changed_variables: [], unread_files: [], changed_services: [], reread_values: [], inactive_services: [], replaced_edit: "", earlier_backups: "" }),
   "VariableFinding": () => ({ services: [], name: "", use: "other", is_missing: false }),
   "GitCommit": () => ({ id: "", author: "", subject: "", is_modified: false }),
   "GitRepository": () => ({ remote: "", root_commit: "" }),

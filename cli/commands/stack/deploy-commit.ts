@@ -1,5 +1,4 @@
 /** `swarm stack deploy-commit`: the client that the leader starts for each commit of a followed branch. */
-import { planDeploy } from '../../../client/stack/make-plan.js';
 import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
@@ -10,13 +9,12 @@ import { normalizeRemote } from '../../../model/revision/repository.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
 import type { App } from '../../app.js';
-import { createClusterContext } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { CommitCheckoutGuard } from '../../follow/confined-checkout.js';
-import { createProgressPrinter } from '../../progress/deploy.js';
 import type { AddCommand } from '../shared.js';
 import { executePlan } from './execute-plan.js';
+import { planFromFiles } from './plan-files.js';
 import { buildDeployRequest } from './request.js';
 
 /** The job lists each file in Git LFS. */
@@ -65,19 +63,22 @@ async function deployCommit(app: App, job: CommitDeployJob): Promise<ExitCode> {
     // A tag that has moved is no part of the commit.
     ...({ build: true, prune: true, withRegistryAuth: true, resolveImage: 'changed' } as const),
   };
-  const request = await buildDeployRequest(app, stack, flags, new CommitCheckoutGuard(app.io, job));
-  if (request.wanted.services.length === 0) throw swarmError('FOLLOW_NO_SERVICES', { stack });
-  const sources = request.sources && {
-    ...request.sources,
-    is_from_branch: true,
-    repository: { remote: normalizeRemote(spec.url), root_commit: '' },
-  };
-  const planned = await planDeploy(
-    createClusterContext(app),
+  const { planned } = await planFromFiles(app, async (heldWarnings) => {
+    const request = await buildDeployRequest(
+      app,
+      stack,
+      { ...flags, heldWarnings },
+      new CommitCheckoutGuard(app.io, job),
+    );
+    if (request.wanted.services.length === 0) throw swarmError('FOLLOW_NO_SERVICES', { stack });
+    const sources = request.sources && {
+      ...request.sources,
+      is_from_branch: true,
+      repository: { remote: normalizeRemote(spec.url), root_commit: '' },
+    };
     // An image that was set by hand goes, like any other change by hand.
-    { ...request, resolveImage: 'differing', ...(sources && { sources }) },
-    createProgressPrinter(app),
-  );
+    return { ...request, resolveImage: 'differing' as const, ...(sources && { sources }) };
+  });
   const specs = planned.plan.operations.flatMap((operation) => (operation.kind === 'service' && operation.spec) || []);
   checkCheckoutUnmounted(specs, job.checkout);
   const options: DeployOptions = {

@@ -7,13 +7,10 @@ import { Option } from 'commander';
 import { formatReleaseName } from '../../../model/revision/commit.js';
 import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { formatRouteUrl } from '../../../model/route/hosts.js';
-import { planDeploy } from '../../../client/stack/make-plan.js';
 import { hasChanges } from '../../../stackfiles/plan/operations.js';
-import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat, createYesOption } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
-import { createProgressPrinter } from '../../progress/deploy.js';
 import { acceptWithFlag, addConsentOptions } from '../consent.js';
 import { printRouteStatus } from '../route/print-status.js';
 import type { AddCommand } from '../shared.js';
@@ -22,6 +19,7 @@ import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.
 import { readGitCommit } from './git.js';
 import { STACK_OPERAND_HELP } from './load.js';
 import { addPlanOptions, addDetailOptions, type StackPlanFlags } from './options.js';
+import { planFromFiles } from './plan-files.js';
 import { printPlan } from './plan.js';
 import { buildDeployRequest } from './request.js';
 
@@ -85,8 +83,9 @@ Examples:
   );
   command.action(
     app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
-      const request = await buildDeployRequest(app, operand, options);
-      const planned = await planDeploy(createClusterContext(app), request, createProgressPrinter(app));
+      const { request, planned } = await planFromFiles(app, (heldWarnings) =>
+        buildDeployRequest(app, operand, { ...options, heldWarnings }),
+      );
       if (options.dryRun) return printPlan(app, planned, options);
       const commit = await readGitCommit(app.io, request.workingDir);
       const message = options.message ?? (commit ? formatReleaseName(commit) : '');

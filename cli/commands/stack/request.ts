@@ -39,7 +39,7 @@ export interface ConfinedCheckout {
 export async function buildDeployRequest(
   app: App,
   operand: string | undefined,
-  options: StackPlanFlags & DeployOptions & { dryRun?: boolean; quiet?: boolean },
+  options: StackPlanFlags & DeployOptions & { dryRun?: boolean; quiet?: boolean; heldWarnings?: string[] },
   checkout?: ConfinedCheckout,
 ): Promise<DeployRequest & { workingDir: string }> {
   const { io } = checkout ?? app;

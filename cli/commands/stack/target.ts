@@ -17,6 +17,7 @@ import {
 } from '../../../model/revision/sources.js';
 import { createWarning, type Warning } from '../../../model/warnings/warning.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { StackRevision } from '../../../proto/types.js';
 import type { LoadedStack } from '../../../stackfiles/load.js';
 import { getVariable } from '../../../stackfiles/origin.js';
@@ -78,7 +79,7 @@ export function printDeployTarget(
  */
 export async function loadWithTarget<Stack extends LoadedStackFiles>(
   app: App,
-  flags: TargetLineOptions & { io: Io; isRemote: boolean },
+  flags: TargetLineOptions & { io: Io; isRemote: boolean; heldWarnings?: string[] | undefined },
   load: (io: Io) => Promise<Stack>,
 ): Promise<Stack & { sources: DeploySources; warnings: Warning[] }> {
   const { io, isRemote } = flags;
@@ -95,12 +96,19 @@ export async function loadWithTarget<Stack extends LoadedStackFiles>(
     const warnings = isRemote && hasNewFile ? listOverrideWarnings(found) : [];
     // The plan is printed only after the images are built. Warn now, so that the user can press Ctrl-C during the
     // build.
-    if (builds.length > 0) app.warn(warnings);
+    if (builds.length > 0 && !isSameMessage(findDeploySources(revisions)?.files ?? [], sources.files))
+      app.warn(warnings);
     return { ...loaded, sources, warnings };
   } finally {
-    for (const text of bufferedOutput) io.err(text);
-    app.result.addWarnings(bufferedOutput.map((text) => text.trimEnd()));
+    if (flags.heldWarnings) flags.heldWarnings.push(...bufferedOutput);
+    else printFileWarnings(app, bufferedOutput);
   }
+}
+
+/** Each text ends with its line break. */
+export function printFileWarnings(app: App, texts: readonly string[]): void {
+  for (const text of texts) app.io.err(text);
+  app.result.addWarnings(texts.map((text) => text.trimEnd()));
 }
 
 /** Warns that a Compose override file, which was found by its default name, is being deployed to a remote cluster. */

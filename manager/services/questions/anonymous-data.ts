@@ -52,7 +52,7 @@ function isDispensable(spec: ServiceSpec, target: string): boolean {
   const isNamed = container.mounts.some(
     (mount) => mount.source !== '' && normalizeMountTarget(mount.target) === normalizeMountTarget(target),
   );
-  return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.supportsAppendOnly === true);
+  return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.isRedis === true);
 }
 
 function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies: AnonymousVolume[]): Question {

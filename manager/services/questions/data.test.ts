@@ -86,6 +86,15 @@ test('a removed stack that returns under another name asks, but not a preview or
   assert.equal(await deploy(besideProduction, 'dark-mode'), '');
 });
 
+test('a first deploy asks if its backup target has the sets of another cluster', async () => {
+  const findings = { earlier_backups: 'vault has backups' };
+  const { sources } = makeStackRevision({ sources: { findings } });
+  const deploy = (cluster: VolumeCluster) =>
+    ask(cluster, { shop_db: inStack('shop') }, { stack: 'shop', sources: sources! });
+  assert.equal(await deploy(await start()), 'EMPTY_DATA vault has backups');
+  assert.equal(await deploy(await startWithRemovedStack('shop')), '');
+});
+
 test("a stack asks before its own volume is another stack's, but not as a reader", async () => {
   const cluster = await start({ shop_app: inStack('shop', 'shop_db_data') });
   const deploy = (stack: string, overrides: SpecOverrides) => ask(cluster, { [`${stack}_app`]: overrides }, { stack });

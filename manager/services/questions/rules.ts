@@ -16,7 +16,7 @@ import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
 import { findLoneSqliteFiles } from './sqlite-file.js';
-import { findDroppedVolumeOptions, findForeignVolumes } from './volumes.js';
+import { findDroppedVolumeOptions, findForeignVolumes, findUnrestoredBackups } from './volumes.js';
 
 /** In the order in which users read the questions. */
 const RULES: readonly QuestionRule[] = [
@@ -43,6 +43,7 @@ const RULES: readonly QuestionRule[] = [
     ),
   findLeftAnonymousData,
   findRenamedStack,
+  findUnrestoredBackups,
   findForeignVolumes,
   findDroppedVolumeOptions,
   findKeycloakOverlaps,

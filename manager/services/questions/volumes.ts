@@ -32,6 +32,13 @@ export const findForeignVolumes: QuestionRule = ({ services, deploy }, { view, h
   );
 };
 
+/** A stack that this swarm has had before finds its own volumes. */
+export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
+  const text = deploy?.sources?.findings?.earlier_backups;
+  if (!deploy || !text || view.stackRevisions.byStack(deploy.stack).length > 0) return [];
+  return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
+};
+
 const hasDriverOptions = ({ volume_options: options }: Mount): boolean =>
   Object.keys(options?.driver_config?.options ?? {}).length > 0;
 

@@ -10,6 +10,7 @@ export interface DeployFindingsInput {
   'changed_services'?: (string)[];
   'reread_values'?: (string)[];
   'inactive_services'?: (string)[];
+  'earlier_backups'?: (string);
 }
 
 export interface DeployFindings {
@@ -20,4 +21,5 @@ export interface DeployFindings {
   'changed_services': (string)[];
   'reread_values': (string)[];
   'inactive_services': (string)[];
+  'earlier_backups': (string);
 }

@@ -1,0 +1,33 @@
+/** Decides what an unchanged redeploy leaves unsaid. `swarm stack plan` still says all of it. */
+import { isSameMessage } from '../../proto/objects.js';
+import { hasChanges } from '../../stackfiles/plan/operations.js';
+import { listStoppedWarnings } from '../../stackfiles/plan/warnings.js';
+import type { DeployContext, DeployProgress } from '../context.js';
+import type { PlannedDeploy } from './make-plan.js';
+import { fetchStoredFiles } from './stored-files.js';
+
+/** Edited files may change nothing, as with a key that has no effect. Their warnings are then new, and not repeated. */
+export async function isUnchangedRedeploy(
+  context: DeployContext<'getCluster' | 'getStackDefinition'>,
+  { plan, stackFiles }: Pick<PlannedDeploy, 'plan' | 'stackFiles'>,
+): Promise<boolean> {
+  if (hasChanges(plan)) return false;
+  const stored = stackFiles && (await fetchStoredFiles(context, plan.stack, { withMountedFiles: false }));
+  if (!stored) return true;
+  const [before, now] = [stored.definition.files, stackFiles].map(({ files, profiles }) => ({ files, profiles }));
+  return isSameMessage([before], [now]);
+}
+
+/**
+ * Returns the part of an event that is news. For an unchanged redeploy, that is only why this run may not do what its
+ * user expects: the stack is stopped, a local value is ignored, or the registry could not be asked for a newer image.
+ */
+export function selectNews(progress: DeployProgress, planned: PlannedDeploy): DeployProgress[] {
+  if (!planned.unchanged) return [progress];
+  if (progress.type === 'orphans') return [];
+  if (progress.type === 'images-unresolved')
+    return [{ ...progress, images: progress.images.filter(({ isKept }) => isKept) }];
+  if (progress.type !== 'checked') return [progress];
+  const warnings = [...planned.unchanged.ignoredValues, ...listStoppedWarnings(planned.plan, planned.services)];
+  return [{ type: 'checked', warnings, downtimes: [] }];
+}
