@@ -11,6 +11,7 @@ import { readStackLabel } from '../labels.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { listClusterNetworks, usesMesh } from '../network/needs.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
+import { createWarning, type Warning } from './warning.js';
 
 /**
  * Returns a key of the settings that determine which DNS names a service has and sees. `usesMesh` says whether the
@@ -33,7 +34,7 @@ export function computeNamingKey(spec: ServiceSpec): string {
 export async function listAmbiguousNameWarnings(
   proposal: ProposedChanges,
   access: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const affected = proposal.services
     .filter(({ spec }) => listClusterNetworks(spec.task_template).length > 0)
     .filter(({ spec, before }) => proposal.forecast || !before || computeNamingKey(spec) !== computeNamingKey(before));
@@ -51,10 +52,12 @@ export async function listAmbiguousNameWarnings(
     return configs.get(config_name) ?? '';
   };
   const lookups = { getNetworkName: (target: string) => names.get(target) ?? target, readConfig };
-  const warnings = describeNameConflicts(specs, lookups, affectedNames);
+  const describe = (): Warning[] =>
+    describeNameConflicts(specs, lookups, affectedNames).map((text) => createWarning('name_of_several_services', text));
+  const warnings = describe();
   if (unread.size === 0) return warnings;
   for (const name of unread) configs.set(name, await fetchConfigText(name, access));
-  return describeNameConflicts(specs, lookups, affectedNames);
+  return describe();
 }
 
 /** Returns "" if the config is gone, or the user may not read it. */

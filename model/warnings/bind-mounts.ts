@@ -27,7 +27,7 @@ import {
   fetchVolumeContext,
   type VolumeWarningContext,
 } from './volume-context.js';
-import { createWarning } from './warning.js';
+import { createWarning, type Warning } from './warning.js';
 
 type ProposedChange = ProposedChanges['services'][number];
 interface BindMountContext {
@@ -36,7 +36,7 @@ interface BindMountContext {
   records: VolumeWarningContext | undefined;
 }
 
-export async function listBindMountWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<string[]> {
+export async function listBindMountWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Warning[]> {
   const changes = proposal.services.filter(({ spec }) => listNodeLocalFolders(spec).length > 0);
   if (changes.length === 0) return [];
   const updates = changes.flatMap(({ spec, before }) => (before ? [spec] : []));
@@ -76,7 +76,7 @@ async function loadContext(access: WarningRuleAccess): Promise<BindMountContext>
   return { nodes, records: volumeContext };
 }
 
-function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): string[] {
+function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): Warning[] {
   const { previews, restarted, nodes } = forecast;
   const moved = new Set(previews.find(({ name }) => name === spec.name)?.moved_task_ids);
   const leaving = restarted.filter(({ id }) => moved.has(id));
@@ -97,7 +97,7 @@ function listRemainingWriterWarnings(
   from: Node,
   path: string,
   { previews }: ChangeForecast,
-): string[] {
+): Warning[] {
   const isMoving = (other: string): boolean =>
     previews.some((preview) => preview.name === other && preview.moved_task_ids.length > 0);
   const staying = findHostPathEntry(from, path)?.services.filter((other) => !isMoving(other)) ?? [];
@@ -115,7 +115,7 @@ function listRemainingWriterWarnings(
  * Warns if a new service has written to its folder on several hosts, as under earlier swarms. Its task gets the copy
  * that was used last, which need not descend from the others.
  */
-function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
+function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMountContext): Warning[] {
   if (before || spec.mode.replicated?.replicas !== 1) return [];
   const hasWrittenTo = (node: Node, path: string): boolean =>
     !getHostPathState(node, path).shared &&
@@ -140,7 +140,7 @@ function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMo
  * Warns that tasks may run on several nodes, each with its own folder. Warns only once: when the service first mounts
  * the folder, or loses whatever has pinned it to one node.
  */
-function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
+function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): Warning[] {
   const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
   const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
   if (folders.length === 0) return [];

@@ -3,6 +3,7 @@
  * folder that has older data than the one it uses, or none. Only the managers have enough information for that, so this relays
  * the problems from their dry run of the change (the `forecast`).
  */
+import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { listDirectoryMounts } from '../directories/directory.js';
@@ -11,11 +12,14 @@ import { fetchForecastOrEmpty } from '../service/forecast.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { listTmpfsVolumes } from '../volume/tmpfs.js';
 import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { adoptWarnings, type Warning } from './warning.js';
+
+export const toDataWarning = (text: Warning): DataProblem => ({ kind: 'warning', text });
 
 export async function listDataDirectoryWarnings(
   { services, forecast }: ProposedChanges,
   access: WarningRuleAccess,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const changed = services.filter(({ spec, before }) => {
     const task = buildFirstSlotTask(spec);
     if (listTmpfsVolumes(task).length > 0) return true; // new constraints may separate the volume's users
@@ -29,7 +33,7 @@ export async function listDataDirectoryWarnings(
       changed.map(({ spec }) => spec),
       access,
     ));
-  return dataProblems.map(({ text }) => text);
+  return adoptWarnings(dataProblems.map(({ text }) => text));
 }
 
 const listMounts = ({ task_template }: ServiceSpec): object => task_template.container_spec.mounts;

@@ -19,6 +19,7 @@ import { formatFolderCopySteps } from '../host-paths/copy-advice.js';
 import { getNodeName } from '../node/name.js';
 import { formatTaskName } from '../task/name.js';
 import { expandForNode } from '../template/context.js';
+import { createWarning, type Warning } from './warning.js';
 
 export interface TaskDeparture {
   /** Tasks of one service. */
@@ -50,7 +51,7 @@ export function listPathsLeftBehind(
 }
 
 /** Returns the warning for tasks that start on another node, if they write to folders of their current node. */
-export function listLeftFolderWarnings(departure: TaskDeparture): string[] {
+export function listLeftFolderWarnings(departure: TaskDeparture): Warning[] {
   const { tasks, from, to = 'NODE' } = departure;
   const writers = tasks.filter((task) => listPathsLeftBehind(task, departure).length > 0);
   const paths = [...new Set(writers.flatMap((task) => listPathsLeftBehind(task, departure)))];
@@ -60,8 +61,11 @@ export function listLeftFolderWarnings(departure: TaskDeparture): string[] {
   const subject = `${formatShortList(writers.map(formatTaskName).sort())} ${writers.length === 1 ? 'moves' : 'move'}`;
   const copy = `rsync -a ${shellQuote(path)} ${shellQuote(`${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`;
   return [
-    `${subject} away from ${node}, but the data in ${formatShortList(paths)} stays on that host. Unless the new node has a current copy, ` +
-      `run "swarm service stop ${service}", copy it on ${node}, as with "${copy}", and run "swarm service start ${service}"`,
+    createWarning(
+      'task_leaves_folder',
+      `${subject} away from ${node}, but the data in ${formatShortList(paths)} stays on that host. Unless the new node has a current copy, ` +
+        `run "swarm service stop ${service}", copy it on ${node}, as with "${copy}", and run "swarm service start ${service}"`,
+    ),
   ];
 }
 

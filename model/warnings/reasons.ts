@@ -45,6 +45,8 @@ export const WARNING_REASONS = {
     inherited_maintenance_page: 'A host name still has a maintenance page. Visitors see it, and no request is served.',
     rate_limit_bypassed: 'A published port goes around a rate limit. The route is public, so no page is exposed.',
     rate_limit_dropped: 'A route loses its rate limit. Who may see its pages does not change.',
+    name_of_several_services:
+      'A name means services of several stacks. The change that made it so for a caller has asked, and full names stay exact.',
     proxy_too_old:
       "A node's proxy does not know an option. It refuses the requests, and serves none without its rules.",
   },
@@ -58,6 +60,8 @@ export const WARNING_REASONS = {
     unpinned_folder:
       'Tasks on several nodes each use the folder of their own host, as in Docker Swarm. The swarm cannot know whether the hosts have the same files, and it deletes none.',
     folder_writer_stays: 'Another service stays with a folder that a task leaves. The folder stays as it is.',
+    task_leaves_folder:
+      "A task moves to a host that has its own folder at that path. A folder's only user waits unless that host has a copy, and the files stay.",
     rival_folder_copies: 'A folder was written on several hosts. The copy that was used last is taken, and all stay.',
     task_leaves_volume:
       'A task moves away from a volume that is declared dispensable, or of which each replica has its own. The files stay.',
@@ -71,6 +75,15 @@ export const WARNING_REASONS = {
     ineffective_sharing: '`x-shared` cannot apply to a volume. It is mounted as without the key.',
     ineffective_on_loss: '`x-on-loss` cannot apply to a volume, since no task is bound to one copy of it.',
     invalid_on_loss_label: 'The label for a lost host has an invalid value. The setting of the swarm applies.',
+    second_server_exists: 'Two database servers already mount one directory. The second one waits, and does not start.',
+    directory_with_two_writers:
+      'Two programs write to one directory, as under Compose. Only a guess says that one is a server: a known second server is refused.',
+    directory_of_other_stack:
+      'Another stack writes to an external volume or a host folder, as the file asks. A second server, or a copy of its service, is refused.',
+    data_may_be_left:
+      'A mount changes, and only a guess says that the service needs the former files. Where that is known, the change asks. The files stay.',
+    older_data_awaits_consent: 'A service still has a mount with older data. Its task waits until a user decides.',
+    older_files: 'A mount returns to older files at a path that holds no data, such as a cache. The newer ones stay.',
     tmpfs_users_apart: 'No node suits all users of a tmpfs volume. Such a volume holds nothing that lasts.',
     restore_has_no_node: 'No other node could run a task after a restore. It waits for its host, with its data.',
     postgres_refuses_mount: 'PostgreSQL 18 will not start with the mount of older versions. It then writes nothing.',
@@ -87,6 +100,8 @@ export const WARNING_REASONS = {
     freeze_refused: 'A service cannot be frozen for a backup. The backup fails, and `status` and an alert say so.',
     data_outside_backup:
       'The backups of a stack do not cover a host folder or shared storage. The data itself is untouched, and `status` names it as unprotected.',
+    sqlite_log_outside_mount:
+      'A SQLite database is mounted as a single file, so backups can lack its log. Each such backup is marked, and counts as no current copy.',
     wal_archive_ends: 'The change ends a WAL archive, as it says. The data and the existing backups stay.',
     dump_without_ready_check: 'A restore may not know when to load a dump. It then fails, and the backup stays.',
     members_dumped_apart: 'Members that look like a cluster are dumped one by one. Each dump is whole in itself.',

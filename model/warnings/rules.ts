@@ -40,9 +40,9 @@ import { listVolumePolicyWarnings } from './volume-settings.js';
 import { listVolumeWarnings } from './volumes.js';
 import { listEndedArchiveWarnings } from './wal-archives.js';
 import { listWriteGapWarnings } from './write-gaps.js';
-import { createWarning } from './warning.js';
+import { createWarning, type Warning } from './warning.js';
 
-type WarningTexts = string[] | Promise<string[]>;
+type WarningTexts = Warning[] | Promise<Warning[]>;
 /** Most changes deserve no warning, so a rule should query the cluster only if the changes give it a reason. */
 type WarningRule = (proposal: InspectedChanges, access: WarningRuleAccess) => WarningTexts;
 type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
@@ -93,7 +93,7 @@ const RULES = {
 
 export interface ChangeWarning {
   topic: keyof typeof RULES;
-  text: string;
+  text: Warning;
 }
 
 /** Call this before an update is stored: some rules compare the update with the running tasks. */
@@ -108,7 +108,7 @@ export async function collectWarnings(proposal: ProposedChanges, access: Warning
 
 function applyToEachService(rules: readonly ServiceRule[]): WarningRule {
   return async (proposal, access) => {
-    const texts: string[] = [];
+    const texts: Warning[] = [];
     for (const { spec } of proposal.services) {
       for (const rule of rules) texts.push(...(await rule(spec, proposal, access)));
     }
@@ -116,6 +116,6 @@ function applyToEachService(rules: readonly ServiceRule[]): WarningRule {
   };
 }
 
-function applyToEachUpdate(rule: (spec: ServiceSpec, before: ServiceSpec) => string[]): WarningRule {
+function applyToEachUpdate(rule: (spec: ServiceSpec, before: ServiceSpec) => Warning[]): WarningRule {
   return ({ services }) => services.flatMap(({ spec, before }) => (before ? rule(spec, before) : []));
 }

@@ -32,6 +32,8 @@ import { assumeSharedPaths } from '../../../model/host-paths/entries.js';
 import { occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -109,9 +111,12 @@ export function* findSharingProblems(
     if (conflict) return [describeSecondServer(conflict)];
     const text = warnAboutOtherStacks(directory, findings);
     if (text === undefined) doubts.push(findings.filter(isNewDoubt));
-    return text === undefined ? [] : [{ kind: 'warning', text }];
+    return text === undefined ? [] : [toDataWarning(createWarning('directory_of_other_stack', text))];
   });
-  return [...problems, ...warnAboutUnknownPrograms(doubts).map((text): DataProblem => ({ kind: 'warning', text }))];
+  return [
+    ...problems,
+    ...warnAboutUnknownPrograms(doubts).map((text) => toDataWarning(createWarning('directory_with_two_writers', text))),
+  ];
 }
 
 /** A stopped service counts, since it keeps its directories. */
@@ -175,10 +180,8 @@ function describeSecondServer({ own, other, overlap, existsAlready }: OverlapFin
     !own.isPlaced || other.isPlaced
       ? ([own.workload, other.workload, overlap] as const)
       : ([other.workload, own.workload, { ...overlap, own: overlap.other, other: overlap.own }] as const);
-  return {
-    kind: existsAlready ? 'warning' : 'second_server',
-    text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides, existsAlready)}`,
-  };
+  const text = `${describeConflict(...sides)}. ${adviseOnConflict(...sides, existsAlready)}`;
+  return existsAlready ? toDataWarning(createWarning('second_server_exists', text)) : { kind: 'second_server', text };
 }
 
 const TWO_SERVERS_RISK = 'Two servers on the same files can destroy them';

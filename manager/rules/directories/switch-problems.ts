@@ -3,6 +3,8 @@ import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { explainLeftData } from '../../../model/directories/empty-data.js';
 import { explainOlderData } from '../../../model/directories/older-data-text.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { StoreMoment } from '../../store/types.js';
 import { findLeftData, needsEmptyDataConsent } from './empty-data.js';
@@ -38,20 +40,22 @@ export function* findSwitchRisks(
     const text = explainLeftData(finding);
     return needsEmptyDataConsent(before, finding)
       ? createQuestion('EMPTY_DATA', [finding.spec.name], text)
-      : toWarning(text);
+      : toDataWarning(createWarning('data_may_be_left', text));
   });
   const risks = [...olderData.flat(), ...leftData];
   return { questions: risks.filter((risk) => 'code' in risk), warnings: risks.filter((risk) => 'kind' in risk) };
 }
 
-const toWarning = (text: string): DataProblem => ({ kind: 'warning', text });
-
 function findOlderMounts({ view, now }: StoreMoment, change: ServiceChange): (Question | DataProblem)[] {
   const { stored, spec } = change;
   if (stored && !isSwitch(change))
-    return findUnacceptedData(view, stored).map((olderData) => toWarning(describeUnacceptedData(olderData, spec)));
+    return findUnacceptedData(view, stored).map((olderData) =>
+      toDataWarning(createWarning('older_data_awaits_consent', describeUnacceptedData(olderData, spec))),
+    );
   return findSwitchToOlderData(view, change).map((olderData) => {
     const text = explainOlderData(olderData, now);
-    return needsConsent(olderData) ? createQuestion('OLDER_DATA', [spec.name], text) : toWarning(text);
+    return needsConsent(olderData)
+      ? createQuestion('OLDER_DATA', [spec.name], text)
+      : toDataWarning(createWarning('older_files', text));
   });
 }

@@ -4,6 +4,7 @@ import { listHostBinds, mustFollowData, type HostBind } from '../../../model/hos
 import { getHostPathState, mayReachSameData, pathExists } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { listAllowedNodes, listRequiredVolumes } from '../../../model/warnings/volume-context.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
@@ -44,7 +45,7 @@ export function listAutoRestoreWarnings(view: StoreView, specs: readonly Service
       'restore_has_no_node',
       `${spec.name}: if ${host} is lost${condition}, it waits for that host, and no backup of ${names} is restored: ${obstacle.text}`,
     );
-    return [{ kind: 'warning', text }];
+    return [toDataWarning(text)];
   });
 }
 

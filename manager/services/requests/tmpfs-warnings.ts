@@ -1,7 +1,8 @@
 /** Warns in a plan if the users of a tmpfs volume cannot run on one node. */
 import { formatShortList } from '../../../lib/short-list.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
-import { createWarning } from '../../../model/warnings/warning.js';
+import { createWarning, type Warning } from '../../../model/warnings/warning.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import { makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -25,11 +26,11 @@ export function listTmpfsWarnings(
   return proposed.flatMap((service): DataProblem[] => {
     const group = seenIds.has(service.id) ? undefined : findTmpfsGroup(service, draft);
     for (const member of group?.members ?? []) seenIds.add(member.service.id);
-    return group?.isForcedApart ? [{ kind: 'warning', text: describeSeparation(group) }] : [];
+    return group?.isForcedApart ? [toDataWarning(describeSeparation(group))] : [];
   });
 }
 
-function describeSeparation({ members }: TmpfsGroup): string {
+function describeSeparation({ members }: TmpfsGroup): Warning {
   const mounts = members.flatMap(({ next }) => [...new Set(listTmpfsVolumes(next))]);
   const shared = [...Map.groupBy(mounts, (name) => name)].flatMap(([name, users]) => (users.length > 1 ? name : []));
   const services = formatShortList(members.map(({ service }) => service.spec.name));
