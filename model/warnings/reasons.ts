@@ -100,8 +100,6 @@ export const WARNING_REASONS = {
     freeze_refused: 'A service cannot be frozen for a backup. The backup fails, and `status` and an alert say so.',
     data_outside_backup:
       'The backups of a stack do not cover a host folder or shared storage. The data itself is untouched, and `status` names it as unprotected.',
-    sqlite_log_outside_mount:
-      'A SQLite database is mounted as a single file, so backups can lack its log. Each such backup is marked, and counts as no current copy.',
     wal_archive_ends: 'The change ends a WAL archive, as it says. The data and the existing backups stay.',
     dump_without_ready_check: 'A restore may not know when to load a dump. It then fails, and the backup stays.',
     members_dumped_apart: 'Members that look like a cluster are dumped one by one. Each dump is whole in itself.',

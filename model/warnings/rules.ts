@@ -39,7 +39,6 @@ import { listSharedVolumeWarnings } from './shared-volumes.js';
 import { listVolumePolicyWarnings } from './volume-settings.js';
 import { listVolumeWarnings } from './volumes.js';
 import { listEndedArchiveWarnings } from './wal-archives.js';
-import { listWriteGapWarnings } from './write-gaps.js';
 import { createWarning, type Warning } from './warning.js';
 
 type WarningTexts = Warning[] | Promise<Warning[]>;
@@ -62,7 +61,6 @@ const RULES = {
     listPlacementWarnings,
     listDependencyWarnings,
     listVolumePolicyWarnings,
-    listWriteGapWarnings,
     listOnLossLabelWarnings,
   ]),
   alerts: applyToEachService([listAlertLabelWarnings]),
