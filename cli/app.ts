@@ -23,7 +23,7 @@ import { exitCodes, type ExitCode } from './exit-codes.js';
 import { joinLines } from './render/escape.js';
 import { CommandResult } from './result.js';
 import type { TerminalSize, Terminal } from './terminal.js';
-import { adoptWarnings, createWarning } from '../model/warnings/warning.js';
+import { createWarning, type Warning } from '../model/warnings/warning.js';
 import { formatWarning, printWarning } from './render/warning.js';
 
 export interface Io {
@@ -167,9 +167,9 @@ export class App {
     this.#io = { ...io, out: (data) => io.err(data) };
   }
   /** Prints warnings, and adds them to the result. */
-  warn(warnings: readonly string[]): void {
+  warn(warnings: readonly Warning[]): void {
     this.result.addWarnings(warnings);
-    this.io.err(joinLines(adoptWarnings(warnings).map(formatWarning)));
+    this.io.err(joinLines(warnings.map(formatWarning)));
   }
   /**
    * Prints an error after which the command continues, and adds it to the result. Returns the exit code for a failure.

@@ -6,11 +6,12 @@ import { isLoginRequired } from '../lib/registry-refusal.js';
 import { isRegistryUnresponsive } from '../lib/registry-unreachable.js';
 import { DOCKER_HUB_CONFIG_KEY, parseImageRegistry } from '../model/image/reference.js';
 import type { UnresolvedImage } from './context.js';
+import { createWarning, type Warning } from '../model/warnings/warning.js';
 
 /** How the user tells nodes to use only the images that they have, in the stack file or on the command line. */
 export type NeverPullHint = '"pull_policy: never"' | '--pull never';
 
-export function listImageWarnings(unresolved: readonly UnresolvedImage[], neverPull: NeverPullHint): string[] {
+export function listImageWarnings(unresolved: readonly UnresolvedImage[], neverPull: NeverPullHint): Warning[] {
   const groups = new Map<string, [UnresolvedImage, ...UnresolvedImage[]]>();
   for (const entry of unresolved) {
     const causeKey = isRegistryUnresponsive(entry.reason) ? '' : `${String(entry.isKept)} ${getEngineError(entry)}`;
@@ -19,7 +20,7 @@ export function listImageWarnings(unresolved: readonly UnresolvedImage[], neverP
     if (group) group.push(entry);
     else groups.set(key, [entry]);
   }
-  return [...groups.values()].map((group) => formatWarning(group, neverPull));
+  return [...groups.values()].map((group) => createWarning('image_unresolved', formatWarning(group, neverPull)));
 }
 
 function formatWarning(group: readonly [UnresolvedImage, ...UnresolvedImage[]], neverPull: NeverPullHint): string {

@@ -1,6 +1,7 @@
 import type { ClusterAccess } from '../model/cluster-access.js';
 import { makePlacement } from '../proto/blank.js';
 import type { ServiceSpec } from '../proto/types.js';
+import type { Warning } from '../model/warnings/warning.js';
 import { listImageWarnings } from './image-warnings.js';
 
 /**
@@ -12,7 +13,7 @@ export async function pinImage(
   { cluster, call }: ClusterAccess<'resolveImage'>,
   spec: ServiceSpec,
   auth = '',
-): Promise<string[]> {
+): Promise<Warning[]> {
   const { container_spec: container } = spec.task_template;
   if (container.never_pull) return [];
   const { image } = container;

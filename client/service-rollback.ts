@@ -10,6 +10,7 @@ import { differsOnlyInPolicies } from '../model/volume/policy.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../proto/types.js';
 import { encodeConsent, type ConsentOptions } from '../model/questions/consent.js';
 import { encodeSkipBackup, type SkipBackupOption } from './skip-backup.js';
+import type { Warning } from '../model/warnings/warning.js';
 
 export interface ServiceRollback {
   service: Service;
@@ -20,7 +21,7 @@ export interface ServiceRollback {
   /** Whether the rollback would change nothing, because the service already runs the version of that revision. */
   isNeedless: boolean;
   /** Warnings about the volume and backup policies, which a rollback does not restore. */
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /**

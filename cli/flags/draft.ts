@@ -7,6 +7,7 @@ import type { Driver, NetworkAttachmentConfig, PortConfig } from '../../proto/ty
 import type { ResourceRequirements, RestartPolicy, ServiceSpec, UpdateConfig } from '../../proto/types.js';
 import * as make from '../../proto/blank.js';
 import { DEFAULT_RESTART_DELAY_NANOS, createDefaultUpdateConfig } from '../../model/service/defaults.js';
+import type { Warning } from '../../model/warnings/warning.js';
 
 /** The parts of the user's environment that flags may read. */
 export interface FlagEnvironment {
@@ -39,7 +40,7 @@ export interface ServiceDraft extends FlagEnvironment {
   /** The service's published ports, including the port numbers that the managers assigned. */
   published: readonly PortConfig[];
   /** Warnings for the user, to print once all flags are applied. */
-  warnings: string[];
+  warnings: Warning[];
 }
 
 export function createServiceDraft(

@@ -2,6 +2,7 @@
  * Flags that edit a list in a service's specification. One definition yields `--env` for `service create`, and
  * `--env-add` and `--env-rm` for `service update`. A `ServiceDraft` holds the specification while the flags change it.
  */
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { listFlag, type FlagDefinition } from './define.js';
 import type { ServiceDraft } from './draft.js';
 
@@ -49,9 +50,9 @@ export function buildUpdateFlags(edits: readonly ListEdit[]): FlagDefinition<Ser
   ];
 }
 
-export function formatUnmatchedWarning(flag: string, unmatched: UnmatchedValue): string {
+export function formatUnmatchedWarning(flag: string, unmatched: UnmatchedValue): Warning {
   const { value, hint } = typeof unmatched === 'string' ? { value: unmatched, hint: '' } : unmatched;
-  return `${flag} ${value} found nothing to remove${hint && `: ${hint}`}`;
+  return createWarning('flag_matches_nothing', `${flag} ${value} found nothing to remove${hint && `: ${hint}`}`);
 }
 
 /** Removes, in place, the items that match any of `values`. Returns the values that matched no item. */

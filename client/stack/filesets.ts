@@ -9,6 +9,7 @@ import { swarmError } from '../../lib/errors.js';
 import { generateId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import { withFolderVersions } from '../../model/project/mounts.js';
+import type { Warning } from '../../model/warnings/warning.js';
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -62,7 +63,7 @@ export async function withFileChanges(
     return response;
   };
   const specs = plan.operations.flatMap((item) => (item.kind === 'service' && item.spec) || []);
-  const warnings = new Map<string, string[]>();
+  const warnings = new Map<string, Warning[]>();
   /** The volumes whose previously deployed fileset the managers no longer have. */
   const volumesWithLostFileset = new Set<string>();
   const addFileChanges = async (operation: PlanOperation): Promise<PlanOperation> => {

@@ -88,7 +88,10 @@ export async function predictPlanImpact(
   /** Refuse a plan that would run a second database server on a volume that already has one. */
   const secondServerProblem = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
   if (secondServerProblem) throw swarmError('VOLUME_HAS_SERVER', { conflict: secondServerProblem.text });
-  const questions = mergeQuestions(forecast.questions);
+  const { accepted = [], open = [] } = Object.groupBy(forecast.questions, (question) =>
+    isAnswered(question, options) ? 'accepted' : 'open',
+  );
+  const questions = [...mergeQuestions(open), ...mergeQuestions(accepted)];
   const { appUpgrade = null } = forecast;
   const configs = plan.operations.flatMap((operation) => (operation.kind === 'config' && operation.spec) || []);
   const findRegistryAuth = ({ task_template }: ServiceSpec) => credentials(task_template.container_spec.image);

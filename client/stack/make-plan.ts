@@ -35,6 +35,7 @@ import { fetchStackHistory, fetchRevisionNeeds, type StackHistory } from '../his
 import { checkLocalValues } from './local-values.js';
 import { isUnchangedRedeploy } from './unchanged.js';
 import { checkNoValuesLost, withLatestVariables } from './variables.js';
+import type { Warning } from '../../model/warnings/warning.js';
 
 /**
  * Returns the credentials for an image's registry, encoded as in a service's `pull_options`, or "" if there are none.
@@ -73,7 +74,7 @@ export interface DeployRequest {
   /** The stack files, for the managers to store. Undefined if they are too large. */
   stackFiles?: StackFiles | undefined;
   /** The caller's own warnings, which the plan shows first. */
-  warnings?: readonly string[];
+  warnings?: readonly Warning[];
 }
 
 /** A plan, with everything else that is needed to execute it. */

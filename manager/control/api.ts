@@ -13,7 +13,6 @@ import {
   type ClusterMethod,
   type ClusterMethods,
   type MethodRequest,
-  type TaskContainerAccess,
 } from '../../model/cluster-api.js';
 import { knownFeatures, type FeatureDetector } from '../../model/features/features.js';
 import type { QuestionFinder } from '../../model/questions/proposal.js';
@@ -54,8 +53,7 @@ import { countDisruptions } from '../routes/networks/disruptions.js';
 import { setMaintenance } from '../routes/networks/maintenance.js';
 import { NetworkApi } from '../routes/networks/requests.js';
 import { listRoutes } from '../routes/networks/routes.js';
-import { serveWhileAuthorized, findCallerRejection, type CallerAudience } from '../rules/objects/callers.js';
-import { findContainer, findNode, listContainers, explainVolumeCopyDenial } from '../rules/objects/containers.js';
+import { serveWhileAuthorized, findCallerRejection } from '../rules/objects/callers.js';
 import { redactClusterForWorker, redactTask } from '../rules/objects/redact.js';
 import { listRecoverableObjects } from '../rules/objects/tombstones.js';
 import { resolveNode } from '../rules/objects/resolve.js';
@@ -83,12 +81,14 @@ import { previewDrain } from '../services/scheduler/drain-preview.js';
 import { explainTask } from '../services/scheduler/explain.js';
 import { withOrigin } from '../store/origin.js';
 import type { Store } from '../store/types.js';
+import { syncAndAuthorize } from './authorize.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { SettingsApi } from './settings.js';
 import { routeDiagnostics, planReboot, updateNode, type LeaderForwardingOptions } from './leader-forwarding.js';
+import { createTaskContainers, type TaskContainerOptions } from './task-containers.js';
 import { serveWatch } from './watch.js';
 
-interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions, FollowApiOptions {
+interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions, FollowApiOptions, TaskContainerOptions {
   store: Store;
   identity: LiveIdentity;
   random: Random;
@@ -97,9 +97,6 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions, Foll
   registry: ImageRegistry;
   dialer: ManagerDialer;
   logs: LogBroker;
-  /** Publishes and receives the audit events for access to containers, such as `swarm exec`. */
-  auditEvents: Pick<TaskContainerAccess, 'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'>;
-  dial: TaskContainerAccess['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
   /** The manager's storage for "filesets": the local files and folders that deploys upload for their mounts. */
@@ -111,8 +108,6 @@ interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions, Foll
   getUsage: ClusterApi['getUsage'];
   /** Default: the features of this version. */
   features?: FeatureDetector;
-  /** The read barrier: resolves when this manager's store has applied everything that is committed. */
-  barrier: () => Promise<void>;
 }
 
 /**
@@ -158,21 +153,6 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
       throw adaptErrorToCaller(error, call);
     }
   };
-}
-
-/**
- * Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not in `audience`. The audience
- * `readers` includes, besides the audience `managers`, the nodes whose labels allow them to read the cluster's state.
- */
-async function syncAndAuthorize(
-  options: ClusterApiOptions,
-  { caller }: ClusterCall,
-  audience: CallerAudience,
-  wait = options.barrier,
-): Promise<void> {
-  await wait();
-  const refusal = findCallerRejection(options.store.view, caller, audience);
-  if (refusal) throw refusal;
 }
 
 /** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
@@ -477,23 +457,6 @@ function createSelfAuthorizingMethods(options: ClusterApiOptions): SelfAuthorizi
         return forwardLogs({ addr: leader, dialer: options.dialer }, request, sink, signal);
       });
     },
-  };
-}
-
-function createTaskContainers(options: ClusterApiOptions): TaskContainerAccess {
-  const { store, clock } = options;
-  return {
-    find: (ref) => findContainer(store.view, ref),
-    list: async (refs, call) => {
-      await syncAndAuthorize(options, call, 'managers');
-      return runInSlices(listContainers(store.view, refs), clock, call.signal);
-    },
-    findVolumeRefusal: (name) => explainVolumeCopyDenial(store.view, name),
-    findNode: (ref) => findNode(store.view, ref),
-    dial: options.dial,
-    publishAuditEvent: (event) => options.auditEvents.publishAuditEvent(event),
-    recordImageLoad: (load) => options.auditEvents.recordImageLoad(load),
-    onAuditEvent: (listener) => options.auditEvents.onAuditEvent(listener),
   };
 }
 

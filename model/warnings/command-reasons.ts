@@ -1,6 +1,22 @@
 /** The rows of reasons.ts for what other commands than a deploy print, and for the notes of `swarm status`. */
 export const COMMAND_WARNING_REASONS = {
   'Other commands': {
+    order_now_stop_first: 'A service that has got data now stops its old task first. That is the safe order.',
+    import_without_stack_file:
+      'An import cannot tell which variables must be plain, so it seals them. A deploy that needs one plain is refused.',
+    sealed_variable_misplaced: 'A sealed variable is where only a plain one can be. The next deploy is refused.',
+    stored_compose_file: 'A stored `COMPOSE_FILE` chooses no files. A deploy that lacks one of them asks.',
+    imported_value_derived: 'An imported value has what the file gives now. It changes only when a user sets it.',
+    import_unchecked: 'An import cannot be compared with the stack file. It changes no service.',
+    import_changes_value:
+      'A stored value differs from what the checkout gives. No service changes until a deploy, whose plan shows it.',
+    import_replaces_file:
+      'Deploys read the stored variables instead of the file. One that would lose a value is refused.',
+    sealing_changes_rule: 'A rule cannot read a sealed value. No service changes until a deploy, whose plan shows it.',
+    image_unresolved:
+      'A registry has not said which image a tag names. A service keeps its digest, or its nodes pull the tag, as in Docker Swarm.',
+    flag_matches_nothing:
+      'A flag that removes something has found nothing. The service stays as it is in that respect.',
     credentials_unused: 'Credentials in the environment are not used for this connection. They are sent nowhere.',
     build_unlimited:
       "A commit's build has no limits on an old engine. At worst, the node's tasks slow down, or one is restarted.",

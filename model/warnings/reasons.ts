@@ -205,6 +205,3 @@ export const WARNING_REASONS = {
     values_still_readable: 'Earlier revisions have the values that are sealed now. Nobody new can read them.',
   },
 } as const;
-
-type KeysOfEach<Group> = Group extends unknown ? keyof Group : never;
-export type WarningCode = KeysOfEach<(typeof WARNING_REASONS)[keyof typeof WARNING_REASONS]>;

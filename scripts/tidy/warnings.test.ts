@@ -21,4 +21,5 @@ test('a warning without a row of its own is found, and so is a row without a war
   assert.match(check(slow + slow), /^another warning has the row slow/);
   assert.match(check(`${slow} createWarning(code, 'b');`), /as a literal$/);
   assert.match(check(`${slow} ['b'] as Warning[];`), /^a cast/);
+  assert.match(check(`${slow} io.err('Warning: b');`), /^a text is printed/);
 });

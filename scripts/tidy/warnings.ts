@@ -1,7 +1,7 @@
 import ts from 'typescript';
 import { getLineNumber, isForTests, isTypeScript, parse, walk, type Finding, type ProjectFile } from './project.js';
 
-const [TABLE, FACTORY] = ['model/warnings/reasons.ts', 'model/warnings/warning.ts'];
+const [TABLE, FACTORY, PRINTER] = ['model/warnings/table.ts', 'model/warnings/warning.ts', 'cli/render/warning.ts'];
 
 /**
  * Checks that warnings and the rows of their reasons match one to one. The type `Warning` makes a warning name a row,
@@ -12,7 +12,10 @@ export function checkWarnings(files: readonly ProjectFile[], codes: readonly str
   const unused = new Set(codes);
   for (const file of files) {
     const { path, text } = file;
-    if (!isTypeScript(path) || isForTests(path) || path === FACTORY || !text.includes('warning.js')) continue;
+    if (!isTypeScript(path) || isForTests(path) || path === FACTORY) continue;
+    if (path.startsWith('cli/') && path !== PRINTER && /['"`]Warning: /.test(text))
+      findings.push({ path, line: 1, message: `a text is printed as a warning without a reason: use ${PRINTER}` });
+    if (!text.includes('warning.js')) continue;
     const source = parse(file);
     walk(source, (node) => {
       const report = (message: string) => findings.push({ path, line: getLineNumber(source, node), message });

@@ -22,6 +22,7 @@ import {
   type OutcomeDifference,
   type OutcomeInput,
 } from './outcome.js';
+import { createWarning, type Warning } from '../../model/warnings/warning.js';
 
 export interface EnvImport {
   stack: string;
@@ -45,7 +46,7 @@ export interface ImportReview {
    */
   plain: string[];
   /** One warning for each variable that still changes the deploy. No warning contains a sealed value. */
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /** The variables that change the predicted deploy, each with the differences that it causes. */
@@ -76,11 +77,14 @@ export async function reviewImport(localFiles: LoadInput, envImport: EnvImport):
     );
 
   const [original, allPlain] = [await predictPartial([]), await predictSealed([])];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   const [problem] = original.problems;
   if (problem)
     warnings.push(
-      `${problem.file}:${problem.line} has a problem here, so the import cannot check that services get the same as from the file. Compare "swarm stack plan" before the next deploy`,
+      createWarning(
+        'import_unchecked',
+        `${problem.file}:${problem.line} has a problem here, so the import cannot check that services get the same as from the file. Compare "swarm stack plan" before the next deploy`,
+      ),
     );
   else if (compareOutcomes(original, allPlain).length > 0) {
     // A value can refer only to earlier variables. So in reverse order, no line that is still read from the file refers
@@ -90,12 +94,18 @@ export async function reviewImport(localFiles: LoadInput, envImport: EnvImport):
       const differences = culprits.get(name);
       if (differences)
         warnings.push(
-          `${name} changes ${formatPlaces(differences)}${explainValueDifference(name, localFiles, envImport)}`,
+          createWarning(
+            'import_changes_value',
+            `${name} changes ${formatPlaces(differences)}${explainValueDifference(name, localFiles, envImport)}`,
+          ),
         );
     }
     const allStored = await predictPartial(names);
     const lost = allStored.problems.length > 0 ? [] : compareOutcomes(allStored, allPlain);
-    if (lost.length > 0) warnings.push(`deploys no longer read ${file}, which changes ${formatPlaces(lost)}`);
+    if (lost.length > 0)
+      warnings.push(
+        createWarning('import_replaces_file', `deploys no longer read ${file}, which changes ${formatPlaces(lost)}`),
+      );
   }
   if (allPlain.problems.length > 0) return { plain: [], warnings };
 
@@ -114,8 +124,11 @@ export async function reviewImport(localFiles: LoadInput, envImport: EnvImport):
     );
     if (wasSealed || looksLikePassword(name) || (await isUsedAsPassword(name, outcomeInput, after)))
       warnings.push(
-        `${name} is sealed, which changes ${formatShortList(differences.map(describeDifference), LISTED_DIFFERENCES_MAX)}. ` +
-          `To avoid that, import with --plain ${splitVariableName(name).key}, or move any password in it to a variable of its own`,
+        createWarning(
+          'sealing_changes_rule',
+          `${name} is sealed, which changes ${formatShortList(differences.map(describeDifference), LISTED_DIFFERENCES_MAX)}. ` +
+            `To avoid that, import with --plain ${splitVariableName(name).key}, or move any password in it to a variable of its own`,
+        ),
       );
     else plain.push(name);
   }

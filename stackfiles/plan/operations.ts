@@ -17,6 +17,7 @@ import type {
 } from '../../proto/types.js';
 import type { SettingDifference } from '../../model/words/differences.js';
 import type { FieldChange } from '../../model/words/field-changes.js';
+import type { Warning } from '../../model/warnings/warning.js';
 
 export interface DeployPlan {
   stack: string;
@@ -45,7 +46,7 @@ export interface DeployPlan {
   /** The names of the stack's variables whose values the deploy stores in the cluster, together with the revision. */
   setVariables?: string[];
   /** Warnings about the plan as a whole. */
-  warnings?: string[];
+  warnings?: Warning[];
 }
 export type PlanOperation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type PlanAction = 'create' | 'update' | 'unchanged' | 'remove';

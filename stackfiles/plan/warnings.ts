@@ -13,7 +13,7 @@ import { isVersionName } from '../../model/stack/payload-versions.js';
 import { getBaseName, getObjectVersion } from './objects.js';
 
 /** `services`: all current services of the cluster. */
-export function listPlanWarnings(plan: DeployPlan, services: readonly Service[]): string[] {
+export function listPlanWarnings(plan: DeployPlan, services: readonly Service[]): Warning[] {
   const { operations } = plan;
   const aboutNetworks = operations.flatMap((operation) =>
     operation.kind === 'network' ? listNetworkOperationWarnings(operation) : [],

@@ -15,6 +15,7 @@ import {
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { ensureRolloutConfig, type ServiceDraft } from '../../flags/draft.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 const FLAG_PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as const;
 
@@ -60,7 +61,10 @@ export async function applyDefaultOrder(
   )) {
     ensureRolloutConfig(draft, FLAG_PREFIXES[field]).order = 'stop_first';
     draft.warnings.push(
-      `${spec.name}: its ${FLAG_PREFIXES[field]}s now stop the old task first. If two tasks may run at once, use --${FLAG_PREFIXES[field]}-order start-first`,
+      createWarning(
+        'order_now_stop_first',
+        `${spec.name}: its ${FLAG_PREFIXES[field]}s now stop the old task first. If two tasks may run at once, use --${FLAG_PREFIXES[field]}-order start-first`,
+      ),
     );
   }
 }

@@ -13,6 +13,7 @@ import { createClusterContext } from '../../cluster-client.js';
 import { findRegistryAuth } from '../../registry-auth.js';
 import { payloadClients } from '../payload/kind.js';
 import { buildListRequest } from '../shared.js';
+import type { Warning } from '../../../model/warnings/warning.js';
 
 export interface ImageFlags {
   resolveImage: boolean;
@@ -68,7 +69,7 @@ export async function prepareImage(
   app: App,
   spec: ServiceSpec,
   { resolveImage, withRegistryAuth = false }: ImageFlags,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const { container_spec: container } = spec.task_template;
   const auth = withRegistryAuth ? await findRegistryAuth(app.io, container.image) : '';
   if (auth !== '') container.pull_options = { registry_auth: auth };

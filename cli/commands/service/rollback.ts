@@ -57,7 +57,7 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const history = await fetchRollbackHistory(context, service, revision);
   const networks = await listNetworks(app);
   const rollback = planServiceRollback(service, history, revision);
-  app.io.err(joinLines(rollback.warnings.map((text) => `Warning: ${text}`)));
+  app.warn(rollback.warnings);
   if (rollback.isNeedless) {
     app.io.out(`${ref}\n`);
     if (!options.quiet)

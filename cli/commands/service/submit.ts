@@ -7,6 +7,7 @@ import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { ensureRoutesSupported } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
+import type { Warning } from '../../../model/warnings/warning.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
@@ -20,6 +21,7 @@ import { runWithConsentPrompts } from '../consent.js';
 import { printRouteStatus } from '../route/print-status.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
+import { printWarning } from '../../render/warning.js';
 
 interface Submission {
   draft: ServiceDraft;
@@ -41,7 +43,7 @@ export async function submitService(
   flags: WaitFlags & ImageFlags & ConsentOptions & SkipBackupOption,
 ): Promise<ExitCode> {
   const { spec } = draft;
-  const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
+  const warn = (warnings: readonly Warning[]): void => warnings.forEach((warning) => printWarning(app.io, warning));
   spec.routes = withAllRoutes(spec).routes;
   const context = createClusterContext(app);
   if (spec.routes.length > 0) ensureRoutesSupported(await app.cluster.getCluster({}), spec.routes);

@@ -22,6 +22,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { ConvergenceView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { printFailedTaskLogs, printRehearsalLogs, printServingVersion } from './explain-failure.js';
+import { createWarning } from '../../../model/warnings/warning.js';
 
 const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
 
@@ -136,7 +137,7 @@ export async function warnAboutFault(app: App, { stack, fault }: StackRevision):
   const rollbackSuggestion = findStackRollback((await fetchStackHistory(createClusterContext(app), stack)).revisions);
   const advice = appendRollbackAdvice(`Use "swarm service logs ${fault.service}" to see why`, rollbackSuggestion);
   app.result.add({ fault: { kind: fault.kind, service: fault.service } });
-  app.warn([`${fault.text}. ${advice}`]);
+  app.warn([createWarning('release_faulty', `${fault.text}. ${advice}`)]);
 }
 
 /**

@@ -41,7 +41,12 @@ const redactStackRevision = (
   item: StackRevision,
   authorizer: StackAuthorizer,
   hide: ReturnType<typeof createHistoryRedactor>,
-): StackRevision => (authorizer.has(item.stack) ? item : { ...item, services: item.services.map(hide) });
+): StackRevision => {
+  if (authorizer.has(item.stack)) return item;
+  // An env file reads the end of a password such as "pa$word" as the name of an unset variable.
+  const sources = item.sources && { ...item.sources, absent: [], unset_variables: [] };
+  return { ...item, services: item.services.map(hide), sources };
+};
 
 /**
  * The redactor for each API method's response. "Run" in a method's name means a one-off task of `swarm run`, and a

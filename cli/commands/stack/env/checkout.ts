@@ -22,6 +22,7 @@ import type { App } from '../../../app.js';
 import { createClusterContext } from '../../../cluster-client.js';
 import { collectValues } from '../../../flags/define.js';
 import { createLoadInput, type StackFileFlags } from '../load.js';
+import { createWarning } from '../../../../model/warnings/warning.js';
 
 export const addComposeFileOption = (command: Command): Command =>
   command.option(
@@ -74,7 +75,10 @@ export async function reviewImportedVariables(
   const { stack, set, imported_file } = request;
   if (!input) {
     app.warn([
-      'there is no stack file here, so the import cannot tell which variables must be plain. Name one with -c',
+      createWarning(
+        'import_without_stack_file',
+        'there is no stack file here, so the import cannot tell which variables must be plain. Name one with -c',
+      ),
     ]);
     return request;
   }
@@ -121,7 +125,10 @@ export async function unsealWhereRequired(
     if (visibility === 'as_before' && !generate && maskValue(name, value) === value)
       return { ...setting, visibility: 'plain' as const };
     app.warn([
-      `${name} is sealed, but the stack file needs it where only a plain variable can be. If it is no password, use --plain`,
+      createWarning(
+        'sealed_variable_misplaced',
+        `${name} is sealed, but the stack file needs it where only a plain variable can be. If it is no password, use --plain`,
+      ),
     ]);
     return setting;
   });

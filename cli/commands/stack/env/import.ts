@@ -31,6 +31,7 @@ import {
   reviewImportedVariables,
   readLocalStackFiles,
 } from './checkout.js';
+import { createWarning } from '../../../../model/warnings/warning.js';
 
 type Options = VariableChangeFlags &
   StackFileFlags & { as?: string; plain?: string[]; raw?: boolean; replace?: boolean };
@@ -66,11 +67,18 @@ Examples:
       for (const key of plain)
         if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
       if (variables.has('COMPOSE_FILE'))
-        app.warn(['a stored COMPOSE_FILE chooses no files. In a checkout without .env, name them with -c']);
+        app.warn([
+          createWarning(
+            'stored_compose_file',
+            'a stored COMPOSE_FILE chooses no files. In a checkout without .env, name them with -c',
+          ),
+        ]);
       app.warn(
-        [...derivations].map(
-          ([key, { line, sources }]) =>
+        [...derivations].map(([key, { line, sources }]) =>
+          createWarning(
+            'imported_value_derived',
             `${path}:${line}: ${key} is built from ${formatShortList(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
+          ),
         ),
       );
       const localStackFiles = await readLocalStackFiles(app, stack, options);
