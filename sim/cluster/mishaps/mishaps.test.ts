@@ -2,10 +2,12 @@
 /** `swarm status` names the cause of each mishap, and the advice that it prints ends the problem. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Shop } from './shop.js';
+import { Shop, succeeded } from './shop.js';
 import { MISHAPS } from './table.js';
 
 const BLAMES_RELEASE = /rollback| before, |is faulty/;
+/** The user confirms that a lost host is off, or that the earlier image can read the data. */
+const CONSENT = /(?<=replace the data without a prompt, use )--yes|--accept earlier-image/;
 /** Less than the five minutes after which `status` forgets an event by itself. */
 const RECOVERY = { looks: 12, every: 10_000 };
 
@@ -32,7 +34,12 @@ for (const [name, mishap] of Object.entries(MISHAPS)) {
     const advice = problem.split('What to do:')[1]?.replaceAll(/\s+/g, ' ').trim();
     const [words] = follow.exec(advice ?? '') ?? assert.fail(screen);
     await byHand?.(shop);
-    for (const [, line = ''] of words.matchAll(/"(swarm [^"]+)"/g)) await shop.swarm(line);
+    for (const [, line = ''] of words.matchAll(/"(swarm [^"]+)"/g)) {
+      const result = await shop.attempt(line);
+      const [consent] = CONSENT.exec(result.err) ?? [];
+      if (consent) await shop.swarm(`${line} ${consent}`);
+      else succeeded(result, line);
+    }
     for (let looks = 0; !screen.startsWith('All is well') || / starts: | is being /.test(screen); looks++) {
       assert.ok(looks < RECOVERY.looks, screen);
       await shop.pass(RECOVERY.every);
@@ -49,7 +56,9 @@ test('mishaps: the volume of a removed stack is offered only to the same program
   await shop.swarm('swarm stack rm shop');
   await shop.pass(10_000);
   const isOffered = async (image: string, path: string): Promise<boolean> => {
-    const file = JSON.stringify({ services: { db: { image, volumes: [`data:${path}`] } }, volumes: { data: {} } });
+    const others = { web: { image }, mail: { image }, search: { image } };
+    const services = { db: { image, volumes: [`data:${path}`] }, ...others };
+    const file = JSON.stringify({ services, volumes: { data: {} } });
     const { out, err } = await shop.attempt('swarm stack deploy --dry-run -c f --resolve-image never blog', {
       f: file,
     });
