@@ -66,7 +66,7 @@ export type DeployProgress =
   /** New lines about a slow start in the rehearsal's copy. */
   | { type: 'log'; lines: readonly string[] }
   /** Services of the stack that are no longer in its files, and keep running. */
-  | { type: 'orphans'; services: readonly string[]; inactive?: readonly string[] | undefined }
+  | { type: 'orphans'; isRepeated?: true; services: readonly string[]; inactive?: readonly string[] | undefined }
   /** The deploy is not stored as a revision that the leader executes, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project (the directory of the stack files) begins. */

@@ -37,6 +37,7 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
         ...mergeSentences(progress.warnings).map(toWarning),
       ];
     case 'orphans':
+      if (progress.isRepeated) return [];
       return describeOrphans(progress.services, progress.inactive).flatMap((note) => toNote(`Note: ${note}`));
     case 'no-revision':
       return [

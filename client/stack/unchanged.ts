@@ -3,6 +3,7 @@ import { isSameMessage } from '../../proto/objects.js';
 import { hasChanges } from '../../stackfiles/plan/operations.js';
 import { listStoppedWarnings } from '../../stackfiles/plan/warnings.js';
 import type { DeployContext, DeployProgress } from '../context.js';
+import { listKeptImageWarnings } from './file-warnings.js';
 import type { PlannedDeploy } from './make-plan.js';
 import { fetchStoredFiles } from './stored-files.js';
 
@@ -13,21 +14,27 @@ export async function isUnchangedRedeploy(
 ): Promise<boolean> {
   if (hasChanges(plan)) return false;
   const stored = stackFiles && (await fetchStoredFiles(context, plan.stack, { withMountedFiles: false }));
-  if (!stored) return true;
+  if (!stored) return false;
   const [before, now] = [stored.definition.files, stackFiles].map(({ files, profiles }) => ({ files, profiles }));
   return isSameMessage([before], [now]);
 }
 
 /**
  * Returns the part of an event that is news. For an unchanged redeploy, that is only why this run may not do what its
- * user expects: the stack is stopped, a local value is ignored, or the registry could not be asked for a newer image.
+ * user expects: the stack is stopped, a local value is ignored, an image that was set by hand stays, or the registry
+ * could not be asked for a newer one.
  */
 export function selectNews(progress: DeployProgress, planned: PlannedDeploy): DeployProgress[] {
   if (!planned.unchanged) return [progress];
-  if (progress.type === 'orphans') return [];
+  // Scripts read the orphans from the result.
+  if (progress.type === 'orphans') return [{ ...progress, isRepeated: true }];
   if (progress.type === 'images-unresolved')
     return [{ ...progress, images: progress.images.filter(({ isKept }) => isKept) }];
   if (progress.type !== 'checked') return [progress];
-  const warnings = [...planned.unchanged.ignoredValues, ...listStoppedWarnings(planned.plan, planned.services)];
+  const warnings = [
+    ...planned.unchanged.ignoredValues,
+    ...listStoppedWarnings(planned.plan, planned.services),
+    ...listKeptImageWarnings(planned.plan),
+  ];
   return [{ type: 'checked', warnings, downtimes: [] }];
 }
