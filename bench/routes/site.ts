@@ -40,13 +40,19 @@ export async function createBackend(cluster: Cluster): Promise<void> {
   await cluster.swarm(...backendArgs('site', [SITE]));
 }
 
+/** Open routes lead to the pages of the guarded one on purpose, so that they can be compared. */
+export function addRoutes(cluster: Cluster, routes: readonly string[]): Promise<string> {
+  const flags = routes.flatMap((route) => ['--route-add', route]);
+  return cluster.swarm('service', 'update', '--detach', '--accept', 'route-exposed', ...flags, 'site');
+}
+
 export async function addRuleRoutes(cluster: Cluster): Promise<void> {
   await cluster.lab.swarm('h1', ['secret', 'create', 'users', '-'], { input: USERS });
   const routes = [`${GUARDED}:${PORT}/app,${RULES}`, `${RETRYING}:${PORT},retry=true`];
-  await cluster.swarm('service', 'update', '--detach', ...routes.flatMap((route) => ['--route-add', route]), 'site');
+  await addRoutes(cluster, routes);
 }
 
 export async function addCompressionRoutes(cluster: Cluster): Promise<void> {
   const routes = [`${COMPRESSED}:${PORT},compress=true`, `${UNCOMPRESSED}:${PORT},compress=false`];
-  await cluster.swarm('service', 'update', '--detach', ...routes.flatMap((route) => ['--route-add', route]), 'site');
+  await addRoutes(cluster, routes);
 }

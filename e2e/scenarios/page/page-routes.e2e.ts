@@ -49,7 +49,7 @@ const tour: Tour = async (stage) => {
   await stage.step('a first route appears by itself, with its task, its certificate and the proxies', async () => {
     await tab.sees('x-route: shop.example.com:8080');
     await cluster.swarm('node', 'update', '--label-add', `${PROXY_LABEL}=false`, 'h2');
-    await deploy(cluster, 'blog', FILE);
+    await deploy(cluster, 'blog', FILE, '--accept', 'route-exposed');
     for (const text of ['1/1 at port 8000', 'Valid', /^in \d+\sd$/]) await tab.sees(text, site);
     assert.equal(await link.getAttribute('href'), `https://${HOST}`);
     await tab.sees(`redirects to https://${HOST}`, routes);

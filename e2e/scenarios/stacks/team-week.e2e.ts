@@ -114,7 +114,9 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
     const edge = `{ services: { nginx: { image: notes, pull_policy: never, environment: [UPSTREAM=web], networks: [proxy], deploy: { replicas: 0 } } }, networks: { proxy: { external: true } } }`;
     const ambiguous = /n network proxy, the name "web" \(pr-7_web, shop_web\) is ambiguous for edge_nginx/;
     assert.match(
-      await ana(`mkdir ../edge; cd ../edge; echo '${edge}' >compose.yaml; swarm stack deploy edge`),
+      await ana(
+        `mkdir ../edge; cd ../edge; echo '${edge}' >compose.yaml; swarm stack deploy --accept ambiguous-name edge`,
+      ),
       ambiguous,
     );
     assert.match(await ci('swarm status || true'), ambiguous);
