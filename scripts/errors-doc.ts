@@ -2,7 +2,7 @@
 import { errorTable } from '../lib/errors/table.js';
 import type { ErrorCode } from '../lib/errors.js';
 
-const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('<', '&lt;');
+const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', '<br>');
 
 /** Examples for messages that say nothing until they are filled in. */
 const EXAMPLES: Readonly<Partial<Record<ErrorCode, string>>> = {

@@ -27,7 +27,7 @@ import type { PlannedDeploy } from './make-plan.js';
 import { prepareObjects, removeUnusedSecretsAndConfigs } from './objects.js';
 import { predictPlanImpact } from './impact.js';
 import { applyStepByStep } from './step-by-step.js';
-import { selectNews } from './unchanged.js';
+import { selectNews } from './news.js';
 
 export type DeployResult = {
   /** The specifications of the plan, as they were sent. */

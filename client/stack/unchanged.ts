@@ -1,40 +1,17 @@
-/** Decides what an unchanged redeploy leaves unsaid. `swarm stack plan` still says all of it. */
+import type { StackFiles } from '../../proto/gen/swarm/v1/StackFiles.js';
 import { isSameMessage } from '../../proto/objects.js';
-import { hasChanges } from '../../stackfiles/plan/operations.js';
-import { listStoppedWarnings } from '../../stackfiles/plan/warnings.js';
-import type { DeployContext, DeployProgress } from '../context.js';
-import { listKeptImageWarnings } from './file-warnings.js';
-import type { PlannedDeploy } from './make-plan.js';
+import { hasChanges, type DeployPlan } from '../../stackfiles/plan/operations.js';
+import type { DeployContext } from '../context.js';
 import { fetchStoredFiles } from './stored-files.js';
 
 /** Edited files may change nothing, as with a key that has no effect. Their warnings are then new, and not repeated. */
 export async function isUnchangedRedeploy(
   context: DeployContext<'getCluster' | 'getStackDefinition'>,
-  { plan, stackFiles }: Pick<PlannedDeploy, 'plan' | 'stackFiles'>,
+  { plan, stackFiles }: { plan: DeployPlan; stackFiles?: StackFiles | undefined },
 ): Promise<boolean> {
   if (hasChanges(plan)) return false;
   const stored = stackFiles && (await fetchStoredFiles(context, plan.stack, { withMountedFiles: false }));
-  if (!stored) return false;
+  if (!stored) return true;
   const [before, now] = [stored.definition.files, stackFiles].map(({ files, profiles }) => ({ files, profiles }));
   return isSameMessage([before], [now]);
-}
-
-/**
- * Returns the part of an event that is news. For an unchanged redeploy, that is only why this run may not do what its
- * user expects: the stack is stopped, a local value is ignored, an image that was set by hand stays, or the registry
- * could not be asked for a newer one.
- */
-export function selectNews(progress: DeployProgress, planned: PlannedDeploy): DeployProgress[] {
-  if (!planned.unchanged) return [progress];
-  // Scripts read the orphans from the result.
-  if (progress.type === 'orphans') return [{ ...progress, isRepeated: true }];
-  if (progress.type === 'images-unresolved')
-    return [{ ...progress, images: progress.images.filter(({ isKept }) => isKept) }];
-  if (progress.type !== 'checked') return [progress];
-  const warnings = [
-    ...planned.unchanged.ignoredValues,
-    ...listStoppedWarnings(planned.plan, planned.services),
-    ...listKeptImageWarnings(planned.plan),
-  ];
-  return [{ type: 'checked', warnings, downtimes: [] }];
 }

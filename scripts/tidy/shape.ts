@@ -15,6 +15,8 @@ const FIXED_NAMES = new Set([
   'ISSUE_TEMPLATE',
   'SECURITY.md',
 ]);
+/** Generated, with a row for each error. Users search it for a code, so it stays one page. */
+const ERROR_LIST = 'docs/reference/errors.md';
 /** VitePress looks for it by this name. */
 const SITE_THEME = 'site/.vitepress/theme/index.ts';
 
@@ -27,7 +29,8 @@ export function checkShape(files: readonly ProjectFile[]): Finding[] {
     const name = parts.at(-1) ?? '';
     const lines = text.split('\n').length - (text.endsWith('\n') ? 1 : 0);
     const find = (line: number, message: string): number => findings.push({ path, line, message });
-    if (SOURCE.test(path) && lines > LINES_MAX) find(LINES_MAX + 1, `has ${lines} lines: the limit is ${LINES_MAX}`);
+    if (SOURCE.test(path) && path !== ERROR_LIST && lines > LINES_MAX)
+      find(LINES_MAX + 1, `has ${lines} lines: the limit is ${LINES_MAX}`);
     if (parts.length - 1 > FOLDERS_MAX) find(1, `is ${parts.length - 1} folders deep: the limit is ${FOLDERS_MAX}`);
     for (const part of parts) {
       if (!KEBAB_CASE.test(part) && !FIXED_NAMES.has(part)) find(1, `"${part}" is not kebab-case`);

@@ -1,6 +1,6 @@
 import type { DeployProgress } from '../../../client/context.js';
 import { planDeploy, type DeployRequest, type PlannedDeploy } from '../../../client/stack/make-plan.js';
-import { selectNews } from '../../../client/stack/unchanged.js';
+import { selectNews } from '../../../client/stack/news.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { createProgressPrinter } from '../../progress/deploy.js';

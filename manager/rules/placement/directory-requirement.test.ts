@@ -1,11 +1,8 @@
 /** The scheduler, the orchestrator and the plans together. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { formatRfc3339 } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { MULTI_WRITER_LABEL, STACK_LABEL } from '../../../model/labels.js';
-import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
-import { makeNode, makeTask } from '../../../proto/objects.js';
+import { MULTI_WRITER_LABEL } from '../../../model/labels.js';
 import { applyCopyChoice } from '../../data/volumes/choice.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
@@ -13,41 +10,7 @@ import { findSharingProblems } from '../directories/problems.js';
 import { findSwitchRisks } from '../directories/switch-problems.js';
 import { buildServiceUpdate } from '../specs/service-writes.js';
 import { buildVolumeUpdate } from '../volumes/operation.js';
-
-const DATA = '/var/lib/postgresql/data';
-
-function server(
-  source: string,
-  { image = 'postgres:15', constraints = [], ...more }: SpecOverrides = {},
-): SpecOverrides {
-  const target = image.startsWith('postgres') ? DATA : '/data';
-  const mounts = [{ type: source.startsWith('/') ? ('bind' as const) : ('volume' as const), source, target }];
-  return { ...more, task_template: { container_spec: { image, mounts }, placement: { constraints } } };
-}
-const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
-const inStack = (stack: string) => ({ labels: { [STACK_LABEL]: stack } });
-
-function report(c: VolumeCluster, nodeId: string, ...records: WriteRecordInput[]): Promise<void> {
-  const node = c.view.nodes.get(nodeId)!;
-  const write_records = records.map((one) => ({
-    target: DATA,
-    path: '/',
-    last_write: formatRfc3339(c.clock.now()),
-    ...one,
-  }));
-  const object = makeNode({ ...node, description: { ...node.description, write_records } });
-  return c.change({ action: 'update', kind: 'node', object });
-}
-function crash(c: VolumeCluster, name: string): Promise<void> {
-  const task = c.task(name);
-  return c.change({ action: 'update', kind: 'task', object: makeTask({ ...task, status: { state: 'failed' } }) });
-}
-function plan(c: VolumeCluster, name: string, spec: SpecOverrides, remove_services: string[] = []): string {
-  const problems = findSharingProblems(c.view, { specs: [specOf(name, spec)], remove_services });
-  return runToCompletion(problems)
-    .map(({ kind, text }) => `${kind}: ${text}`)
-    .join('\n');
-}
+import { crash, DATA, inStack, on, plan, report, server } from '../../testing/database-servers.js';
 
 test('directories: a second server waits, also while the first restarts or is stopped, and starts after its removal', async () => {
   const { cluster: c } = await Hosts.start();

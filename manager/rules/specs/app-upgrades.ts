@@ -21,7 +21,7 @@ import { ADD_STACK_BACKUP_ADVICE, findStackBackupPolicy } from '../../../model/s
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
-import { isEarlierImage, listPredecessors } from './earlier-images.js';
+import { isEarlierImage, listPredecessors } from '../tasks/earlier-images.js';
 import { computeFinalOutcome } from './outcome.js';
 
 export interface AppUpgradeOrigin {

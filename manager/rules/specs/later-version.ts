@@ -12,7 +12,7 @@ import type { AppUpgrade, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { hasTaskStarted, listConcurrentImages } from '../tasks/upgrade-start.js';
 import { findInheritedImage, findVersionOnData, listNeighbors } from './app-upgrades.js';
-import { isEarlierImage, listPredecessors } from './earlier-images.js';
+import { isEarlierImage, listPredecessors } from '../tasks/earlier-images.js';
 
 export interface LaterVersion {
   image: string;

@@ -15,7 +15,7 @@ import { isAtLeast } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { AppUpgrade, Service, Task, TaskSpec, TaskState } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isEarlierImage } from '../specs/earlier-images.js';
+import { isEarlierImage } from './earlier-images.js';
 import { isOnLostNode, isRunningAsDesired } from './task.js';
 
 /** `unknown`: a task was told to start, and its node has not yet reported whether it could. */
