@@ -24,6 +24,7 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'Each swarm gets one target when it is founded': ['backup-target'],
   'The projects have no canaries or networks of their own': ['service promote', 'stack promote', 'network'],
   'The projects declare their secret in the file, and a config takes the same path': ['secret', 'config'],
+  'The test is about the default settings of a swarm, and projects choose `x-on-loss` themselves': ['update'],
   'It needs a Docker Swarm': ['migrate load'],
   'A push needs git and a builder, which simulated hosts lack. Its deploy takes the path of "stack deploy", which is drawn':
     ['stack follow', 'stack deploy-commit'],

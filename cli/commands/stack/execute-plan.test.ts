@@ -194,7 +194,10 @@ test('a deploy that can have no revision goes step by step, and refuses --rollba
   const made = await deploy(large);
   assert.match(made.err, /^Warning: this deploy has no revision/m);
   assert.deepEqual([made.code, world.serving.length, world.history], [0, 5, []]);
+});
 
+test('so does a deploy to managers that store no revisions', async (t) => {
+  const { world, deploy } = await start(t);
   const cluster = world.store.view.cluster()!;
   await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, feature_level: 2 } });
   assert.match((await deploy(file('1'), '--rollback-on-failure')).err, /cannot use --rollback-on-failure, .*level 3/);
