@@ -383,12 +383,11 @@ test('deploy creates networks before the services that use them by id; external 
   assert.match((await deploy()).out, /^Unchanged service shop_web/);
 
   files['shop.yml'] = NETWORKED.replace('internal: true', 'attachable: true');
-  const warned = await deploy();
-  assert.equal(
-    warned.err,
-    'Warning: network shop_front already exists with different Attachable (false, in the file true), Internal (true, in the file false): it stays unchanged until you remove it\nNothing changed in stack shop\n',
+  assert.match((await deploy()).out, /^Unchanged/);
+  assert.match(
+    (await stack('plan', '-c', 'shop.yml', 'shop')).out,
+    /^Warning: network shop_front already exists with different Attachable \(false, in the file true\), Internal \(true, in the file false\): it stays unchanged until you remove it$/m,
   );
-  assert.match(warned.out, /^Unchanged/);
   const plan = JSON.parse((await stack('plan', '--format', 'json', '-c', 'shop.yml', 'shop')).out) as {
     operations: { kept: object }[];
   };
