@@ -88,6 +88,7 @@ export async function checkPlan(
   options: DeployOptions,
 ): Promise<{ warnings: readonly string[]; downtimes: readonly ServiceDowntime[]; notes: readonly string[] }> {
   const { unavailable } = planned.history;
+  if (!planned.unchanged && planned.plan.restores === undefined) checkNetworksInternal(planned);
   if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
   if (options.rehearse) ensureRehearsalsAvailable(await context.cluster.getCluster({}, context.call));
   if (options.rollbackWithin) ensureRollbackWithinSupported(await context.cluster.getCluster({}, context.call));
@@ -103,6 +104,15 @@ export async function checkPlan(
     downtimes,
     notes: describeUpgradeBackup(appUpgrade),
   };
+}
+
+/** Other differences from an existing network are only a warning, but this one would leave out a protection. */
+function checkNetworksInternal({ plan }: PlannedDeploy): void {
+  const open = plan.operations.find(
+    (operation) =>
+      operation.kind === 'network' && operation.spec.internal && operation.current?.spec.internal === false,
+  );
+  if (open) throw swarmError('NETWORK_NOT_INTERNAL', { name: open.name });
 }
 
 /** A deploy that this one supersedes never counts as good, so a rollback skips it even if its tasks serve now. */

@@ -29,6 +29,10 @@ export const releaseErrors = {
     'UNAVAILABLE',
     { retryable: true },
   ),
+  NETWORK_NOT_INTERNAL: defineError(
+    'network {name} exists without "internal: true", and cannot be changed, so its tasks could still call out. Give it another name in the stack file, or remove the key',
+    'FAILED_PRECONDITION',
+  ),
   ROLLBACK_NEEDS_CONSENT: defineError(
     '{changes}. To go back without the later writes, use "swarm stack rollback {flags} {stack} {revision}"',
     'FAILED_PRECONDITION',

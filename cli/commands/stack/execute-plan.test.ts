@@ -220,3 +220,14 @@ test('a deploy fails if the command has seen a task fail right after the success
   assert.match(err, /Error: revision 1 of stack shop has failed right after its start: service shop_web: \S/);
   assert.doesNotMatch(err, /is deployed/);
 });
+
+test('a deploy is refused if an existing network would have to become internal', async (t) => {
+  const { world, deploy } = await start(t);
+  const createFile = (network: string, options: string): string =>
+    `{services: {db: {image: 'db:1', networks: [${network}]}}, networks: {${network}: {${options}}}}`;
+  await deploy(createFile('back', ''));
+  const refused = await deploy(createFile('back', 'internal: true'));
+  assert.deepEqual([refused.code, world.history.length], [1, 1]);
+  assert.match(refused.err, /network shop_back exists without "internal: true"/);
+  assert.equal((await deploy(createFile('closed', 'internal: true'))).code, 0);
+});
