@@ -26,7 +26,7 @@ import { createNameServerConnector } from './routes/certificates/dns/connect.js'
 import { HttpChallengeProbe } from './routes/certificates/probe.js';
 import { createDnsConnector } from './routes/dns/connect.js';
 import { DnsRecordLoop } from './routes/dns/record-loop.js';
-import { AutoUpdater } from './services/auto-update/auto-update.js';
+import { AutoUpdater, type AutoUpdaterOptions } from './services/auto-update/auto-update.js';
 import { fetchHubDigest } from './services/images/docker-hub.js';
 import { Autoscaler } from './services/autoscale/autoscaler.js';
 import { CpuUsageReader } from './services/autoscale/cpu-usage.js';
@@ -61,6 +61,7 @@ interface LeaderLoopDependencies {
   problemTracker: ProblemTracker;
   /** Creates a backup of the managers' state. */
   backup: () => Promise<BufferList>;
+  previewQuestions: AutoUpdaterOptions['previewQuestions'];
 }
 
 /**
@@ -95,7 +96,12 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       requestStats: recentUse.requests,
       askProxies: createProxyQuery(store.view, callNode),
     }),
-    new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }) }),
+    new AutoUpdater({
+      ...asLeader,
+      registry,
+      previewQuestions: dependencies.previewQuestions,
+      peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }),
+    }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.measure(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines }),
     new RevisionImageCopier({ ...asLeader, engines, samples: recentUse }),

@@ -146,6 +146,10 @@ export class Manager {
     const nodes = createNodeClients(options, foundation, agents);
     const loops = createLeaderLoops(options, {
       ...{ foundation, agents, nodes, asLeader, term, leaderContact, problemTracker },
+      previewQuestions: async (spec, signal) => {
+        const request = { specs: [spec], remove_services: [], networks: [] };
+        return (await this.api.preview(request, { caller: { kind: 'local' }, signal })).questions;
+      },
       backup: () => this.backup(),
     });
     this.#options = options;

@@ -14,7 +14,12 @@ async function updatedWhileIdle(t: TestContext, spec: ServiceSpecInput, revision
   w.fails = (task) => task.spec.container_spec.image === BROKEN;
   await w.live(replicas(0));
   const registry = { distribution: () => Promise.resolve({ digest: digest(2), platforms: [] }) };
-  const updater = new AutoUpdater({ ...w.loopOptions, registry, peekDigest: () => Promise.resolve(undefined) });
+  const updater = new AutoUpdater({
+    previewQuestions: () => Promise.resolve([]),
+    ...w.loopOptions,
+    registry,
+    peekDigest: () => Promise.resolve(undefined),
+  });
   updater.start();
   t.after(() => updater.stop());
   await w.run(70);

@@ -171,7 +171,12 @@ test('rehearsal: an automatic update tries a broken image once, and then takes t
   world.cluster.ends = ({ spec }) => (spec.container_spec.image.endsWith(broken) ? 'failed' : undefined);
   let newest = broken;
   const registry = { distribution: () => Promise.resolve({ digest: newest, platforms: [] }) };
-  const updater = new AutoUpdater({ ...world.cluster.options, registry, peekDigest: () => Promise.resolve(undefined) });
+  const updater = new AutoUpdater({
+    previewQuestions: () => Promise.resolve([]),
+    ...world.cluster.options,
+    registry,
+    peekDigest: () => Promise.resolve(undefined),
+  });
   updater.start();
   t.after(() => updater.stop());
   const listResults = (): string[] => world.sets.record(COPY).history.map(({ state }) => state);

@@ -7,6 +7,7 @@ import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { createQuestion, type Question } from '../../../model/questions/question.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
@@ -54,8 +55,19 @@ async function setUp(...names: string[]) {
   const onFatal = (error: unknown): void => {
     throw error;
   };
+  const questions: Question[] = [];
+  const previewQuestions = () => Promise.resolve(questions);
   const loop = () =>
-    new AutoUpdater({ store, clock, random, log: silentLog, onFatal, registry: { distribution }, peekDigest });
+    new AutoUpdater({
+      store,
+      clock,
+      random,
+      log: silentLog,
+      onFatal,
+      registry: { distribution },
+      peekDigest,
+      previewQuestions,
+    });
   const spec = (name: string, image = pinned(1)) =>
     makeServiceSpec({ name, auto_update: '0 4 * * *', task_template: { container_spec: { image } } });
   for (const name of names) await services.create({ spec: spec(name) });
@@ -68,7 +80,7 @@ async function setUp(...names: string[]) {
   const updater = loop();
   updater.start();
   await clock.advance(0);
-  return { clock, store, services, spec, registry, service, image, put, finish, updater, loop };
+  return { clock, store, services, spec, registry, service, image, put, finish, updater, loop, questions };
 }
 
 test('auto-update: a service gets the newer image of its tag at the scheduled time, and only then', async () => {
@@ -386,5 +398,18 @@ test('auto-update: a stopped service skips its runs, and its unfinished update h
   await put('web', { stopped: false, update_status: null });
   await clock.advance(2 * HOUR);
   assert.deepEqual([image('web'), service('web').auto_update_status?.problem], [pinned(1), '']);
+  await updater.stop();
+});
+
+test('auto-update: an update that raises a question waits, until its cause is gone', async () => {
+  const { clock, registry, service, image, updater, questions } = await setUp('db');
+  registry.version = 2;
+  questions.push(createQuestion('INCOMPATIBLE_DATA', ['db'], 'db: PostgreSQL 18 cannot read the data of 17'));
+  await clock.advance(HOUR);
+  assert.equal(image('db'), pinned(1));
+  assert.match(service('db').auto_update_status?.problem ?? '', /"swarm service update --image web:1 db".*cannot read/);
+  questions.length = 0;
+  await clock.advance(24 * HOUR);
+  assert.deepEqual([image('db'), service('db').auto_update_status?.problem], [pinned(2), '']);
   await updater.stop();
 });

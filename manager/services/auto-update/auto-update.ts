@@ -6,9 +6,11 @@
  * - Watches: services with `auto_update`, and the ends of their updates.
  * - Writes: the image and platforms of these services, as `service update --image` does.
  * - Never: begins an update while another automatic update is in progress, unless that takes very long; returns to an
- *   image that was rolled back, or that a restore of the stack has replaced; updates a stopped service.
+ *   image that was rolled back, or that a restore of the stack has replaced; updates a stopped service; makes an
+ *   update about which a user would be asked.
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
@@ -16,6 +18,7 @@ import { formatLoginSteps } from '../../../model/image/pull-failure.js';
 import { getImageDigest, withoutDigest } from '../../../model/image/reference.js';
 import { selectRegistryLogin } from '../../../model/image/registry-login.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { mergeQuestions, type Question } from '../../../model/questions/question.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import { makePlacement } from '../../../proto/blank.js';
@@ -46,6 +49,11 @@ const MISSED_CHECK_MESSAGE =
   'the check did not start within an hour: no manager was available, or other services were being updated';
 const describeRolledBack = (image: string, name: string): string =>
   `the newest image was rolled back, and is not tried again. To try it, use "swarm service update --image ${image} ${name}"`;
+const describeQuestions = (questions: readonly Question[], image: string, name: string): string =>
+  `the newest image needs your consent: use "swarm service update --image ${withoutDigest(image)} ${name}". ` +
+  mergeQuestions(questions)
+    .map(({ text }) => text)
+    .join('. ');
 const describeRateLimit = (until: Millis, reason: string): string =>
   `the registry has had too many requests, and is not asked before ${formatRfc3339(until)} (${reason})`;
 
@@ -56,7 +64,12 @@ function describeLoginFailure({ image, login }: ImageTag, name: string, reason: 
 
 type NewerImage = Extract<TagCheckResult, { kind: 'new' }>;
 
-export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
+export interface AutoUpdaterOptions extends LoopOptions, TagCheckOptions {
+  /** Returns the questions that a user would get for this update. Throws the error with which it would be refused. */
+  previewQuestions: (spec: ServiceSpec, signal: AbortSignal) => Promise<readonly Question[]>;
+}
+
+export class AutoUpdater extends KeyedLoop<AutoUpdaterOptions> {
   readonly name = 'auto-updater';
   readonly #checks = new TagChecker(this.options);
 
@@ -128,8 +141,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
           due,
         );
       case 'new':
-        this.options.log.info({ service: name, image: result.image }, 'updating a service to a newer image');
-        return this.#writeStatus(service, { image: result.image }, due, result);
+        return this.#updateUnlessAsked(service, result, due);
       case 'rate-limited':
         return this.#recordFailure(service, { problem: describeRateLimit(result.until, result.reason) }, due);
       case 'login-refused':
@@ -141,6 +153,26 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
           due,
         );
     }
+  }
+
+  async #updateUnlessAsked(service: Service, newer: NewerImage, due: Millis): Promise<void> {
+    const { previewQuestions, log, clock } = this.options;
+    const { name, auto_update: schedule } = service.spec;
+    const { image } = newer;
+    const questions = await this.jobs.run((signal) =>
+      previewQuestions(withImage(service.spec, newer), signal).catch((error: unknown) => {
+        if (error instanceof SwarmError) return error;
+        throw error;
+      }),
+    );
+    if (questions instanceof SwarmError) {
+      const retry_at = computeUpdateRetryTime(schedule, due, clock.now());
+      return this.#recordFailure(service, { problem: questions.message, retry_at }, due);
+    }
+    if (questions.length > 0)
+      return this.#writeStatus(service, { problem: describeQuestions(questions, image, name) }, due);
+    log.info({ service: name, image }, 'updating a service to a newer image');
+    return this.#writeStatus(service, { image }, due, newer);
   }
 
   #recordFailure(service: Service, status: { problem: string; retry_at?: string }, due: Millis): Promise<void> {

@@ -12,6 +12,7 @@ test('auto-update: a newer image gets canaries, and no later check promotes them
   const w = await canaryWorld(2, { tasks: 1 }, { task_template, auto_update: '0 * * * *' });
   let newest = 1;
   const updater = new AutoUpdater({
+    previewQuestions: () => Promise.resolve([]),
     store: w.store,
     clock: w.clock,
     random: w.random,
