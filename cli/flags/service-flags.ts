@@ -129,7 +129,7 @@ function defineRolloutFlags(kind: keyof typeof ROLLOUT_HELP): FlagDefinition<Ser
     ),
     textFlag(
       `--${kind}-order <string>`,
-      `${help.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" if it is stateless, with a route, or a port and a check)`,
+      `${help.order} ("start-first", "stop-first") (default "stop-first") ("start-first" if it is stateless, with a route, or a port and a check)`,
       (draft, value, flag) => {
         const order = parseChoice(flag, value, ['stop_first', 'start_first']);
         Object.assign(ensureRolloutConfig(draft, kind), { order, order_unset: false });

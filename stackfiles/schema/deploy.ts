@@ -101,7 +101,7 @@ const updateConfig = withZero(
     max_failure_ratio: field(ratio, 'The share of tasks that may fail without consequences. Default: 0.'),
     order: field(
       oneOf('stop-first', 'start-first'),
-      'Whether the old task stops before the new one starts, or after. Default: `stop-first`, but in new swarms `start-first` for a stateless service that has a route, or callers and a check.',
+      'Whether the old task stops before the new one starts, or after. Default: `stop-first`, but `start-first` for a stateless service that has a route, or callers and a check.',
     ),
   }),
 );
