@@ -51,11 +51,18 @@ export class Ledger {
     this.#confirmed = this.#write('confirmed');
   }
 
-  /** Starts it on the host. Only its data keeps it there. */
-  static async start(t: TestContext, cluster: Cluster, stack: string, changes: Changes): Promise<Ledger> {
+  /** Starts it on the host. Only its data keeps it there. `flags` are for its first deploy. */
+  static async start(
+    t: TestContext,
+    cluster: Cluster,
+    stack: string,
+    changes: Changes,
+    ...flags: string[]
+  ): Promise<Ledger> {
     const ledger = new Ledger(t, cluster, stack, changes.device);
     const { on: _, ...anywhere } = changes;
-    for (const each of [changes, anywhere]) await cluster.swarm(...ledger.deployment(each));
+    await cluster.swarm(...ledger.deployment(changes), ...flags);
+    await cluster.swarm(...ledger.deployment(anywhere));
     await ledger.writes();
     return ledger;
   }

@@ -76,7 +76,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     const disk = '$(docker info -f {{.DockerRootDir}})/volumes';
     assert.match(
       await type(`mount -t tmpfs -o size=8m small ${disk}; ! ${CONVERT}; umount ${disk}`),
-      /only 8 ?MiB free/,
+      /can spare only 7(\.\d+)? ?MiB/,
     );
     await type('docker run -d --name stray --network none -v $PWD/uploads:/u busybox sleep 1d');
     assert.match(await type(`! ${CONVERT}`), /the container stray writes to \/var\/lib\/shop\/uploads/);
@@ -103,7 +103,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     const originals = 'find db uploads log -type f | sort | xargs cksum | cksum';
     const before = [await type(originals), await app()];
     await sql('INSERT INTO orders VALUES (3)');
-    assert.doesNotMatch(await type(CONVERT), /without a backup/);
+    assert.doesNotMatch(await type(`${CONVERT} --dry-run; ${CONVERT}`), /without a backup/);
     assert.deepEqual([await type(originals), await app()], before);
   });
 

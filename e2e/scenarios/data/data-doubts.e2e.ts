@@ -244,7 +244,8 @@ test('data in doubt: the cluster waits or says so', async (t) => {
     await t.test(title, async (t) => {
       const { settings = BACKED_UP } = changes ?? {};
       if ('x-backup' in settings) await initWithCheapKey(join(repositories, `${stack}_db`), password);
-      const db = await Ledger.start(t, cluster, stack, { on: 'h3', ...changes, settings });
+      // Each stack looks like the removed one of the story before, under a new name.
+      const db = await Ledger.start(t, cluster, stack, { on: 'h3', ...changes, settings }, '--accept-empty-data');
       await story(db, cluster, t).finally(() => db.remove());
     });
   }

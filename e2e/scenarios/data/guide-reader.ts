@@ -61,9 +61,9 @@ export class GuideReader {
       JSON.stringify(file, (key, value: unknown) => (key === 'schedule' ? undefined : value)),
     );
   }
-  deploy(file: StackFile, stack = 'shop'): Promise<string> {
+  deploy(file: StackFile, stack = 'shop', flags = ''): Promise<string> {
     this.write(file);
-    return this.type(`swarm stack deploy ${stack}`);
+    return this.type(`swarm stack deploy ${flags} ${stack}`);
   }
 
   /** Runs a command in the service's task as soon as `ready` succeeds there. */

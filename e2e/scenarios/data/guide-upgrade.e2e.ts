@@ -35,9 +35,12 @@ test('the guide upgrades PostgreSQL from 15 to 18', async (t) => {
     GRANT SELECT ON orders TO readers; INSERT INTO orders DEFAULT VALUES`);
   await user.untilBaseBackup('shop_db');
 
-  await chapter('the plan warns of a new tag alone', async () => {
+  await chapter('the plan asks about a new tag alone', async () => {
     user.write(shop({ image: 'postgres:18' }));
-    assert.match(await user.type('swarm stack plan shop || true'), /PostgreSQL 18 cannot read .*postgres-upgrade\.md/);
+    assert.match(
+      await user.type('swarm stack plan shop || true'),
+      /PostgreSQL 18 cannot read .*postgres-upgrade\.md.*--accept incompatible-data/,
+    );
   });
 
   await chapter('a mistyped volume is refused', async () => {

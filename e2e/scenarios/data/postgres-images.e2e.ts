@@ -39,7 +39,7 @@ test('postgres: images and settings that users bring', async (t) => {
     await shop.exec(`${stack}_db`, 'sh', '-c', 'until pg_isready -q -U postgres -h 127.0.0.1; do sleep 0.2; done');
     return shop.exec(`${stack}_db`, 'env', 'PGPASSWORD=open', ...psql('postgres', statements));
   };
-  const deploy = (stack: string, service: object, volume: object, top: object = {}): Promise<string> => {
+  const deploy = (stack: string, service: object, volume: object, top: object, ...flags: string[]): Promise<string> => {
     const db = {
       environment: { POSTGRES_PASSWORD: 'open' },
       volumes: [`db:${DATA}`],
@@ -47,10 +47,11 @@ test('postgres: images and settings that users bring', async (t) => {
       ...service,
     };
     const file = write(`${stack}.yml`, JSON.stringify({ services: { db }, volumes: { db: volume }, ...top }));
-    return said('stack', 'deploy', '--resolve-image', 'never', '-c', file, stack);
+    return said('stack', 'deploy', '--resolve-image', 'never', ...flags, '-c', file, stack);
   };
-  const create: typeof deploy = async (stack, ...rest) => {
-    await deploy(stack, ...rest);
+  const create = async (stack: string, service: object, volume: object, top: object = {}): Promise<string> => {
+    // A stack looks like the removed one of an earlier story, under a new name.
+    await deploy(stack, service, volume, top, '--accept-empty-data');
     return sql(stack, 'CREATE TABLE orders AS SELECT generate_series(1, 7) AS id');
   };
   const backUp = async (stack: string): Promise<void> => {
@@ -94,13 +95,16 @@ test('postgres: images and settings that users bring', async (t) => {
 
   await story(
     'alpine',
-    'a change from Alpine to Debian warns in the plan, in a test and in a restore',
+    'a change from Alpine to Debian asks in a deploy, and warns in a test and in a restore',
     async (stack) => {
       const warning = /with musl \(Alpine\), and this image has glibc \(Debian\).* REINDEX/;
       await create(stack, { image: 'postgres:15-alpine' }, { 'x-backup': BACKUP });
       await backUp(stack);
       assert.doesNotMatch(await said('volume', 'restore', '--test', `${stack}_db`), /REINDEX/);
-      assert.match(await deploy(stack, { image: 'postgres:15' }, { 'x-backup': BACKUP }), warning);
+      const deployDebian = (...flags: string[]) =>
+        deploy(stack, { image: 'postgres:15' }, { 'x-backup': BACKUP }, {}, ...flags);
+      await assert.rejects(deployDebian(), new RegExp(`${warning.source}.*--accept incompatible-data`));
+      await deployDebian('--accept', 'incompatible-data');
       for (const flag of ['--test', '--replace'])
         assert.match(await said('volume', 'restore', flag, `${stack}_db`), warning);
     },

@@ -11,6 +11,8 @@ import { clusterWith } from './postgres-stack.js';
 
 const [WRONG, RIGHT] = ['/var/lib/postgresql', '/var/lib/postgresql/data'];
 const ORDERS = 'CREATE TABLE orders AS SELECT 42';
+/** A later stack looks like a removed one under a new name. */
+const START_EMPTY = '--accept-empty-data';
 
 const stack = (volume: object, path: string, more: object = {}): StackFile => ({
   services: { db: database({ volumes: [`db:${path}`], ...more }) },
@@ -23,8 +25,11 @@ test('a volume above the VOLUME of its image', async (t) => {
   const user = new GuideReader(t, cluster);
   await user.addTarget();
 
-  await t.test('the deploy and the status warn, every method fails, and the advice saves the data', async () => {
-    assert.match(await user.deploy(stack({}, WRONG)), new RegExp(`Mount shop_db at ${RIGHT} instead of ${WRONG},`));
+  await t.test('the deploy asks, the status warns, every method fails, and the advice saves the data', async () => {
+    user.write(stack({}, WRONG));
+    const question = new RegExp(`Mount shop_db at ${RIGHT} instead of ${WRONG},.*--accept anonymous-data`);
+    assert.match(await user.refusal('swarm stack deploy shop'), question);
+    await user.type('swarm stack deploy --accept anonymous-data shop');
     await user.sql('shop_db', ORDERS);
     const status = await user.statusWith(/not in the volume shop_db/);
     const advice = new RegExp(`mount shop_db at ${RIGHT},`);
@@ -50,7 +55,7 @@ test('a volume above the VOLUME of its image', async (t) => {
     await t.test(`${method}: a restore fails with that mount, and works after the guide's steps`, async () => {
       const [name, volume] = [`${method}_db`, BACKED_UP[method]];
       // The label lets backups through, as they went before 0.14.
-      await user.deploy(stack(volume, WRONG, { labels: { 'swarm.cache-volumes': RIGHT } }), method);
+      await user.deploy(stack(volume, WRONG, { labels: { 'swarm.cache-volumes': RIGHT } }), method, START_EMPTY);
       await user.sql(name, ORDERS);
       if (method === 'postgres') await user.untilBaseBackup(name);
       await user.type(`swarm volume backup ${name}`);
@@ -60,7 +65,7 @@ test('a volume above the VOLUME of its image', async (t) => {
           ({ id, backup_status: { archive } }) => id === name && (!archive || archive.stored_until > before),
         );
       await until('the backups cover that moment', isCovered, { everyMs: 1000 });
-      await user.deploy(stack(volume, WRONG), method);
+      await user.deploy(stack(volume, WRONG), method, '--accept anonymous-data');
       assert.equal(await user.sql(name, `SELECT to_regclass('orders')`), '');
       if (method === 'postgres') await user.statusWith(/backup of volume postgres_db has failed/);
       for (const flag of ['--test', '--replace'])
@@ -78,7 +83,7 @@ test('a volume above the VOLUME of its image', async (t) => {
 
   await t.test('PGDATA beside the VOLUME is in the volume, and is backed up', async () => {
     const environment = { POSTGRES_PASSWORD: 'open', PGDATA: `${WRONG}/own` };
-    await user.deploy(stack(BACKED_UP.dump, WRONG, { environment }), 'own');
+    await user.deploy(stack(BACKED_UP.dump, WRONG, { environment }), 'own', START_EMPTY);
     await user.type('swarm volume backup own_db; swarm volume restore --test own_db; swarm stack rm own');
   });
 

@@ -53,7 +53,7 @@ test('recipes: Traefik finds a website by its labels, gets a certificate, and fo
   await deploy(t, cluster, [...files, { services: { web: { deploy: { labels: { 'traefik.enable': 'false' } } } } }]);
   await reaches(cluster, 'shop_traefik', 'pebble', 14000);
   await reaches(cluster, 'shop_pebble', SITE, 443);
-  await deploy(t, cluster, files);
+  await deploy(t, cluster, files, '--accept', 'omitted-file');
   await isServed(cluster);
 });
 
@@ -88,11 +88,16 @@ const AT_THE_SITE = {
 };
 
 /** Merges stack files, given as text or as objects, and deploys them. Returns the output. */
-async function deploy(t: TestContext, cluster: Cluster, files: readonly (string | object)[]): Promise<string> {
+async function deploy(
+  t: TestContext,
+  cluster: Cluster,
+  files: readonly (string | object)[],
+  ...consents: string[]
+): Promise<string> {
   const write = folder(t);
   const paths = files.map((file, i) => write(`${i}.yml`, typeof file === 'string' ? file : JSON.stringify(file)));
   const flags = paths.flatMap((path) => ['-c', path]);
-  const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', ...flags, 'shop');
+  const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', ...flags, ...consents, 'shop');
   assert.equal(code, 0, stderr);
   return stdout + stderr;
 }

@@ -58,7 +58,8 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
       await lab.startSwarmd('h3');
       const said = await type('h3', printedIn('install.md', 'and run on a new host:'));
       await type('h2', must(/swarm join --token .*/.exec(said)?.[0], 'the command to join'));
-      await until('all is well', async () => /^All is well\. 2 nodes/.test(await readStatus()), { everyMs: 2000 });
+      const lacksOnlyBackup = /^No problems, but 1 risk\. 2 nodes.*1 volume has no backup/s;
+      await until('the swarm is whole', async () => lacksOnlyBackup.test(await readStatus()), { everyMs: 2000 });
       await sign('h3', 4);
       assert.deepEqual(await read('h3'), [1, 2, 3, 4]);
       assert.deepEqual(await cluster.containers('h2', 'shop_web'), before);

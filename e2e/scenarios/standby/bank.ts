@@ -59,7 +59,12 @@ export class Bank extends PostgresStack {
     return bank;
   }
 
-  async deploy(volume: object, settings: string[] = [], target = postgresFolders(this.#version).volume): Promise<void> {
+  async deploy(
+    volume: object,
+    settings: string[] = [],
+    target = postgresFolders(this.#version).volume,
+    flags: string[] = [],
+  ): Promise<void> {
     const image = `postgres:${this.#version}`;
     const update_config = { monitor: '1s' };
     const db = {
@@ -81,7 +86,16 @@ export class Bank extends PostgresStack {
     const file = this.write('shop.yml', JSON.stringify({ services: { db, client }, volumes: { db: volume } }));
     const config = this.write('postgresql.conf', "listen_addresses = '*'", 'max_connections = 40');
     await this.cluster.lab.must('h1', ['install', '-D', '-t', PROJECT, file, config]);
-    await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', `${PROJECT}/shop.yml`, 'shop');
+    await this.cluster.swarm(
+      'stack',
+      'deploy',
+      '--resolve-image',
+      'never',
+      ...flags,
+      '-c',
+      `${PROJECT}/shop.yml`,
+      'shop',
+    );
   }
 
   /** Waits until the standby is in sync, and the clients of all hosts write. */

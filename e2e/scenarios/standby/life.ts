@@ -93,8 +93,9 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
   });
 
   await chapter('a database in a VOLUME of its image, below the named one, gets no standby', async () => {
-    for (const volume of [{}, { 'x-standby': true }])
-      await bank.deploy(volume, [], dirname(postgresFolders(version).volume));
+    const above = dirname(postgresFolders(version).volume);
+    await bank.deploy({}, [], above, ['--accept', 'anonymous-data']);
+    await bank.deploy({ 'x-standby': true }, [], above);
     await bank.waitsFor(/which is not in this volume/);
     assert.doesNotMatch(await cluster.swarm('service', 'ls'), /swarm-standby-/);
   });

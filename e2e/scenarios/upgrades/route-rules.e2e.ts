@@ -26,7 +26,7 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   const cluster = await Cluster.up(t, 3, 0);
   const { lab } = cluster;
   lab.install('h2', level7);
-  // A new swarm has a setting for encryption, so it would refuse every update from the older commands.
+  // A new swarm requires encryption, so it would have no path to the older nodes.
   for (const host of ['h1', 'h3']) lab.install(host, level9);
   await Promise.all([loadImage(lab, proxy), loadProbeImage(lab, ['h1'])]);
   await cluster.form(3, 1);
@@ -101,7 +101,8 @@ test('route rules: older nodes and commands never open a closed site', async (t)
 
   await chapter('they answer 503 for a site in maintenance, and an older command does not end that', async () => {
     await cluster.swarm('route', 'maintenance', 'on', 'blog.test');
-    await lab.must('h1', [process.execPath, mainFile('cli', level9), 'update', '--task-history-limit', '3']);
+    const update = [process.execPath, mainFile('cli', level9), 'update', '--task-history-limit', '3'];
+    assert.match((await lab.exec('h1', update)).stderr, /the swarm uses .* Upgrade swarm-ts where the command runs/);
     for (const curl of [present, ...older]) await curl.until(503, BLOG);
     await cluster.swarm('route', 'maintenance', 'off', 'blog.test');
     for (const curl of [present, ...older]) await curl.until(200, BLOG);
