@@ -81,6 +81,7 @@ async function measureCase({ shell, home, rounds }: MethodsBench, stack: string,
   const plain = await measure(
     `app=$(docker ps -q -f volume=${stack}_data); docker pause $app; ${restic} backup ${data}; docker unpause $app`,
   );
-  await shell(`swarm stack rm ${stack}`);
+  // Otherwise the deploy of the next case would ask whether it continues this stack.
+  await shell(`swarm stack rm --volumes ${stack}`);
   return { freeze, stop, 'plain restic': plain };
 }
