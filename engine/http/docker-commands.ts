@@ -31,7 +31,7 @@ const SHARED_COMMANDS: Readonly<Record<string, string>> = {
   'service ps': '',
   'service rm': '',
   'service rollback': 'accept accept-empty-data accept-older-data no-backup to',
-  'service scale': 'accept',
+  'service scale': 'accept accept-empty-data accept-older-data',
   'service update': `${EXTRA_SERVICE_FLAGS} depends-on-add depends-on-rm timeout ignore-quorum no-backup`,
   'stack config': 'env-file format profile',
   'stack deploy':

@@ -1,6 +1,6 @@
 /** `swarm service scale`: sets the number of replicas of one or more services, and waits until they have converged. */
 import { Option } from 'commander';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isAnyAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';
@@ -13,14 +13,14 @@ import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { splitPair } from '../../flags/pairs.js';
 import { waitForConvergence, type WaitFlags } from '../await-services.js';
-import { addAcceptOption, runWithConsentPrompts } from '../consent.js';
+import { addConsentOptions, runWithConsentPrompts } from '../consent.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service=replicas...>').addHelpText('after', '\nExample:\n  swarm service scale web=5 worker=2');
   command.addOption(new Option('-d, --detach', 'Exit immediately instead of waiting for the service to converge'));
-  addAcceptOption(command);
+  addConsentOptions(command);
   command.action(
     app.action<WaitFlags & ConsentOptions>(async (operands, options) => {
       const requests = parseScaleOperands(operands);
@@ -30,7 +30,7 @@ export const addCommand: AddCommand = (command, app) => {
         app.io.out(`${ref} scaled to ${Number(replicas)}\n`);
       };
       const getErrorPrefix = ({ ref }: ScaleRequest, error: unknown): string =>
-        hasCode(error, 'NOT_FOUND') ? '' : `${ref}: `;
+        hasCode(error, 'NOT_FOUND') || getErrorMessage(error).startsWith(`${ref}: `) ? '' : `${ref}: `;
       const scaleCode = await runForEach(app, await orderScaleRequests(app, requests), scaleAndPrint, getErrorPrefix);
       const hint = services.length === 1 ? `swarm service ps ${services[0]?.name ?? ''}` : 'swarm service ls';
       const waitCode = await waitForConvergence(app, { services, hint }, options);
@@ -105,5 +105,6 @@ async function scaleService(
 async function warnIfFollowPaused(app: App, stack: string | undefined): Promise<void> {
   if (!stack) return;
   const [follow] = await fetchStackFollows(createClusterContext(app), stack);
-  if (follow?.pause) app.warn([createWarning('scaling_pauses_following', swarmError('FOLLOW_PAUSED', { stack }).message)]);
+  if (follow?.pause)
+    app.warn([createWarning('scaling_pauses_following', swarmError('FOLLOW_PAUSED', { stack }).message)]);
 }
