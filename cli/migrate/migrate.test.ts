@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
-import { hasCode, type SwarmError } from '../../lib/errors.js';
+import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { decodeSwarm, encodeSwarm, type DockerNode, type DockerService, type DockerSwarm } from './docker-swarm.js';
@@ -317,4 +317,19 @@ test('migrate: with any one value damaged, a file is planned or refused with a r
 test('migrate: host names are quoted in the command that promotes them', () => {
   const saved = swarmOf({ nodes: [{ ...oldNode('a;b'), Spec: { Role: 'manager', Availability: 'active' } }] });
   assert.match(planMigration(saved, hereWith({ nodes: [host('a;b')] })).warnings.join(), /promote 'a;b'$/);
+});
+
+test('migrate load: the flag that a refusal about data names lets the service be created', async (t) => {
+  const fake = await FakeSwarm.start();
+  t.after(() => fake.stop());
+  fake.onRequest = (method) => {
+    const request = fake.sent('CreateService').at(-1) as { accept_empty_data?: boolean } | undefined;
+    if (method === 'CreateService' && !request?.accept_empty_data)
+      throw swarmError('EMPTY_DATA', { changes: 'web would start empty' });
+  };
+  const readBytes = () => Buffer.from(encodeSwarm(swarmOf({ services: [service('web', {})] })));
+  const refused = await fake.swarm(['migrate', 'load', 'f'], { readBytes });
+  assert.match(refused.err, /run swarm with --accept-empty-data$/m);
+  const accepted = await fake.swarm(['migrate', 'load', '--accept-empty-data', 'f'], { readBytes });
+  assert.deepEqual([refused.code, accepted.code, accepted.out], [1, 0, 'Created service web\n']);
 });

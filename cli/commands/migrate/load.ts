@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { encodeConsent } from '../../../model/questions/consent.js';
+import { encodeConsent, type ConsentOptions } from '../../../model/questions/consent.js';
 import { QUESTION_CODES } from '../../../model/questions/question.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -16,6 +16,7 @@ import { renderTable } from '../../render/table.js';
 import { joinLines } from '../../render/escape.js';
 import { resolveReferences } from '../service/prepare.js';
 import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
+import { addConsentOptions } from '../consent.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -23,13 +24,13 @@ import { formatWarning } from '../../render/warning.js';
 
 const BYTES_MAX = limits.saved_swarm_bytes_max;
 
-interface Options extends WaitFlags {
+interface Options extends WaitFlags, ConsentOptions {
   plan?: boolean;
   withRegistryAuth?: boolean;
 }
 
 /** The services have run with these settings in the Docker Swarm. Only their data may be another here. */
-const UNCHANGED_SETTINGS = { accept: QUESTION_CODES.filter((code) => code !== 'OLDER_DATA' && code !== 'EMPTY_DATA') };
+const SETTLED_QUESTIONS = QUESTION_CODES.filter((code) => code !== 'OLDER_DATA' && code !== 'EMPTY_DATA');
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -37,7 +38,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--plan', 'Show what would be created, and create nothing')
     .addOption(createAliasOption('--dry-run', 'plan'));
   command.addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
-  addWaitOptions(command).addHelpText(
+  addConsentOptions(addWaitOptions(command)).addHelpText(
     'after',
     `
 Run this on a manager of the new swarm, after the hosts have joined. Objects whose names already exist here stay as they
@@ -123,7 +124,7 @@ function buildSteps(app: App, plan: MigrationPlan, options: Options): MigrationS
         (
           await cluster.createService({
             spec: await resolveSpec(app, spec, options),
-            ...encodeConsent(UNCHANGED_SETTINGS),
+            ...encodeConsent({ accept: [...SETTLED_QUESTIONS, ...(options.accept ?? [])] }),
           })
         ).id;
       return { kind: 'service', name: spec.name, details, run };
