@@ -54,7 +54,7 @@ test('a terminal is asked, also about the port of sshd, and "no" changes nothing
   const { world, run } = await startSwarm(t);
   const answer = (text: string) => ({
     terminalSize: () => ({ rows: 24, columns: 200 }),
-    readLine: (question: string) => Promise.resolve(question.startsWith('Take the port anyway?') ? text : ''),
+    readLine: (question: string) => Promise.resolve(question.startsWith('Publish the port anyway?') ? text : ''),
   });
   const create = 'swarm service create -d --no-resolve-image --name git --publish 22:22 git:1';
   const refused = await run(create, answer('n'));

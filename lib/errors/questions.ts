@@ -85,8 +85,8 @@ export const questionErrors = {
     'Change the variable anyway?',
   ),
   PORT_TAKEOVER: defineQuestion(
-    '{changes}. To take the port anyway, run swarm with --accept port-takeover',
-    'Take the port anyway?',
+    '{changes}. To publish the port anyway, run swarm with --accept port-takeover',
+    'Publish the port anyway?',
   ),
   OPEN_DATABASE: defineQuestion(
     '{changes}. To publish the port anyway, run swarm with --accept open-database',
