@@ -1,5 +1,6 @@
 /** Asks about volumes that would have other data than their file suggests. */
 import { hasStackPrefix } from '../../../model/access/volume-owners.js';
+import { classifyStorage } from '../../../model/directories/storage.js';
 import { createQuestion } from '../../../model/questions/question.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
@@ -39,13 +40,15 @@ export const findUnrestoredBackups: QuestionRule = ({ deploy }, { view }) => {
   return [createQuestion('EMPTY_DATA', [deploy.stack], text)];
 };
 
-const hasDriverOptions = ({ volume_options: options }: Mount): boolean =>
-  Object.keys(options?.driver_config?.options ?? {}).length > 0;
+/** A tmpfs keeps no data. */
+const hasStorageOptions = (mount: Mount): boolean =>
+  Object.keys(mount.volume_options?.driver_config?.options ?? {}).length > 0 &&
+  classifyStorage(mount).kind !== 'memory';
 
 /** A mount without options accepts any existing volume of its name, since somebody may have created that by hand. */
 export const findDroppedVolumeOptions: QuestionRule = ({ services }, { view }) =>
   services.flatMap(({ spec, before }) => {
-    const withOptions = before?.task_template.container_spec.mounts.filter(hasDriverOptions) ?? [];
+    const withOptions = before?.task_template.container_spec.mounts.filter(hasStorageOptions) ?? [];
     return listLocalVolumes(spec.task_template)
       .filter((source) => withOptions.some((mount) => mount.source === source))
       // The options have never applied to a volume that was local before them.
