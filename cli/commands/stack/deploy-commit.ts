@@ -3,6 +3,7 @@ import type { DeployOptions } from '../../../client/stack/submit-revision.js';
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CommitDeployJob } from '../../../model/follow/job.js';
 import { listConsents } from '../../../model/questions/consent.js';
+import { selectShownQuestions } from '../../../model/follow/questions.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
 import { formatCommit, formatReleaseName } from '../../../model/revision/commit.js';
 import { normalizeRemote } from '../../../model/revision/repository.js';
@@ -32,7 +33,7 @@ export const addCommand: AddCommand = (command, app) => {
         if (!input.startsWith('{'))
           throw swarmError('USAGE', { why: 'only the leader runs this command. Use "swarm stack follow STACK --now"' });
         return deployCommit(app, JSON.parse(input) as CommitDeployJob).catch((error: unknown) => {
-          const consents = listConsents(listAskedQuestions(error));
+          const consents = listConsents(selectShownQuestions(listAskedQuestions(error)));
           if (consents.length > 0) app.result.add({ missing_consents: consents });
           throw toLoggedError(error);
         });
@@ -43,7 +44,7 @@ export const addCommand: AddCommand = (command, app) => {
 function toLoggedError(error: unknown): unknown {
   // It would print the lines of the file, which may have passwords, and every role reads the log.
   if (error instanceof StackFileError) return new SwarmError(error.code, error.message, { cause: error });
-  const questions = listAskedQuestions(error).map(({ text }) => text);
+  const questions = selectShownQuestions(listAskedQuestions(error)).map(({ text }) => text);
   // Users answer with `--approve`, so the flags of `stack deploy` are left out.
   if (error instanceof SwarmError && questions.length > 0)
     return new SwarmError(error.code, questions.join('. '), { cause: error });
