@@ -46,8 +46,9 @@ test('uploads: commands and clusters with and without layers work together, and 
     await laptop.forgetBuilds();
     const said = await deploy(release);
     assert.deepEqual([...new Set(said.match(/(?<=^Copied \S+ to )\w+/gm))].sort(), oldHosts, said);
-    // The first deploy to a new manager records that the file has no update order.
-    const unchanged = /^Unchanged service |^Updating service [^)]*\): deploy\.update_config\.order$/gm;
+    // The first deploy to a new manager records that the file has no update order or parallelism.
+    const unchanged =
+      /^Unchanged service |^Updating service [^)]*\): (deploy\.\w+_config\.(order|parallelism)(, )?)+$/gm;
     assert.equal(said.match(unchanged)?.length, SERVICES.length, said);
     assert.deepEqual(tasks(), before);
   };
