@@ -103,7 +103,10 @@ test('run: one task with the settings of a service, on another node', async (t) 
       'for i in $(seq 10); do for name in web shop_web tasks.web 1.tasks.web; do wget -qO- $name:8080; done; done';
     assert.equal(await does(`swarm exec shop_db sh -c '${visits}' | sort -u`), 'web');
     assert.equal(await does(`for i in $(seq 10); do curl -s ${lab.address('h1')}:8000; done | sort -u`), 'web');
-    assert.match(await does('swarm stack services shop; swarm status'), /shop_web .* 1\/1[^]*No problems, but 1 risk[^]*1 volume has no backup/);
+    assert.match(
+      await does('swarm stack services shop; swarm status'),
+      /shop_web .* 1\/1[^]*No problems, but 1 risk[^]*1 volume has no backup/,
+    );
     assert.deepEqual(await containers(), before);
     await does('kill -INT $(cat /run/pid)');
     assert.equal((await serving).code, 130);
