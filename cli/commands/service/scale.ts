@@ -1,7 +1,8 @@
 /** `swarm service scale`: sets the number of replicas of one or more services, and waits until they have converged. */
 import { Option } from 'commander';
-import { getErrorMessage, hasCode, swarmError } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { listAskedQuestions } from '../../../model/questions/question.js';
 import { isAnyAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';
 import { listScaledVolumeWarnings } from '../../../model/warnings/unshared-volumes.js';
@@ -29,8 +30,9 @@ export const addCommand: AddCommand = (command, app) => {
         services.push(await scaleService(app, { ref, replicas }, options));
         app.io.out(`${ref} scaled to ${Number(replicas)}\n`);
       };
+      // These errors name the service themselves.
       const getErrorPrefix = ({ ref }: ScaleRequest, error: unknown): string =>
-        hasCode(error, 'NOT_FOUND') || getErrorMessage(error).startsWith(`${ref}: `) ? '' : `${ref}: `;
+        hasCode(error, 'NOT_FOUND') || listAskedQuestions(error).length > 0 ? '' : `${ref}: `;
       const scaleCode = await runForEach(app, await orderScaleRequests(app, requests), scaleAndPrint, getErrorPrefix);
       const hint = services.length === 1 ? `swarm service ps ${services[0]?.name ?? ''}` : 'swarm service ls';
       const waitCode = await waitForConvergence(app, { services, hint }, options);
