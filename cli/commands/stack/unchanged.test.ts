@@ -20,10 +20,10 @@ test('an unchanged redeploy repeats no warning or note, but says what is new', a
   assert.deepEqual(await stack('deploy', WEB), []);
   assert.deepEqual((await stack('plan', WEB)).sort(), first.toSorted());
 
-  const internal = 'networks: {default: {internal: true}}';
-  assert.match((await stack('deploy', WEB, internal)).join(), /network shop_default already exists with different/);
-  assert.deepEqual(await stack('deploy', WEB, internal), []);
+  const attachable = 'networks: {default: {attachable: true}}';
+  assert.match((await stack('deploy', WEB, attachable)).join(), /network shop_default already exists with different/);
+  assert.deepEqual(await stack('deploy', WEB, attachable), []);
 
   await run('swarm stack stop shop', { env });
-  assert.match((await stack('deploy', WEB, internal)).join('\n'), /^Warning: stack shop is stopped[^\n]*$/);
+  assert.match((await stack('deploy', WEB, attachable)).join('\n'), /^Warning: stack shop is stopped[^\n]*$/);
 });
