@@ -38,7 +38,6 @@ export class Hosts {
 
   static async start(level = FEATURE_LEVEL): Promise<Hosts> {
     const hosts = new Hosts(await VolumeCluster.start('empty', level));
-    for (const id of ['h1', 'h2', 'h3']) await hosts.setLevel(id, FEATURE_LEVEL);
     new HostPathSurveyor(hosts.options).start();
     return hosts;
   }

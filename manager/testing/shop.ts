@@ -1,7 +1,6 @@
 /** A stack whose nodes report the write records that a test gives them. */
 import { formatRfc3339 } from '../../lib/clock.js';
 import { runToCompletion } from '../../lib/slices.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { buildWriteRecord, listWritableMounts } from '../../model/directories/write-records.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { buildFirstSlotTask } from '../../model/volume/policy.js';
@@ -33,12 +32,7 @@ export class Shop {
     this.cluster = hosts.cluster;
   }
   static async start(): Promise<Shop> {
-    const shop = new Shop(await Hosts.start());
-    const cluster = shop.cluster.view.cluster()!;
-    const object = { ...cluster, feature_level: FEATURE_LEVEL };
-    await shop.cluster.change({ action: 'update', kind: 'cluster', object });
-    await shop.cluster.setNodeLevels(FEATURE_LEVEL);
-    return shop;
+    return new Shop(await Hosts.start());
   }
   get moment() {
     return { view: this.cluster.view, now: this.cluster.clock.now() };

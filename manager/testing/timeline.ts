@@ -8,7 +8,7 @@ import { SealedDb, type SealedDbOptions } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
-import { MONITORING_LEVEL } from '../../model/features/levels.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { makeCluster } from '../../proto/objects.js';
@@ -51,7 +51,7 @@ export class TimelineWorld {
 
   static async create(): Promise<TimelineWorld> {
     const world = new TimelineWorld(await mkdtemp(join(tmpdir(), 'swarm-timeline-')));
-    const object = makeCluster({ id: 'cluster', feature_level: MONITORING_LEVEL });
+    const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL });
     await world.store.update(() => [{ action: 'create', kind: 'cluster', object }]);
     return world;
   }

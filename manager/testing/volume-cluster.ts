@@ -145,7 +145,6 @@ export class VolumeCluster extends VolumeStore {
   setSpec(id: string, spec: NodeSpecInput): Promise<void> {
     return this.change({ action: 'update', kind: 'node', object: makeNode({ ...this.view.nodes.get(id), spec }) });
   }
-  /** Nodes begin without a level, and so take part in no move. */
   setNodeLevels(feature_level: number): Promise<void> {
     const nodes = [...this.view.nodes.values()].map((node) =>
       makeNode({ ...node, description: { ...node.description, feature_level } }),

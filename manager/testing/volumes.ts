@@ -1,7 +1,7 @@
 import { formatRfc3339, SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { VOLUMES_LEVEL } from '../../model/features/levels.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
@@ -32,10 +32,11 @@ export class VolumeStore {
     await made.fill(level);
     return made;
   }
-  protected async fill(feature_level = VOLUMES_LEVEL): Promise<void> {
+  protected async fill(feature_level = FEATURE_LEVEL): Promise<void> {
     await this.write({ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) });
     for (const id of ['h1', 'h2', 'h3']) {
-      const object = makeNode({ id, status: { state: 'ready' }, description: { hostname: id, tunnels: true } });
+      const description = { hostname: id, tunnels: true, feature_level: FEATURE_LEVEL };
+      const object = makeNode({ id, status: { state: 'ready' }, description });
       await this.write({ action: 'create', kind: 'node', object });
     }
   }

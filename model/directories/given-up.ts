@@ -30,14 +30,6 @@ export const buildGivenUp = (location: DataLocation, node: Node | undefined): Gi
   node_name: node ? getNodeName(node) : '',
 });
 
-/** Returns the entry as managers of 0.23.0 can store it. */
-export const toLegacyGivenUp = (entry: GivenUpDirectory): GivenUpDirectory => ({
-  ...entry,
-  location: null,
-  node_id: '',
-  node_name: '',
-});
-
 /**
  * A node gets a new id when it joins again, and a host may be renamed, so either is enough. A node's own records name no
  * node: the managers check that.

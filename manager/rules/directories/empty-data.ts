@@ -9,7 +9,6 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { asksBeforeEmptyData } from './empty-data-settings.js';
 import type { ProposedServices } from './former-name.js';
 import {
   compareMounts,
@@ -130,7 +129,7 @@ function withoutReturns(
 
 /** Outside of a stack, nothing but the name connects a new service with a removed one. So that only warns. */
 export function needsEmptyDataConsent(view: StoreView, { kind, spec }: LeftData): boolean {
-  if (!asksBeforeEmptyData(view) || isDoubt(kind)) return false;
+  if (isDoubt(kind)) return false;
   return STACK_LABEL in spec.labels || view.services.byName(spec.name) !== undefined;
 }
 

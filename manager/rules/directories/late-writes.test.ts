@@ -54,15 +54,12 @@ test('late writes: the next task waits until a user accepts the loss', async () 
 
 test('late writes: no task waits for what the rollback could have dropped if it had known', async () => {
   const uploads = withMount('up:/uploads');
-  const lowerLevel = ({ cluster }: Shop) =>
-    cluster.change({ action: 'update', kind: 'cluster', object: { ...cluster.view.cluster()!, feature_level: 22 } });
   const cases = {
     'a task that was never ready': () => writeLate(uploads, undefined, 'changed'),
     "a cache's target": () => writeLate(withMount('up:/app/cache')),
     'x-on-loss': () => writeLate(withMount('up:/uploads', { volumes: [{ source: 'up', on_loss: 'empty' }] })),
     'another writer': () => writeLate(uploads, (shop) => shop.write(service('worker', ['up:/uploads']))),
     'a single file': () => writeLate(withMount('/srv/app.db:/app/app.db'), putFolder('file', '/srv/app.db')),
-    'an earlier feature level': () => writeLate(uploads, lowerLevel),
   };
   for (const [name, run] of Object.entries(cases)) assert.ok(!isRejectedByNode(await run()), name);
 });

@@ -9,7 +9,6 @@ import {
   listWritableMounts,
   type TrackedMount,
 } from '../../../model/directories/write-records.js';
-import { WRITE_EVIDENCE_LEVEL, WRITE_RECORDS_LEVEL } from '../../../model/features/levels.js';
 import { isDeclaredShared } from '../../../model/host-paths/binds.js';
 import { getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -20,7 +19,6 @@ import { keepsWritesInMemory } from '../../../model/volume/write-gaps.js';
 import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { Node, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getNodeLevel } from '../objects/levels.js';
 
 /** Cached per node object, because every placement and every write of a specification reads the records. */
 const indexCache = new WeakMap<Node, WriteIndex>();
@@ -152,7 +150,7 @@ export function listWritesOfUsers(view: StoreView, mounts: readonly TrackedMount
   return nodes.flatMap((node) => lookUp(node, 'byService', users));
 }
 
-/** Returns records for the tasks that may write before their nodes report it, and for those on older nodes. */
+/** Returns records for the tasks that may write before their nodes report it. */
 export function inferWrites(view: StoreView, service: Service): NodeWriteRecord[] {
   return [...view.tasks.byService(service.id)].flatMap((task) => {
     const node = view.nodes.get(task.node_id);
@@ -176,8 +174,6 @@ function inferWrite({ spec }: Service, task: Task, node: Node, mount: TrackedMou
   if (!hasRun) return in_use && isAtLeast(task.desired_state, 'running') ? { ...record, isStarting: true } : undefined;
 
   const reported = lookUp(node, 'byService', [task.service_name]).find((each) => isSameLocation(each, mount));
-  if (getNodeLevel(node) < WRITE_EVIDENCE_LEVEL)
-    return in_use || getNodeLevel(node) < WRITE_RECORDS_LEVEL ? { ...record, epoch: task.data_epoch } : undefined;
   // Such a program confirms writes without changing a file, and saves them when it is stopped.
   if (in_use && keepsWritesInMemory(task.spec.container_spec, mount.target))
     return { ...record, change_epoch: task.data_epoch, epoch: task.data_epoch };

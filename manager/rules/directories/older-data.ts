@@ -3,7 +3,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
-import { buildGivenUp, namesRecord, toLegacyGivenUp } from '../../../model/directories/given-up.js';
+import { buildGivenUp, namesRecord } from '../../../model/directories/given-up.js';
 import { describeOlderData, explainOlderData } from '../../../model/directories/older-data-text.js';
 import {
   findOlderData,
@@ -26,7 +26,6 @@ import {
   listWritableMounts,
   type TrackedMount,
 } from '../../../model/directories/write-records.js';
-import { EMPTY_DATA_LEVEL, WRITE_EVIDENCE_LEVEL, WRITE_RECORDS_LEVEL } from '../../../model/features/levels.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
@@ -36,9 +35,8 @@ import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { DataSwitch, Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { findConvertedOriginals } from './conversions.js';
-import { asksBeforeEmptyData, isMarkedAsCache } from './empty-data-settings.js';
+import { isMarkedAsCache } from './empty-data-settings.js';
 import { findFormerName, withoutServices, type FormerName, type ProposedServices } from './former-name.js';
 import {
   findHighestEpoch,
@@ -282,7 +280,6 @@ export function withDataSwitch(
   if (!isChanged && !(acceptsOlderData && hasDataToAccept(view, next))) return next;
 
   const data_epoch = computeNextEpoch(moment, stored, acceptsOlderData);
-  if (getClusterLevel(view) < WRITE_EVIDENCE_LEVEL) return { ...next, data_epoch };
   const data_switch = { former_name: getFormerName(change), given_up: listGivenUp(view, change, origin) };
   return { ...next, data_epoch, data_switch };
 }
@@ -340,7 +337,6 @@ function listGivenUp(
   ];
   const entries = left
     .map((record) => buildGivenUp(record, findOwningNode(view, spec, record)))
-    .map((entry) => (getClusterLevel(view) < EMPTY_DATA_LEVEL ? toLegacyGivenUp(entry) : entry))
     .map((entry) => ({ ...entry, unless_ready: open.some((record) => namesRecord(entry, record)) }));
   return entries.filter(
     (entry, index) =>
@@ -358,7 +354,7 @@ function listStillWritable(
   left: readonly NodeWriteRecord[],
   findings: readonly OlderDataMount[],
 ): NodeWriteRecord[] {
-  if (!stored || !asksBeforeEmptyData(view)) return [];
+  if (!stored) return [];
   const stack = spec.labels[STACK_LABEL];
   const others = [...(stack === undefined ? [] : view.services.byStack(stack))].filter(({ id }) => id !== stored.id);
   const harmless = [
@@ -382,7 +378,6 @@ const isStillGivenUp = (stored: Service, finding: OlderDataMount): boolean =>
  * override those, so it then needs consent.
  */
 function computeNextEpoch({ view, now }: StoreMoment, stored: Service | undefined, hasConsent: boolean): number {
-  if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
   const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
   const next = Math.max(
     mayMissRecords ? 0 : Math.floor(now),

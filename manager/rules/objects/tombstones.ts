@@ -5,7 +5,6 @@
  */
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
-import { REMOVALS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { collectReferencedIds } from '../../../model/revision/successors.js';
 import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
@@ -14,19 +13,18 @@ import { getCodec } from '../../../proto/messages.js';
 import type { RemovedObject, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import { getClusterLevel } from './levels.js';
 
 /** The removed object. `ran_well` says that a service had been running stably. */
 type TombstoneContent = Partial<Pick<RemovedObject, 'service' | 'secret' | 'config' | 'network' | 'ran_well'>>;
 
 /**
  * Returns the write that creates the removed object's tombstone, to be committed with the removal. Returns nothing if
- * the object needs no tombstone, or if the cluster's feature level does not support tombstones.
+ * the object needs no tombstone.
  */
 export function buildTombstoneWrites(view: StoreView, content: TombstoneContent): StoreChange[] {
   const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');
   const stack = spec.labels[STACK_LABEL];
-  if (!stack || getClusterLevel(view) < REMOVALS_LEVEL || view.removedObjects.get(id)) return [];
+  if (!stack || view.removedObjects.get(id)) return [];
   // Lists the secrets, configs and networks that need a tombstone. While the stack still has services, these are only
   // the ones that its removed services use. Those of earlier revisions are not kept then, since a secret that is
   // removed from a running stack may have leaked.

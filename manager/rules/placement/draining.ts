@@ -7,7 +7,6 @@ import { limits } from '../../../lib/limits.js';
 import { formatDuration } from '../../../lib/units.js';
 import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
-import { DRAINING_LEVEL } from '../../../model/features/levels.js';
 import { getDrainDeadline } from '../../../model/node/drain.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { getServiceDrainTimeout, isDraining } from '../../../model/route/drain.js';
@@ -16,7 +15,6 @@ import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { writesToVolume } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { fitsOnNode } from './node-fit.js';
 import { listVolumeNeeds } from '../volumes/needs.js';
 import { findVolumeStopReason } from '../volumes/slot-volumes.js';
@@ -34,7 +32,6 @@ export function isTaskDraining(taskId: string, view: StoreView): boolean {
 /** Returns the task as draining, or undefined if it may not drain. Call it for a task whose requests take long. */
 export function beginDraining(task: Task, moment: StoreMoment): Task | undefined {
   const { view, now } = moment;
-  if (getClusterLevel(view) < DRAINING_LEVEL) return undefined;
   if (task.draining || !isStopping(task) || hasError(task)) return undefined;
   if (!listSlotTasks(view, task).some((other) => isRunningAsDesired(other, view) && !other.prepared_ahead))
     return undefined;

@@ -5,7 +5,6 @@
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { getPublishedPorts } from '../../../model/network/needs.js';
 import { explainUnschedulable, isSchedulable } from '../../../model/node/schedulable.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -188,7 +187,7 @@ function explainUnmovableVolume(view: StoreView, volume: Volume): string {
   const name = formatNodeName(view, node_id);
   if (node?.status.state !== 'ready')
     return `its data is on ${name}, which is ${node ? 'down' : 'removed'}. ${adviseOnLostVolume(view, volume)}`;
-  return isTooOld(node) ? `${name} runs an older version of swarm-ts: update it` : '';
+  return '';
 }
 
 function adviseOnLostVolume(view: StoreView, volume: Volume): string {
@@ -199,8 +198,6 @@ function adviseOnLostVolume(view: StoreView, volume: Volume): string {
 }
 
 const SURVEY_PENDING = 'the managers are still checking which nodes have it. Try again in a few seconds';
-/** Whether the node's version is too old to move volumes. */
-const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /**
  * Returns the reasons against moving to the node, and its `load`: the number of its tasks, including those that other
@@ -218,7 +215,6 @@ function evaluateNode(
     if (isActive) reserveResources(info, task);
   const load = info.activeTasks;
   if (!isSchedulable(node)) return { refusals: [explainUnschedulable(node)], load };
-  if (isTooOld(node)) return { refusals: ['it runs an older version of swarm-ts'], load };
   const refusals = volumes.flatMap(({ name }) =>
     [...view.volumes.byName(name)]
       .filter(({ node_id }) => node_id === node.id)

@@ -11,7 +11,6 @@ import { requireHostPaths, requireSharerData } from './filters/host-paths.js';
 import { requireLocalImage } from './filters/images.js';
 import {
   requireNetworkEncryption,
-  requireExtensionSupport,
   requireFreeSubnets,
   requireOverlaySupport,
   requireBridgeFilter,
@@ -48,7 +47,6 @@ const FILTERS: readonly PlacementFilter[] = [
   requireOverlaySupport,
   requireBridgeFilter,
   requireNetworkEncryption,
-  requireExtensionSupport,
   requireFreeSubnets,
   requireConstraints,
   requirePlatform,

@@ -5,7 +5,6 @@
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isRelocating } from '../../../model/volume/activity.js';
-import { tracksVolumes } from '../../../model/volume/binding.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -34,7 +33,7 @@ export function findPlacementDelay(
 ): PlacementDelay | undefined {
   // Without the service, it is unknown which records bind the task. The orchestrator is about to remove the task anyway.
   const hasLostService = !task.run && !view.services.get(task.service_id);
-  if (hasLostService && listNodeIndependentVolumeNames(task).length > 0 && tracksVolumes(view.cluster()))
+  if (hasLostService && listNodeIndependentVolumeNames(task).length > 0)
     return createDelayWithoutError('its service was removed');
   const [uncertain] = needs.flatMap(
     ({ volume, isStrict }) => (volume && findUncertainLocationError(view, volume, isStrict)) ?? [],

@@ -1,7 +1,6 @@
 import { runToCompletion } from '../../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { makeVolumeCopy } from '../../../proto/blank.js';
 import type { ServiceSpec, VolumeCopy } from '../../../proto/types.js';
 import { explainTask } from '../../services/scheduler/explain.js';
@@ -88,13 +87,6 @@ test('volumes: a service that is created again goes to its data, after the old t
   }
 });
 
-test('volumes: before all managers know records, a new service goes to any node', async () => {
-  const c = await withDatabase('empty', 1);
-  await c.remove('db');
-  await c.deploy('db');
-  assert.deepEqual([c.shown('db'), c.records()], ['running on h2', []]);
-});
-
 test('volumes: a job goes to the data of a service, and waits for it even under empty', async () => {
   const c = await withDatabase('empty');
   await c.deploy('dump', JOB);
@@ -108,7 +100,6 @@ test('volumes: a job goes to the data of a service, and waits for it even under 
 
 test('volumes: a task that cannot run on its node says why, and what ends the wait', async () => {
   const c = await withDatabase();
-  await c.setNodeLevels(VOLUMES_LEVEL);
   const err = (): string => c.task('db').status.err.replace('volume data is on node h1, which ', '');
   await c.deploy('db', NONE);
   await c.deploy('db', { cpus: 3 });
@@ -136,7 +127,6 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
 
 test('volumes: a waiting task recommends a move only while a node can take it', async () => {
   const c = await withDatabase();
-  await c.setNodeLevels(VOLUMES_LEVEL);
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
   await c.setSpec('h1', { availability: 'drain' });
   assert.match(c.task('db').status.err, /active h1"\. Cannot move the volume data: no node can take it: [^"]+$/);
@@ -176,7 +166,6 @@ test('volumes: a fresh start avoids stale and split copies, and says so if no ot
 
 test('volumes: a new volume goes to the others of its task, and two on different nodes let it wait', async () => {
   const c = await withDatabase();
-  await c.setNodeLevels(VOLUMES_LEVEL);
   await c.deploy('db', { mounts: ['data', 'logs'] });
   await c.deploy('files', { mounts: ['files'] });
   assert.deepEqual(c.records(), ['data on h1 for db', 'files on h2 for files', 'logs on h1 for db']);

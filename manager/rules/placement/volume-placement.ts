@@ -7,7 +7,6 @@
  * volume. A service is "bound" to a volume if its tasks must run on the node with the true copy. A task with `run` set
  * is a one-off task from `swarm run`.
  */
-import { MARKS_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -25,7 +24,6 @@ import { listNodeIndependentVolumeNames, writesToVolume } from '../../../model/v
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getNodeLevel } from '../objects/levels.js';
 import { mayHaveContainer, acceptsServiceTasks } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { findHostPathPlacement, HostPathPlacement } from '../volumes/host-path-placement.js';
@@ -334,9 +332,8 @@ export class VolumePlacement {
         ...markSplit('forked'),
       });
     }
-    const node = this.#view.nodes.get(nodeId);
-    // The mark only has to be random, so the task's id will do. Nodes of older versions do not support marks.
-    const mark = node && getNodeLevel(node) >= MARKS_LEVEL ? this.#task.id : '';
+    // The mark only has to be random, so the task's id will do.
+    const mark = this.#task.id;
     return withTrueCopy(
       { ...volume, has_data: home !== undefined },
       { nodeId, mark, oldCopy: markSplit('forked'), now },

@@ -3,12 +3,11 @@ import { swarmError } from '../../../lib/errors.js';
 import { computeUpgradeCoverage } from '../../../model/app-upgrade/coverage.js';
 import {
   getServiceImage,
-  guardsAppUpgrades,
   isAppUpgrade,
   isSameImage,
   listConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
-import { ensureRehearsalsAvailable, wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
+import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
 import {
   createUpgradeGate,
   findCurrentAppUpgrade,
@@ -111,7 +110,6 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
 
 /** Whether the stack's sets have data that the upgrade may convert. An `x-backup` that only comes with it is too late. */
 export const canBackUpFirst = (view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): boolean =>
-  guardsAppUpgrades(view.cluster()) &&
   findStackBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? '')) !== undefined &&
   computeUpgradeCoverage(spec, listNeighbors(view, spec, proposed)).covered.length > 0;
 
@@ -137,7 +135,6 @@ export function needsRehearsal(view: StoreView, proposed: readonly ServiceSpec[]
   const stack = (isRequested ? proposed[0] : wanting)?.labels[STACK_LABEL];
   const services = stack === undefined ? [] : [...view.services.byStack(stack)];
   if (stack === undefined || (services.length === 0 && listProposedUpgrades(view, proposed).length === 0)) return false;
-  ensureRehearsalsAvailable(view.cluster());
   if (services.length === 0) {
     const why = `the stack ${stack} was removed, but its data has stayed. First deploy it with the old images`;
     throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
@@ -166,7 +163,7 @@ export function withAppUpgrade(
   const isReturn = cause === 'rolled_back' && (isAutomatic || !isRollForward(view, next.spec));
   if (isReturn || isSameImage(former.image, image))
     return { ...next, app_upgrade: former.upgrade, former_app_upgrade: null };
-  if (!guardsAppUpgrades(view.cluster()) || listProposedUpgrades(view, [next.spec]).length === 0)
+  if (listProposedUpgrades(view, [next.spec]).length === 0)
     return { ...next, app_upgrade: null, former_app_upgrade: null };
   // After an upgrade that has never run well, a new set has data that no version is known to work with.
   const unfinished =
@@ -189,7 +186,7 @@ export function withAppUpgrade(
 
 function withInheritedUpgrade(view: StoreView, created: Service, gate: AppUpgradeGate | null): Service {
   const { spec } = created;
-  const former_image = guardsAppUpgrades(view.cluster()) ? findInheritedImage(view, spec, [spec]) : undefined;
+  const former_image = findInheritedImage(view, spec, [spec]);
   if (former_image === undefined) return created;
   const [image, backup_set] = [getServiceImage(spec), gate?.backup_id ?? ''];
   const unstarted = { has_started: false, concurrent_images: [] };

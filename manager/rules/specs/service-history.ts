@@ -6,7 +6,6 @@
 import { limits } from '../../../lib/limits.js';
 import { computeNextConfinement } from '../../../model/access/confinement-update.js';
 import { computeNextUnapprovedHosts } from '../../../model/access/unapproved-hosts.js';
-import { REVISIONS_LEVEL, UNAPPROVED_HOSTS_LEVEL } from '../../../model/features/levels.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
 import { isSameVersion, withCurrentRegistryLogin } from '../../../model/revision/version.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
@@ -15,7 +14,6 @@ import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types
 import { findReservedRoute } from '../../store/routes.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { withDataSwitch, type SwitchOrigin } from '../directories/older-data.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { withAppUpgrade, type AppUpgradeOrigin } from './app-upgrades.js';
 import { computeFinalOutcome } from './outcome.js';
 
@@ -31,8 +29,6 @@ export interface ChangeOrigin
   /** The caller knows that the version being replaced has failed. */
   hasFailed?: boolean;
 }
-
-export const supportsRevisions = (view: StoreView): boolean => getClusterLevel(view) >= REVISIONS_LEVEL;
 
 /**
  * Returns the write of `desired`, and the write of its revision if the version is new. They must be committed in one
@@ -59,7 +55,7 @@ export function buildRevisionedWrites(
   // If the service needs no more tasks (as when it is stopped or scaled to zero), the outcome of its version is
   // recorded now, even if the version stays the same. Its tasks would be gone before the background loop that records
   // outcomes checks them.
-  if (!supportsRevisions(snapshot.view) || (!isNewVersion && !shouldHaveNoTasks(next))) return [buildWrite(next)];
+  if (!isNewVersion && !shouldHaveNoTasks(next)) return [buildWrite(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
   const outcomeWrite =
     stored && buildOutcomeWrite(stored, history, hasFailed ? 'failed' : computeFinalOutcome(snapshot, stored));
@@ -93,7 +89,7 @@ export function withConfinement(
   const restorable = isRollback ? view.serviceRevisions.byService(desired.id) : [];
   const { confinement = computeNextConfinement(stored, desired.spec, restorable) } = origin;
   const next = { ...desired, confinement };
-  if (!stored || getClusterLevel(view) < UNAPPROVED_HOSTS_LEVEL) return next;
+  if (!stored) return next;
   const change = isRollback ? 'rollback' : origin.confinement === undefined ? 'update' : 'deploy';
   return { ...next, unapproved_hosts: computeNextUnapprovedHosts(stored, next, change) };
 }

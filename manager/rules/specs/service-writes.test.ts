@@ -110,8 +110,3 @@ test('a job runs again for a rollback to a revision, unless it has a schedule or
   assert.equal(await tasksAfter('0 3 * * *', (w) => w.undo(1)), 0);
   assert.equal(await tasksAfter('', skipping), 0);
 });
-
-test('below feature level 3, a request for the history names the reason', async (t) => {
-  const w = await HistoryWorld.with(t, {}, { revisions: false });
-  assert.throws(() => w.api.listRevisions('web'), { code: 'FEATURE_UNAVAILABLE' });
-});

@@ -1,7 +1,6 @@
 /** Whether the task is in a terminal state. */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { HOSTNAMES_LEVEL, PORT_CHECKS_LEVEL } from '../../../model/features/levels.js';
 import { needsAddresses, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
 import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
@@ -18,7 +17,6 @@ import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { needsListenerReport } from './waiting-sites.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type ReconcileContext } from './plan.js';
 import { computeWaitEnd } from './wait.js';
 
@@ -209,7 +207,7 @@ export function createTask(
     job_iteration: service.job_status?.job_iteration ?? null,
     ports: getPublishedPorts(service.spec),
     route_ports,
-    checks_ports: awaitedPorts.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
+    checks_ports: awaitedPorts.length > 0,
     reports_listener: needsListenerReport(service, view),
     default_hostname: chooseDefaultHostname(view, service, place),
     confinement: service.confinement,
@@ -223,13 +221,13 @@ export function createTask(
   return isBlocked ? { ...created, status: { ...created.status, state: 'new', ...AWAITS_ADDRESSES } } : created;
 }
 
-/** A slot keeps the name that it has, even a container's id from an older release, since its data may be under it. */
+/** A slot keeps the name that it has, even a container's id, since its data may be under it. */
 function chooseDefaultHostname(
   view: StoreView,
   { id, spec, restored_hostnames }: Service,
   { slot = 0, node_id = '' }: Partial<Pick<Task, 'slot' | 'node_id'>>,
 ): string {
-  if (getClusterLevel(view) < HOSTNAMES_LEVEL || !getsDefaultHostname(spec)) return '';
+  if (!getsDefaultHostname(spec)) return '';
   return (
     findLastHostname(listSlotTasks(view, { service_id: id, slot, node_id })) ??
     restored_hostnames[getSlotKey({ slot, node_id })] ??

@@ -3,15 +3,11 @@
  * and whether its ports are free.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { ensureRehearsalsAvailable, wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
-import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
+import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
-import { hasForeignTemplate } from '../../../model/template/template.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { findRouteConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { checkNetworksExist, withNetworkIds } from './attachments.js';
 import { checkDependencyCycle } from './dependencies.js';
 import { checkPod } from './pods.js';
@@ -28,19 +24,16 @@ export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =
   withRouteSecretIds(view, withNetworkIds(view, spec));
 
 /**
- * Throws unless the service's specification is compatible with the stored objects. A "foreign template" is a `{{ name
- * }}` that is meant for another program, and needs a minimum feature level of the cluster. Variables are values that
- * the cluster stores for a stack. A pod is a group of services whose tasks share a network namespace.
+ * Throws unless the service's specification is compatible with the stored objects. Variables are values that the
+ * cluster stores for a stack. A pod is a group of services whose tasks share a network namespace.
  */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;
-  if (hasForeignTemplate(spec.task_template.container_spec))
-    ensureFeatureLevel({ feature_level: getClusterLevel(view) }, FOREIGN_TEMPLATES);
   checkReferencesExist(view, service);
   checkVariables(view, spec);
   checkNetworksExist(view, spec);
   checkBackupTargets(view, spec);
-  checkRehearsals(view, service);
+  checkRehearsals(spec);
   checkPorts(view, service);
   checkPod(view, service);
   const conflict = findRouteConflict(service, view.services.get(service.id), view.services);
@@ -48,13 +41,8 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);
 }
 
-/** Refuses `x-rehearse` when it is written, and not only at the upgrade, which may come at night. */
-function checkRehearsals(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
-  if (!wantsRehearsals(spec)) return;
-  if (!spec.stack_backup) {
-    const why = `x-rehearse of ${spec.name} needs backups of its stack: ${ADD_STACK_BACKUP_ADVICE}`;
-    throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
-  }
-  const stored = view.services.get(id);
-  if (!stored || !wantsRehearsals(stored.spec)) ensureRehearsalsAvailable(view.cluster());
+function checkRehearsals(spec: Service['spec']): void {
+  if (!wantsRehearsals(spec) || spec.stack_backup) return;
+  const why = `x-rehearse of ${spec.name} needs backups of its stack: ${ADD_STACK_BACKUP_ADVICE}`;
+  throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { knownFeatures } from '../../../model/features/features.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { validateSpecWithoutReferences } from './service-spec.js';
@@ -16,13 +15,11 @@ const PORTS: ServiceSpecInput = {
   endpoint_spec: { ports: [{ target_port: 80 }, { target_port: 53, protocol: 'udp' }] },
 };
 
-test('x-ready: managers need a port for a path, refuse the check for jobs, and know its feature level', () => {
+test('x-ready: managers need a port for a path, and refuse the check for jobs', () => {
   validateSpecWithoutReferences(checked(PORTS));
   assert.throws(() => validateSpecWithoutReferences(checked({})), /readiness check .*: give the port/);
   assert.throws(
     () => validateSpecWithoutReferences(checked({ ...PORTS, mode: { replicated_job: {} } })),
     /a job has no readiness/,
   );
-  const names = knownFeatures.findUsedAbove(2, 'TaskSpec', checked(PORTS).task_template).map(({ name }) => name);
-  assert.deepEqual(names, ['x-ready']);
 });

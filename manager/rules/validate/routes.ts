@@ -4,11 +4,8 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { PATH_REDIRECTS } from '../../../model/features/table.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { validateSitePem } from '../../../model/route/certificate-pem.js';
 import { findRedirectLoop } from '../../../model/route/loops.js';
-import { replacesPath } from '../../../model/route/redirects.js';
 import { mapRouteSecrets, listRouteSecrets, type SecretIdentity } from '../../../model/route/secrets.js';
 import { isSameTls, findServiceRoutesProblem, findTlsMismatch } from '../../../model/route/service-routes.js';
 import { formatRoute, createInvalidRouteError } from '../../../model/route/syntax.js';
@@ -17,7 +14,6 @@ import { isJob } from '../../../model/service/mode.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Route, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { findHostOrNoneNetwork } from './attachments.js';
 import { checkCount } from './errors.js';
 
@@ -64,8 +60,6 @@ export function checkClusterRoutes(view: StoreView, { specs, removed = [] }: Rou
   const getStoredRoutes = ({ name }: ServiceSpec): Route[] => view.services.byName(name)?.spec.routes ?? [];
   const changed = specs.filter((spec) => spec.routes.length > 0 && !isSameMessage(spec.routes, getStoredRoutes(spec)));
   if (changed.length === 0) return;
-  if (changed.some(({ routes }) => routes.some(replacesPath)))
-    ensureFeatureLevel({ feature_level: getClusterLevel(view) }, PATH_REDIRECTS);
   const replaced = new Set([...removed, ...specs.map(({ name }) => name)]);
   const stored = [...view.services.values()].map(({ spec }) => spec);
   const allRoutes = [...stored.filter(({ name }) => !replaced.has(name)), ...specs].flatMap(listOwnedRoutes);

@@ -5,7 +5,6 @@
  * version.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { PASSWORDS_LEVEL } from '../../../model/features/levels.js';
 import {
   hasSamePassword,
   isTargetUsedByServices,
@@ -18,7 +17,6 @@ import {
 } from '../../../model/volume/target-passwords.js';
 import type { BackupTarget } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { specError } from './errors.js';
 
 /**
@@ -35,9 +33,8 @@ export function checkTargetUsableForVolumes(view: StoreView, target: BackupTarge
 
 /**
  * Returns a new or changed target, with the record of who knows its password. `isSentToWorker` is true if a worker has
- * just tested the target. A `managers_schedule` means that the target stores the managers' backups. `password_known_to`
- * stays 'unrecorded' until all managers run a version that supports it, which the cluster's feature level
- * (`PASSWORDS_LEVEL`) shows. Throws TARGET_SHARED.
+ * just tested the target. A `managers_schedule` means that the target stores the managers' backups.
+ * Throws TARGET_SHARED.
  */
 export function withPasswordChecked(view: StoreView, requested: BackupTarget, isSentToWorker = false): BackupTarget {
   const old = view.backupTargets.get(requested.id);
@@ -67,5 +64,5 @@ export function withPasswordChecked(view: StoreView, requested: BackupTarget, is
       ((each === target && startsManagerBackups) || !wasShared(view.backupTargets.get(each.id))),
   );
   if (newlyShared) throw swarmError('TARGET_SHARED', { name: newlyShared.spec.name });
-  return getClusterLevel(view) < PASSWORDS_LEVEL ? { ...target, password_known_to: 'unrecorded' } : target;
+  return target;
 }

@@ -7,7 +7,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { REMOVED_VARIABLES_LEVEL } from '../../../model/features/levels.js';
 import { digestValue, SEALED_IMPORT } from '../../../model/variables/imported.js';
 import { parseVariableName, splitVariableName } from '../../../model/variables/names.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
@@ -15,7 +14,6 @@ import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSettin
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { checkCount } from './errors.js';
-import { getClusterLevel } from '../objects/levels.js';
 import {
   toVariableValue,
   hasValue,
@@ -103,8 +101,7 @@ export function applyVariableSettings(
   return {
     values,
     importedFiles: [...before.importedFiles, imported_file].filter(Boolean),
-    removedNames:
-      getClusterLevel(view) < REMOVED_VARIABLES_LEVEL ? [] : removedImportedNames.slice(-limits.stack_variables_max),
+    removedNames: removedImportedNames.slice(-limits.stack_variables_max),
   };
 }
 

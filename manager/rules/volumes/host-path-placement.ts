@@ -7,7 +7,6 @@
  * manager/data/host-paths/README.md has the full rules.
  */
 import { formatShortList } from '../../../lib/short-list.js';
-import { HOST_PATHS_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
 import {
   findHostPathEntry,
@@ -17,7 +16,6 @@ import {
   isPathEntryOutdated,
   isWrittenByAnyName,
   mayReachSameData,
-  tracksHostPaths,
 } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -27,7 +25,6 @@ import type { MountingTask } from '../../../model/volume/names.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { findLastWriterNode } from '../directories/node-writes.js';
-import { getNodeLevel } from '../objects/levels.js';
 import { listPathDataNodes, findCurrentNode, listPathSharers, type PathSharer } from './host-path-homes.js';
 
 export interface PathRequirement extends HostBind {
@@ -51,12 +48,12 @@ export interface PathRejection {
 }
 
 /**
- * Returns undefined if the task has no bind mounts, or the cluster does not track host paths. A one-off task
+ * Returns undefined if the task has no bind mounts. A one-off task
  * (`task.run`) follows the data of the service from which it was started.
  */
 export function findHostPathPlacement(task: Task, view: StoreView): HostPathPlacement | undefined {
   const binds = listHostBinds(task);
-  if (binds.length === 0 || !tracksHostPaths(view.cluster())) return undefined;
+  if (binds.length === 0) return undefined;
   return new HostPathPlacement(view, task, view.services.get(task.run?.service_id ?? task.service_id), binds);
 }
 
@@ -66,7 +63,7 @@ export function findHostPathPlacement(task: Task, view: StoreView): HostPathPlac
  */
 export function hasUncheckedPaths(task: Task, view: StoreView): boolean {
   const binds = listHostBinds(task);
-  if (binds.length === 0 || !tracksHostPaths(view.cluster())) return false;
+  if (binds.length === 0) return false;
   const version = getTriggeringVersion(task, view);
   return listCandidateNodes(task, view).some(
     (node) => canReportPaths(node) && binds.some(({ path }) => isPathEntryOutdated(node, path, version)),
@@ -317,5 +314,4 @@ export function describePathRejection({ term: { path, needs, nodesWithPath }, ca
   return needs === 'copy' ? `${where}, and this node has no copy` : where;
 }
 
-export const canReportPaths = (node: Node): boolean =>
-  node.status.state === 'ready' && getNodeLevel(node) >= HOST_PATHS_LEVEL;
+export const canReportPaths = (node: Node): boolean => node.status.state === 'ready';

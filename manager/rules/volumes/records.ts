@@ -6,7 +6,6 @@
  * 'due'` makes the leader ask the nodes which of them have the volume. Pure.
  */
 import { limits } from '../../../lib/limits.js';
-import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/levels.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -35,7 +34,6 @@ import { chooseSharedRecord } from '../../../model/volume/sharing.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { findCreatorStack, mayMount } from './creator.js';
 import { findFreeId, hasStarted, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
@@ -374,8 +372,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
   const isUp = view.nodes.get(volume.node_id)?.status.state === 'ready';
   const isWritten = isUp && listTasksOnTrueCopy(view, volume).some((task) => isDesiredToRun(task) && hasStarted(task));
   const copies = volume.copies.filter(({ node_id }) => view.nodes.get(node_id));
-  const creator =
-    volume.creator || (getClusterLevel(view) < OWNERS_LEVEL ? '' : findCreatorStack(mountingServices, volume.name));
+  const creator = volume.creator || findCreatorStack(mountingServices, volume.name);
   const permittedServices = mountingServices.filter((mountingService) =>
     mayMount(mountingService, { name: volume.name, creator }),
   );
@@ -404,7 +401,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
     policy,
     creator,
     stacks: listBackupSetStacks(permittedServices, volume.name),
-    purposes: getClusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : computePurposes(volume, mountingServices),
+    purposes: computePurposes(volume, mountingServices),
   };
 }
 

@@ -1,11 +1,9 @@
 /** Keeps `write_gap` in a volume's record, so that the age of its backups can be told from the record alone. Pure. */
-import { BACKUP_AGE_LEVEL } from '../../../model/features/levels.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../../../model/volume/names.js';
 import { findWriteGap } from '../../../model/volume/write-gaps.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { getClusterLevel } from '../objects/levels.js';
 import { listTasksOnTrueCopy } from './find.js';
 import type { VolumeConsumer } from './policy.js';
 
@@ -21,7 +19,7 @@ export function withWriteGap(
 ): Volume {
   const { name, policy, backup_status: status } = volume;
   const { backup } = policy;
-  if (!backup || !volume.in_use || getClusterLevel(view) < BACKUP_AGE_LEVEL) return volume;
+  if (!backup || !volume.in_use) return volume;
   const writers: MountingTask[] = [
     ...consumers.filter(({ service }) => isServiceBoundTo(volume, service.spec.name)).map(({ sample }) => sample),
     ...listTasksOnTrueCopy(view, volume).filter(({ run }) => !run),

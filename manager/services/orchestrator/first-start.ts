@@ -4,7 +4,7 @@
  */
 import { millisToNanos, type Nanos } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { guardsAppUpgrades, isSameImage } from '../../../model/app-upgrade/definition.js';
+import { isSameImage } from '../../../model/app-upgrade/definition.js';
 import { findCurrentAppUpgrade, hasRunWellSince } from '../../../model/app-upgrade/state.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, Task } from '../../../proto/types.js';
@@ -25,7 +25,7 @@ export function computeFirstStartTime(
   stopsFirst: boolean,
 ): Nanos {
   const upgrade = findCurrentAppUpgrade(service);
-  if (!upgrade || isJob(service.spec) || !guardsAppUpgrades(view.cluster())) return 0;
+  if (!upgrade || isJob(service.spec)) return 0;
   const isOld = ({ spec }: Task): boolean => !isSameImage(spec.container_spec.image, upgrade.image);
   const attempts = slotTasks.slice(slotTasks.findLastIndex(isOld) + 1);
   const hasRun =

@@ -9,7 +9,6 @@ async function start() {
   const cluster = must(c.view.cluster(), 'the cluster');
   const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit: 0 } };
   await c.change({ action: 'update', kind: 'cluster', object });
-  await c.setNodeLevels(FEATURE_LEVEL);
   let version = 0;
   const deploy = async (name: string, more: SpecOverrides = {}): Promise<string> => {
     await c.deploy(name, { image: `app:${++version}`, ...more });
@@ -36,7 +35,7 @@ test('a task with data has one host name through an update, a move and the remov
   assert.equal(await deploy('job', { ...JOB, mounts: ['other'] }), '');
 });
 
-test("the task of an older release keeps running, and later tasks have its container's name", async () => {
+test("a task without a default name keeps running, and later tasks have its container's name", async () => {
   const { c, deploy } = await start();
   await deploy('mq');
   await c.change({ action: 'update', kind: 'task', object: { ...c.task('mq'), default_hostname: '' } });
@@ -45,10 +44,4 @@ test("the task of an older release keeps running, and later tasks have its conta
   assert.deepEqual(c.tasks('mq'), [first]);
   const name = must(first.status.container_status, 'its container').container_id.slice(0, 12);
   assert.deepEqual([await deploy('mq'), await deploy('mq')], [name, name]);
-});
-
-test('a task on an older node records no name, since its container does not get it', async () => {
-  const { c, deploy } = await start();
-  await c.setNodeLevels(21);
-  assert.equal(await deploy('mq'), '');
 });

@@ -2,13 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { limits } from '../../../lib/limits.js';
-import { PREPARE_AHEAD_LEVEL } from '../../../model/features/levels.js';
 import { TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
 import { countServiceTasks } from '../../../model/service/task-counts.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
-import { makeCluster } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
 import { evaluateConvergence } from '../../../model/convergence/converge.js';
 import { describeServiceWait } from '../../../model/convergence/checker.js';
@@ -168,14 +166,6 @@ for (const [what, spec] of Object.entries<ServiceSpecInput>({
     assert.deepEqual(listPrepared(await beginUpdate(spec)), []);
   });
 }
-
-test('prepare ahead: nothing is prepared while an older manager could become the leader', async () => {
-  const w = await beginUpdate({}, (world) => {
-    const object = makeCluster({ ...world.store.view.cluster(), feature_level: PREPARE_AHEAD_LEVEL - 1 });
-    return world.write({ action: 'update', kind: 'cluster', object });
-  });
-  assert.deepEqual(listPrepared(w), []);
-});
 
 test('prepare ahead: a version that has not run is not prepared, unless a rollback returns to it', async () => {
   const w = await beginUpdate(START_FIRST);

@@ -10,7 +10,6 @@
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
-import { PREPARE_AHEAD_LEVEL } from '../../../model/features/levels.js';
 import { isMeshPort, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
 import { isInCanaryTrial } from '../../../model/service/canary.js';
@@ -18,7 +17,6 @@ import { isUpdateDeferred, isRollingBack, isUpdating } from '../../../model/serv
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isAfter, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
@@ -43,7 +41,7 @@ import { allowsStartAhead, hasStartedAhead, isSoundAhead, mayRunAhead, startAhea
  */
 function mayPrepareAhead(service: Service, view: StoreView): boolean {
   const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
-  if (!isRolling || getClusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
+  if (!isRolling) return false;
   if (reservesRoom(service.spec) && !allowsStartAhead(service)) return false;
   return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec);
 }

@@ -8,13 +8,11 @@
  */
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { QUICK_CHECKS_LEVEL } from '../../../model/features/levels.js';
 import { isTaskUp } from '../../../model/service/canary.js';
 import { allowsQuickChecks } from '../../../model/service/first-check.js';
 import { isJobService } from '../../../model/service/job-runs.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getHeadStart } from '../../rules/tasks/head-start.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isTaskOutdated, isRunningAsDesired } from '../../rules/tasks/task.js';
@@ -23,13 +21,12 @@ import type { StoreMoment } from '../../store/types.js';
 
 /**
  * `service` must have the specification of the new task's version. `stopsFirst` is true if an old task stops before the
- * new one starts. The cluster's feature level must be high enough to support quick checks. `plan.countSaferTasks` only
- * caches the result of its argument.
+ * new one starts. `plan.countSaferTasks` only caches the result of its argument.
  */
 export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
   const { view } = plan;
   const { update_config, rollback_config, task_template } = service.spec;
-  if (getClusterLevel(view) < QUICK_CHECKS_LEVEL || isJobService(service)) return 'never';
+  if (isJobService(service)) return 'never';
   if (!allowsQuickChecks(task_template, isRollingBack(service) ? rollback_config : update_config)) return 'never';
   /** A slot may be restarted in an earlier version, which has run before. */
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;

@@ -274,7 +274,7 @@ test('shared storage: status reports two servers on different hosts, also if one
 });
 
 test('host folder: removing the node with its only copy needs consent', async () => {
-  const cluster = await VolumeCluster.start('wait', 3);
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('db', run('notes:1', { type: 'bind', source: '/srv/notes', target: '/data' }));
   const check = (id: string, request: object) => () =>
     checkRemovalConsent(cluster.view, cluster.view.nodes.get(id)!, { ref: id, force: true, ...request });
@@ -294,7 +294,7 @@ test('host folder: removing a lost node needs consent, also if the service that 
     { entry: { content: 'empty' }, isMounted: true, asks: false },
   ] satisfies { entry: HostPathInput; isMounted: boolean; asks: boolean }[];
   for (const { entry, isMounted, asks } of cases) {
-    const cluster = await VolumeCluster.start('wait', 3);
+    const cluster = await VolumeCluster.start();
     await setDown(cluster, 'h1');
     if (isMounted) await cluster.deploy('db', { ...notes, mode: { replicated: { replicas: 0 } } });
     const view = createStoreDraft(cluster.view);
@@ -308,7 +308,7 @@ test('host folder: removing a lost node needs consent, also if the service that 
 
 test('host folder: a node that returns gets the next server only after its old one has stopped', async () => {
   const folder = { type: 'bind', source: '/srv/db', target: PGDATA } as const;
-  const cluster = await VolumeCluster.start('wait', 3);
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('db', run('postgres:15', folder, ['node.id==h1']));
   await stall(cluster);
   await cluster.deploy('db', run('postgres:15.1', folder, ['node.id==h1']));
@@ -320,7 +320,7 @@ test('host folder: a node that returns gets the next server only after its old o
 });
 
 test('host folder: that also holds if the old server was told to stop before its node went down', async () => {
-  const cluster = await VolumeCluster.start('wait', 3);
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('db', run('postgres:15', { type: 'bind', source: '/srv/db', target: PGDATA }, ['node.id==h1']));
   const old = cluster.task('db');
   cluster.stops = () => false;

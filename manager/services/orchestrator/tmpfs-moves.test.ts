@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { TMPFS_GROUPS_LEVEL } from '../../../model/features/levels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { OnLoss } from '../../../proto/types.js';
@@ -11,11 +9,7 @@ import { listTmpfsWarnings } from '../requests/tmpfs-warnings.js';
 const [MINUTE, HOUR] = [60_000, 3600_000];
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-async function start(onLoss: OnLoss = 'wait', level = FEATURE_LEVEL): Promise<VolumeCluster> {
-  const cluster = await VolumeCluster.start(onLoss, level);
-  await cluster.setNodeLevels(level);
-  return cluster;
-}
+const start = (onLoss: OnLoss = 'wait'): Promise<VolumeCluster> => VolumeCluster.start(onLoss);
 
 /** A service with these tmpfs volumes, and the local volumes in `mounts`. */
 function withTmpfs(overrides: SpecOverrides = {}, names = ['socket']): SpecOverrides {
@@ -132,13 +126,16 @@ test('tmpfs: replicas still spread', async () => {
   assert.equal(new Set(listNodes(cluster, ['web']).split(' ')).size, 3);
 });
 
-test('tmpfs: an upgrade moves no task, and the next update brings them together', async () => {
-  const cluster = await start('wait', TMPFS_GROUPS_LEVEL - 1);
-  await cluster.deploy('app', withTmpfs());
+test('tmpfs: tasks without the mark stay apart, and the next update brings them together', async () => {
+  const cluster = await start();
+  const placeApart = async (name: string, node_id: string): Promise<void> => {
+    const object = { ...cluster.task(name), node_id, shares_tmpfs: false };
+    await cluster.change({ action: 'update', kind: 'task', object });
+  };
   await cluster.deploy('web', withTmpfs(on('h2')));
-  const object = { ...cluster.view.cluster()!, feature_level: FEATURE_LEVEL };
-  await cluster.change({ action: 'update', kind: 'cluster', object });
-  await cluster.setNodeLevels(FEATURE_LEVEL);
+  await cluster.deploy('app', withTmpfs());
+  await placeApart('web', 'h2');
+  await placeApart('app', 'h1');
   await cluster.settle(HOUR);
   assert.deepEqual([listNodes(cluster), countTasks(cluster)], ['h1 h2', 2]);
   await cluster.deploy('web', withTmpfs({ ...on('h2'), image: 'app:2' }));

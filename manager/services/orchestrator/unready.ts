@@ -41,8 +41,6 @@ function findUnreadyTask({ view }: StoreMoment, { tasks }: TaskSlot): Task | und
 }
 
 export function computeReadinessDeadline({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  // A task without a readiness check gets the default start period. Such a task is reported as not ready only by a node
-  // older than 0.17.0, after a health check that the node ran early has failed.
   const { start_period } = ready ? withReadyDefaults(ready) : READY_DEFAULTS;
   return computeWaitEnd(parseTime(since), nanosToMillis(start_period), now);
 }

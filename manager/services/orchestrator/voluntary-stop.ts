@@ -11,13 +11,11 @@ import {
   type UnavailableMember,
 } from '../../../model/disruption/availability.js';
 import { findMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
-import { QUORUM_LEVEL } from '../../../model/features/levels.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { updateIgnoresQuorum } from '../../../model/service/update-state.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { listPodPeerTasks } from '../../rules/tasks/pods.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
@@ -55,13 +53,9 @@ function decideTaskStop(plan: ReconcilePlan, task: Task): StopDecision {
   return decideStop(plan, isForced ? [] : [task], plan.stoppingTaskIds);
 }
 
-/**
- * Records the wait in the task. Skips that write if the managers' version (feature level) is too old to know the field.
- */
 function recordWait(plan: ReconcilePlan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
   plan.watchedServices.push(service.spec.name);
   if (availableAt !== undefined) plan.scheduleWakeup(availableAt);
-  if (getClusterLevel(plan.view) < QUORUM_LEVEL) return;
   const since = task.awaited_member?.name === name ? task.awaited_member.since : formatRfc3339(plan.now);
   plan.awaitMember(task, { name, service: service.spec.name, state, since });
 }

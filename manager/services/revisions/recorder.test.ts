@@ -1,18 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
-import { REVISIONS_LEVEL } from '../../../model/features/levels.js';
-import { makeCluster } from '../../../proto/objects.js';
 import { HistoryWorld, image } from '../../testing/history.js';
 
-test('a history begins with the present version when the cluster reaches the level', async (t) => {
-  const w = await HistoryWorld.with(t, {}, { revisions: false });
-  const cluster = makeCluster({ id: 'c', feature_level: REVISIONS_LEVEL - 1 });
-  await w.write({ action: 'create', kind: 'cluster', object: cluster });
+test('a service without a history gets its present version as the first revision', async (t) => {
+  const w = await HistoryWorld.with(t, {});
   await w.live(image('v2'));
-  assert.equal(w.history.length, 0);
-  const object = { ...w.store.view.cluster()!, feature_level: REVISIONS_LEVEL };
-  await w.write({ action: 'update', kind: 'cluster', object });
+  await w.recorder.stop();
+  await w.write(...w.history.map((object) => ({ action: 'remove', kind: 'service_revision', object }) as const));
+  w.recorder.start();
   await w.run(2);
   assert.deepEqual(w.outcomes, ['v2 well']);
   assert.deepEqual([w.history[0]?.cause, w.history[0]?.spec_version], ['found', w.web.spec_version]);

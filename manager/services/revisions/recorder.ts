@@ -3,8 +3,7 @@
  * `failed`, or is `untried`.
  *
  * - Owns: the outcome and the registry login of a service's current revision; which revisions of services are kept.
- * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, and the cluster's feature
- *   level, which says whether all installed versions of swarm-ts support revisions.
+ * - Watches: services, their revisions, and the states of tasks whose version is not `well` yet.
  * - Writes: the first revision of a service that has none, outcomes, logins, removals.
  * - Never: changes a service, or creates the revision of a new version (the code that changes the service does that).
  */
@@ -16,7 +15,7 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
 import { computeCurrentOutcome } from '../../rules/specs/outcome.js';
-import { buildOutcomeWrite, supportsRevisions, listSurplusRevisions } from '../../rules/specs/service-history.js';
+import { buildOutcomeWrite, listSurplusRevisions } from '../../rules/specs/service-history.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
@@ -39,19 +38,14 @@ export class RevisionRecorder extends KeyedLoop {
 
   protected enqueueAll(): void {
     const { view } = this.options.store;
-    if (!supportsRevisions(view)) return;
     this.enqueueEach(view.services.values(), ({ id }) => this.enqueue(id));
     this.enqueueEach(view.serviceRevisions.values(), ({ service_id }) => this.enqueue(service_id));
   }
   protected readonly watches: StoreEventHandlers = {
-    service: ({ object }) => supportsRevisions(this.options.store.view) && this.enqueue(object.id),
-    cluster: (event) => {
-      const hasNewLevel = event.action === 'update' && event.old.feature_level !== event.object.feature_level;
-      if (hasNewLevel && supportsRevisions(this.options.store.view)) this.enqueueAll();
-    },
+    service: ({ object }) => this.enqueue(object.id),
     task: (event) => {
       const { view } = this.options.store;
-      if (event.action !== 'update' || !supportsRevisions(view)) return;
+      if (event.action !== 'update') return;
       const { old, object: task } = event;
       const isSameState = getApparentState(old) === getApparentState(task) && isDraining(old) === isDraining(task);
       if (isSameState && old.desired_state === task.desired_state) return;

@@ -14,7 +14,6 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { tracksVolumes } from '../../../model/volume/binding.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -173,7 +172,6 @@ export function* scheduleForPreview(state: ClusterState, now: Millis): PausableW
  * record counts as new.
  */
 export function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedServiceUpdate[]): PausableWork {
-  if (!tracksVolumes(draft.cluster())) return;
   const names = new Set<string>();
   for (const { service, taskChanges } of changes) {
     const { leaving, restarted, added } = taskChanges;

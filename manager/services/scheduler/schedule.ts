@@ -8,7 +8,6 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
-import { HOSTNAMES_LEVEL, TMPFS_GROUPS_LEVEL } from '../../../model/features/levels.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { needsAddresses } from '../../../model/network/needs.js';
 import { findIsolatedNodes } from '../../../model/network/paths.js';
@@ -16,7 +15,6 @@ import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { findDirectoryRequirement } from '../../rules/placement/directory-requirement.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
@@ -444,9 +442,7 @@ class SchedulingPass {
       assigned_generic_resources,
       expects_image,
       ...getDataSwitchFields(task, info.node, this.#draft),
-      shares_tmpfs: listTmpfsVolumes(task).length > 0 && getClusterLevel(this.#state.view) >= TMPFS_GROUPS_LEVEL,
-      // An older node uses the container's id, which the next task must then inherit.
-      default_hostname: getNodeLevel(info.node) >= HOSTNAMES_LEVEL ? task.default_hostname : '',
+      shares_tmpfs: listTmpfsVolumes(task).length > 0,
       ...expected,
       status,
     };

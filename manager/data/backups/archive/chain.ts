@@ -11,7 +11,6 @@ import { cleanPath } from '../../../../model/host-paths/entries.js';
 import { toArchiveRepository } from '../../../../model/volume/archive.js';
 import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
 import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
-import { asksBeforeEmptyData } from '../../../rules/directories/empty-data-settings.js';
 import { getClusterLevel } from '../../../rules/objects/levels.js';
 import type { DatabaseReport } from '../driver.js';
 import { getRepositoryAddress, isNewRepository } from '../repository.js';
@@ -92,7 +91,7 @@ export function detectDatabaseReplacement(
   const isFirstReplacement = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
   const hasOtherFolder = data_path !== '' && status.data_path !== '' && data_path !== status.data_path;
   // A service gets another folder only with a user's consent, who has then chosen to leave the former database.
-  const isAccepted = asksBeforeEmptyData(view) && hasOtherFolder;
+  const isAccepted = hasOtherFolder;
   return former && former !== current && isFirstReplacement && !isAccepted
     ? { data_path, replaced_at: formatRfc3339(now), replaced_system: former }
     : { data_path };

@@ -1,10 +1,9 @@
 /**
  * Placement filters for tasks in overlay networks (`needsAddresses`). Each filter returns a requirement that a node
  * must meet to get the task, or undefined if it does not apply. `listRejections` says why one node fails it, and
- * `explain` sums that up for several nodes. `getNodeLevel` is the feature level of a node's version.
+ * `explain` sums that up for several nodes.
  */
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
-import { EXTENSIONS_LEVEL } from '../../../../model/features/levels.js';
 import { canEncrypt, getEffectiveEncryptionMode, getEncryptionState } from '../../../../model/network/encryption.js';
 import { findConflictingSubnet, describeHostRoute } from '../../../../model/network/host-subnets.js';
 import { isNetworkEncrypted, isInMesh, needsAddresses, listClusterNetworks } from '../../../../model/network/needs.js';
@@ -12,7 +11,6 @@ import { findBridgeFilterFault } from '../../../../model/node/faults.js';
 import type { Task } from '../../../../proto/types.js';
 import { findIngress } from '../../../store/references.js';
 import type { StoreView } from '../../../store/types.js';
-import { getNodeLevel } from '../../objects/levels.js';
 import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
 const OVERLAY_SUPPORT: PlacementRequirement = {
@@ -52,16 +50,6 @@ const CLUSTER_ENCRYPTION: PlacementRequirement = {
   listRejections: () => ['it cannot encrypt overlay networks, which the swarm requires ("swarm status" says why)'],
 };
 
-const EXTENSION_SUPPORT: PlacementRequirement = {
-  key: 'extension',
-  dependsOnNodeOnly: true,
-  fits: ({ node }) => getNodeLevel(node) >= EXTENSIONS_LEVEL,
-  listRejections: () => [
-    'its swarmd is too old for an extension of the ingress network, in which the task has its address',
-  ],
-  explain: (count) => `swarmd too old for a larger ingress network on ${formatNodeCount(count)}`,
-};
-
 /**
  * If the task is in an overlay network, requires a node that can run such networks. A node may be unable to, for
  * example because a user has uninstalled a program that overlay networks need.
@@ -86,13 +74,6 @@ export const requireClusterEncryption = (task: Task, view: StoreView): Placement
   getEffectiveEncryptionMode(view.cluster(), view.nodes.size) === 'required' && needsAddresses(task)
     ? CLUSTER_ENCRYPTION
     : undefined;
-
-/**
- * If the task's address is in an extension of the ingress network (a network that adds addresses to it), requires a
- * node whose version supports extensions.
- */
-export const requireExtensionSupport: PlacementFilter = (task, networks) =>
-  task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? EXTENSION_SUPPORT : undefined;
 
 /** Requires a node whose host has no route that conflicts with a subnet of the task's networks. */
 export const requireFreeSubnets: PlacementFilter = (task, networks) => {
