@@ -20,9 +20,6 @@ updates:
       # @grpc/proto-loader needs version 7, so version 8 would be a second copy.
       - dependency-name: protobufjs
         update-types: ['version-update:semver-major']
-      # scripts/tidy uses the compiler API of version 6. Version 7 builds, under the name typescript-native.
-      - dependency-name: typescript
-        update-types: ['version-update:semver-major']
 
   - package-ecosystem: npm
     directory: /site
@@ -36,9 +33,6 @@ updates:
     ignore:
       # The site also builds with the oldest supported Node.js.
       - dependency-name: '@types/node'
-        update-types: ['version-update:semver-major']
-      # Vue's compiler loads this package to resolve types, with the compiler API of version 6.
-      - dependency-name: typescript
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions

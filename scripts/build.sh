@@ -16,8 +16,8 @@ stamp=$(mktemp dist/.building.XXXXXX) # made first: files that change during the
 trap 'rm -f "$stamp"' EXIT
 sources >"$stamp"
 status=0
-node node_modules/typescript-native/bin/tsc -p tsconfig.json || status=$?
-node node_modules/typescript-native/bin/tsc -p web/page/tsconfig.json || status=$?
+node node_modules/typescript/bin/tsc -p tsconfig.json || status=$?
+node node_modules/typescript/bin/tsc -p web/page/tsconfig.json || status=$?
 node dist/scripts/page.js || status=$?
 for program in dist/cli/main.js dist/node/main.js; do [ ! -e $program ] || chmod +x $program; done
 [ $status -ne 0 ] || mv "$stamp" dist/.built

@@ -33,7 +33,7 @@ function compile({ file, find, replace }: Mutation, dir: string): string {
   };
   writeFileSync(join(dir, 'tsconfig.json'), JSON.stringify(config));
   writeFileSync(join(dir, 'package.json'), JSON.stringify({ type: 'module' }));
-  const compiler = join(ROOT, 'node_modules/typescript-native/bin/tsc');
+  const compiler = join(ROOT, 'node_modules/typescript/bin/tsc');
   execFileSync(process.execPath, [compiler, '-p', dir], { stdio: 'pipe' });
   return join(dir, 'dist/sim/world.js');
 }

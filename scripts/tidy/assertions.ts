@@ -1,4 +1,4 @@
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { isTypeScript, getLineNumber, parse, walk, type Finding, type ProjectFile } from './project.js';
 
 const MESSAGE = 'passes for an empty list: use assertEvery (lib/testing/every.ts)';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated, isTypeScript, getLineNumber, parse, getTopFolder, walk } from './project.js';
 
@@ -122,8 +122,7 @@ function wrongLayers(imports: readonly Import[]): Finding[] {
 
 /** Returns one finding for each import that closes a cycle, by a depth-first search. */
 function cycles(imports: readonly Import[]): Finding[] {
-  const byFile = new Map<string, Import[]>();
-  for (const each of imports) byFile.set(each.from, [...(byFile.get(each.from) ?? []), each]);
+  const byFile = Map.groupBy(imports, ({ from }) => from);
   const findings: Finding[] = [];
   const done = new Set<string>();
   const path: string[] = [];

@@ -1,5 +1,5 @@
 /** Finds product code that decides by the text of a message, so that rewording it would change behaviour. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated, isTypeScript, getLineNumber, parse, walk } from './project.js';
 
@@ -90,7 +90,7 @@ function isMessage(node: ts.Node): boolean {
 
 /** The empty text is none: it says that there is no message. */
 function isFixed(node: ts.Node): boolean {
-  if (ts.isStringLiteralLike(node)) return node.text !== '';
+  if (ts.isStringLiteralLikeNode(node)) return node.text !== '';
   if (ts.isIdentifier(node)) return CONSTANT.test(node.text);
   return ts.isRegularExpressionLiteral(node) || ts.isTemplateExpression(node) || ts.isArrayLiteralExpression(node);
 }

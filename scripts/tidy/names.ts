@@ -1,4 +1,4 @@
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated, isTypeScript, getLineNumber, parse } from './project.js';
 

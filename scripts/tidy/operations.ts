@@ -1,5 +1,5 @@
 /** Finds code that reads the operation of a volume or a stack, where it should ask model/volume/arbiter.ts. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { isForTests, isTypeScript, getLineNumber, parse, walk, type Finding, type ProjectFile } from './project.js';
 
 const CHECKED = /^(manager|model|api)\//;
@@ -76,6 +76,7 @@ export function checkOperations(files: readonly ProjectFile[]): Finding[] {
 function ownerOfOperation(node: ts.Node): ts.Node | undefined {
   if (ts.isPropertyAccessExpression(node)) return node.name.text === 'operation' ? node.expression : undefined;
   if (!ts.isObjectBindingPattern(node)) return undefined;
-  const hasField = node.elements.some(({ propertyName, name }) => (propertyName ?? name).getText() === 'operation');
-  return hasField ? (node.parent.initializer ?? node) : undefined;
+  const hasField = node.elements.some(({ propertyName, name }) => (propertyName ?? name)?.getText() === 'operation');
+  if (!hasField) return undefined;
+  return (ts.hasInitializer(node.parent) && node.parent.initializer) || node;
 }

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import type * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 /** One file of the project, with its path from the root. */
 export interface ProjectFile {
@@ -38,13 +39,16 @@ export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const getTopFolder = (path: string): string => path.split('/')[0] ?? '';
 
 const trees = new WeakMap<ProjectFile, ts.SourceFile>();
-const PARSING = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+/** The parser is a child process. It starts at the first use, and ends with this process. */
+let compiler: API | undefined;
 
 /** Parses each file once, for all checks. */
 export function parse(file: ProjectFile): ts.SourceFile {
-  const tree = trees.get(file) ?? ts.createSourceFile(file.path, file.text, PARSING, true);
-  trees.set(file, tree);
-  return tree;
+  return trees.getOrInsertComputed(file, ({ path, text }) => {
+    compiler ??= new API({ cwd: ROOT });
+    using retained = compiler.createSourceFile(path, text);
+    return retained.sourceFile;
+  });
 }
 
 export function getLineNumber(source: ts.SourceFile, node: ts.Node): number {
@@ -55,7 +59,7 @@ export function getLineNumber(source: ts.SourceFile, node: ts.Node): number {
 export function walk(source: ts.SourceFile, visit: (node: ts.Node) => void): void {
   const enter = (node: ts.Node): void => {
     visit(node);
-    ts.forEachChild(node, enter);
+    node.forEachChild(enter);
   };
   enter(source);
 }

@@ -1,4 +1,4 @@
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { getLineNumber, isForTests, isTypeScript, parse, walk, type Finding, type ProjectFile } from './project.js';
 
 const [TABLE, FACTORY, PRINTER] = ['model/warnings/table.ts', 'model/warnings/warning.ts', 'cli/render/warning.ts'];
