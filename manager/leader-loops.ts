@@ -117,7 +117,6 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       ...asLeader,
       callNode,
       pullOrCopy,
-      dial,
       logReader,
       samples: recentUse,
       localManager: { nodeId, backup },

@@ -1,4 +1,3 @@
-import type { TaskContainerAccess } from '../model/cluster-api.js';
 import { withReconnectRetry } from './access/tunnels/reconnect-retry.js';
 import type { CallNode } from './access/tunnels/node-calls.js';
 import { computeHeartbeatPeriod, MANAGER_LOSS_PERIODS } from './cluster/sessions/timing.js';
@@ -26,8 +25,6 @@ export interface VolumeLoopOptions extends ManagersBackupOptions, StandbyObserve
   callNode: CallNode;
   /** Gets a service's image onto a node, from its registry or from another node. */
   pullOrCopy: PullOrCopy;
-  /** Opens a connection to a node. */
-  dial: TaskContainerAccess['dial'];
 }
 
 /**

@@ -172,7 +172,7 @@ export class WriteJournal {
     return { ...entry, last_write, in_use: false };
   }
 
-  /** Returns the entry that a version before 0.23.0 has made for the same mount, and removes it. */
+  /** Returns the stored entry for the same mount that has no device and no epoch, and removes it. */
   #takeEntryWithoutDevice(record: WriteRecord): JournalEntry | undefined {
     const key = formatKey({ ...record, device: '', data_folder: '' });
     const entry = this.#entries.get(key);

@@ -48,7 +48,7 @@ export class WriteRecorder {
     const isKnown = (record: WriteRecord): boolean => this.#journal.isUnverified(record);
     const unknown = isAdopted ? this.#listMounts().filter(({ record }) => !isKnown(record)) : [];
     const mounts = this.#begin();
-    // An earlier version of swarmd has started the container, at an unknown time.
+    // The journal has no record of this container's start, so it may have written at any time.
     for (const { record, changeSource } of unknown) if (changeSource === 'files') this.#journal.recordChange(record);
     this.#recordWrittenVolumes(written_volumes);
     const becomesReady = state === 'running' && !this.#isReady;

@@ -26,7 +26,7 @@ export class VolumeDisks {
 
   start(): void {
     const options = { ...this.#world.options, callNode: this.#call as CallNode };
-    const surveyNode = createSurveyFunction({ ...options, dial: () => Promise.reject(new Error('no test dials')) });
+    const surveyNode = createSurveyFunction(options);
     const nodes = new NodeSurveyor({ ...options, ask: surveyNode });
     nodes.start();
     new VolumeSurveyor({ ...options, surveyNode, onSkipped: (nodeId) => nodes.survey(nodeId) }).start();

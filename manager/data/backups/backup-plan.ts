@@ -8,7 +8,6 @@
 import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { FREEZE_LEVEL } from '../../../model/features/levels.js';
 import { describeStoppedServices, shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
@@ -23,7 +22,6 @@ import type { PreviewedVolume } from '../../../proto/gen/swarm/v1/PreviewedVolum
 import type { ArchiveStatus, BackupPolicy, Service, Task, Volume, VolumeCopy } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
 import { formatStoredVolumeRef, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -67,7 +65,6 @@ function planDestination(view: StoreView, volume: Volume): Omit<BackupPlan, 'pas
   const reason = explainDoubtfulData(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
   if (getBackupMethod(policy).stopsTasks) checkStoppable(view, volume);
-  if (getBackupMethod(policy).freezesTasks) checkFreezable(view, volume);
   const target = view.backupTargets.byName(policy.target);
   if (!target)
     throw createImpossibleError(
@@ -117,13 +114,6 @@ export const canBackUp = (view: StoreView, volume: Volume): boolean => findBacku
 export function checkStoppable(view: StoreView, volume: Volume): void {
   const reason = explainRestartObstacle(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
-}
-
-function checkFreezable(view: StoreView, volume: Volume): void {
-  const node = view.nodes.get(volume.node_id);
-  if (!node || getNodeLevel(node) >= FREEZE_LEVEL) return;
-  const reason = `${formatNodeName(view, node.id)} runs an older version of swarm-ts. Upgrade it, or give the volume the method "stop"`;
-  throw createImpossibleError(volume, reason);
 }
 
 /**

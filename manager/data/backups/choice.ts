@@ -105,8 +105,8 @@ export function chooseBackup(
   const good = backups.filter(({ suspect }) => !suspect);
   if (at !== '') return { backup: findLastBackupBefore(repository, good, at) };
   const last = backups.at(-1);
-  // The suspect backup in the volume's stored status takes precedence over the list. A node with an older version lists
-  // no suspect backups, and clock skew between nodes may sort a suspect backup before a good one.
+  // The suspect backup in the volume's stored status takes precedence over the list, since clock skew between nodes may
+  // sort a suspect backup before a good one.
   const recordedSuspect = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recordedSuspect ?? (last?.suspect ? last : undefined);
   const [lastGood, listedSuspect] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];

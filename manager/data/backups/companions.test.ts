@@ -9,8 +9,8 @@ import { BackupWorld } from './testing/backup-world.js';
 
 const FREQUENT = { method: 'freeze', schedule: '*/5 * * * *' } as const;
 
-async function open(data: BackupPolicyInput, files: BackupPolicyInput, level?: number): Promise<BackupWorld> {
-  const world = await BackupWorld.open(level);
+async function open(data: BackupPolicyInput, files: BackupPolicyInput): Promise<BackupWorld> {
+  const world = await BackupWorld.open();
   const toPolicy = (backup: BackupPolicyInput) =>
     ({ on_loss: 'restore', backup: { target: 'vault', ...backup } }) as const;
   await world.deploy({ data: toPolicy(data), files: toPolicy(files) });
@@ -122,10 +122,4 @@ test("companions: frequent backups let a companion's restore test finish", async
   await world.pass(19 * MINUTE);
   assert.notEqual(world.cluster.volume('files').backup_status.tested_at, '');
   assert.equal(world.nodes.good().length, 4, 'three on schedule, and one with the backup that the test has delayed');
-});
-
-test('companions: with an older manager, each volume has its own operation', async () => {
-  const world = await open({ method: 'freeze' }, { method: 'freeze' }, 22);
-  assert.match(await world.backUp(), /^succeeded: stored the backup \w+ in vault$/);
-  assert.deepEqual(world.nodes.good('c/files'), []);
 });

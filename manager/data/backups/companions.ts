@@ -3,12 +3,10 @@
  * each of its volumes has its own `x-backup`. Pure.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { JOINT_BACKUPS_LEVEL } from '../../../model/features/levels.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { selectBackupCompanions } from '../../../model/volume/companion-policies.js';
 import type { Volume } from '../../../proto/types.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { findBackupRefusal, planBackup, planRequestedBackup } from './backup-plan.js';
@@ -18,7 +16,7 @@ import { withBackupStatus } from './repository.js';
 /** Returns the other volumes that should be backed up with this one. A doubtful volume holds up no other. */
 export function listBackupCompanions(view: StoreView, volume: Volume, { isRequested = false } = {}): Volume[] {
   const node = view.nodes.get(volume.node_id);
-  if (!node || Math.min(getClusterLevel(view), getNodeLevel(node)) < JOINT_BACKUPS_LEVEL) return [];
+  if (!node) return [];
   const others = listCompanionVolumes(view, volume).filter((other) => other.node_id === node.id);
   const isSound = (each: Volume): boolean =>
     !findBackupRefusal(view, each, isRequested ? planRequestedBackup : planBackup);

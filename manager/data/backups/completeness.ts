@@ -37,7 +37,7 @@ export function checkReplayCompleteness(
   const knownUntil = pickLaterTime(replayedUntil, foundWal.until);
   if (
     requestedTime === '' ||
-    replayed.end?.isPastMoment ||
+    replayed.end.isPastMoment ||
     parseTime(requestedTime) <= parseTime(pickLaterTime(knownUntil, backup.base?.ended ?? ''))
   )
     return { moment: requestedTime || knownUntil, shortfall };
@@ -45,14 +45,13 @@ export function checkReplayCompleteness(
 }
 
 /**
- * Returns why the replay has missed commits, or "". `end` says where the replay has stopped, and is undefined if the
- * node runs an older version. `end.isPastMoment` means that the replay has passed the requested time, so later WAL does
- * not matter. A complete replay gets past the archive's last record, and reaches the recorded `position`.
+ * Returns why the replay has missed commits, or "". `end` says where the replay has stopped. `end.isPastMoment` means
+ * that the replay has passed the requested time, so later WAL does not matter. A complete replay gets past the
+ * archive's last record, and reaches the recorded `position`.
  */
 function explainShortfall({ position, holeAfter }: FoundWal, { missing, end }: WalReplayResult): string {
   if (missing !== '') return `the archive lacks the WAL segment ${missing}`;
-  if (holeAfter !== '' && !end?.isPastMoment) return `the archive lacks the WAL after the segment ${holeAfter}`;
-  if (!end) return '';
+  if (holeAfter !== '' && !end.isPastMoment) return `the archive lacks the WAL after the segment ${holeAfter}`;
   const { reached, lastRecord } = end;
   const recordedPosition = end.isPastMoment ? '' : position;
   if (

@@ -27,6 +27,9 @@ test('an anonymous volume that is unused, or lies elsewhere, fails no backup', a
 
 test('a dump fails if its volume is empty, and an anonymous one has the data', async () => {
   const world = await worldWith('dump', '/database');
-  world.nodes.more['volume-survey'] = () => ({ found: [['data', { shared: false, empty: true, modified: 0 }]] });
+  world.nodes.more['volume-survey'] = () => ({
+    found: [['data', { shared: false, empty: true, modified: 0 }]],
+    now: world.cluster.clock.now(),
+  });
   assert.match(await world.backUp(), /^failed: .*mount data at \/database,/);
 });

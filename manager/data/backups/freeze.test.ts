@@ -170,14 +170,6 @@ test('freeze: a member of a quorum group gets a shorter limit, and other advice'
   assert.equal(world.nodes.requests('freeze-copy')[0]?.maxFreeze, 750);
 });
 
-test('freeze: a node of an older version makes no backup, but can restore one', async () => {
-  const world = await open();
-  await world.backUp();
-  await updateNode(world, { description: { ...world.cluster.view.nodes.get('h1')!.description, feature_level: 21 } });
-  await assert.rejects(world.backUp(), /h1 runs an older version .* Upgrade it, or give the volume the method "stop"/);
-  assert.match(await world.restore({ replace: true }), /^succeeded/);
-});
-
 test('freeze: the private copy goes with the method, also if its node is away and the leader changes', async () => {
   const world = await open();
   await world.backUp();

@@ -52,8 +52,7 @@ export const buildDumpLoader: LoaderBuilder = (context, volume, request) => {
 
 /**
  * Replaces the service's program with an idle command, for a policy with `load_offline`, whose `load` command runs
- * without the server. The task is changed, instead of passing that option to the node, so that nodes of older versions
- * can load such a dump too.
+ * without the server.
  */
 function toIdleTask(task: Task): Task {
   const container_spec = { ...task.spec.container_spec, command: IDLE_COMMAND, args: [], stop_signal: 'SIGTERM' };

@@ -124,7 +124,10 @@ test('restore placement: a host that joins again with the data ends the restore,
     const finding = { shared: false, empty: false, modified: 0, mark: 'true copy' };
     // No survey finds the copy before the restore has begun.
     const hasBegun = (): boolean => nodes.requests('backup-restore').length > 0;
-    nodes.more['volume-survey'] = (_, node) => ({ found: node === 'h0' && hasBegun() ? [['data', finding]] : [] });
+    nodes.more['volume-survey'] = (_, node) => ({
+      found: node === 'h0' && hasBegun() ? [['data', finding]] : [],
+      now: cluster.clock.now(),
+    });
     await cluster.write({ action: 'create', kind: 'node', object: makeNode({ ...old, id: 'h0' }) });
     await world.pass(30 * MINUTE);
     assert.deepEqual([nodes.requests('staging-adopt'), nodes.data.get('h0:data')], [[], 'all rows']);

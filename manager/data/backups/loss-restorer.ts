@@ -11,14 +11,12 @@
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
-import { BACKUP_AGE_LEVEL } from '../../../model/features/levels.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -132,7 +130,6 @@ export class LossRestorer extends KeyedLoop {
 
 /** Stores when the writes of a lost host have ended, so that the data does not look older to each new leader. */
 function withLossTime(view: StoreView, volume: Volume, isLost: boolean, now: Millis): Volume {
-  if (getClusterLevel(view) < BACKUP_AGE_LEVEL) return volume;
   const hasEnded = isLost && (haveWritesEnded(view, volume.node_id) || mustFollowRestoredCompanion(view, volume));
   return withBackupStatus(volume, { lost_at: hasEnded ? volume.backup_status.lost_at || formatRfc3339(now) : '' });
 }

@@ -12,7 +12,6 @@ import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { formatMillis } from '../../../lib/units.js';
-import { FORCED_FAILOVER_LEVEL } from '../../../model/features/levels.js';
 import type { PendingRestore } from '../../../model/health/problem.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { mayStillWrite } from '../../../model/task/writing.js';
@@ -23,7 +22,6 @@ import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { listFallbacks, listNodesWithNewerCopy } from '../../../model/volume/fallbacks.js';
 import type { Node, Volume, VolumeOperation } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
@@ -39,7 +37,7 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
  * Returns how the volume's lost data is replaced, or undefined if the volume does not ask for restores or is not lost.
  * A failover is "forced" if the standby may lack commits. An outdated copy on another node is never chosen
  * automatically, since it may have data that was abandoned. A volume with a driver is never lost, since every node may
- * reach its data. A forced failover needs a feature level of at least FORCED_FAILOVER_LEVEL.
+ * reach its data.
  */
 export function chooseLossAction(
   view: StoreView,
@@ -60,9 +58,7 @@ export function chooseLossAction(
   const hasForcedFailoverFailed = volume.history.some(
     ({ forced, state, ended_at }) => forced && state === 'failed' && parseTime(ended_at) > bestFallback.asOf,
   );
-  return hasForcedFailoverFailed || getClusterLevel(view) < FORCED_FAILOVER_LEVEL
-    ? 'automatic restore'
-    : 'forced failover';
+  return hasForcedFailoverFailed ? 'automatic restore' : 'forced failover';
 }
 
 /** Returns why an automatic restore in progress must not replace the data, or undefined if it may. */

@@ -4,8 +4,8 @@
  *
  * - Owns: `managers_status` of a target.
  * - Watches: targets.
- * - Writes: `managers_status`; also `password_known_to` (whether workers have got the target's password), if an older
- *   version has not recorded it.
+ * - Writes: `managers_status`; also `password_known_to` (whether workers have got the target's password), if it is not
+ *   recorded yet.
  * - Never: sends the state to a node other than the leader's own, since the state contains all secrets.
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
@@ -13,14 +13,12 @@ import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { BufferList } from '../../../lib/pieces.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { PASSWORDS_LEVEL } from '../../../model/features/levels.js';
 import type { ResticRepository } from '../../../model/volume/calls/backup.js';
 import { MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
 import { getPasswordExposure } from '../../../model/volume/target-passwords.js';
 import type { BackupStatus, BackupTarget } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { withResticPool } from './pool.js';
@@ -146,11 +144,9 @@ export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
     return this.options.store.update((view) => {
       const target = view.backupTargets.get(id);
       if (!target) return [];
-      // Also records whether workers have got the target's password. Older versions did not store that, so it is
-      // inferred from the volumes that use the target, and those may change later. It stays 'unrecorded' while the
-      // cluster's feature level is too low for the field.
-      const password_known_to =
-        getClusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : getPasswordExposure(view, target);
+      // Also records whether workers have got the target's password. While that is 'unrecorded', it is inferred from
+      // the volumes that use the target, and those may change later.
+      const password_known_to = getPasswordExposure(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };
       return [{ action: 'update', kind: 'backup_target', object }];
     });

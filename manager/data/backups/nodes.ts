@@ -2,13 +2,10 @@
  * Chooses which node runs restic, and on which node a volume is restored. Pure.
  *
  * A local volume may have copies on several nodes. The true copy is on `volume.node_id`. A service is "bound" to the
- * volume if its tasks must run on that node. `getNodeLevel` returns a node's feature level, a number that rises with
- * its version.
+ * volume if its tasks must run on that node.
  */
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { knownFeatures } from '../../../model/features/features.js';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -17,7 +14,6 @@ import { listVolumeBindings, resolveOnLossPolicy } from '../../../model/volume/b
 import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
 import { isOrBecomesManager, findReservingTarget } from '../../../model/volume/target-passwords.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
 import { collectMoveGroup, listSlotRefusals } from '../../rules/placement/move-plan.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
@@ -34,8 +30,6 @@ export const isNodeUp = (view: StoreView, nodeId: string): boolean => view.nodes
 export const isNodeGone = (view: StoreView, nodeId: string): boolean =>
   nodeId !== '' && (view.nodes.get(nodeId)?.status.state ?? 'down') === 'down';
 
-const canRunRestic = (node: Node): boolean => node.status.state === 'ready' && getNodeLevel(node) >= VOLUMES_LEVEL;
-
 /**
  * Chooses a node to read from a backup target: the preferred one, or else a manager, which has the credentials anyway.
  */
@@ -43,7 +37,7 @@ export function chooseNodeToReadTarget(view: StoreView, preferred = ''): Node {
   const rank = (node: Node): number[] => [Number(node.id !== preferred), Number(!node.manager_status)];
   const node = pickBestNode(
     [...view.nodes.values()].filter(
-      (each) => canRunRestic(each) && (each.id === preferred || isOrBecomesManager(each)),
+      (each) => isNodeUp(view, each.id) && (each.id === preferred || isOrBecomesManager(each)),
     ),
     rank,
   );
@@ -92,18 +86,7 @@ export function listCompanionVolumes(view: StoreView, volume: Volume): Volume[] 
 
 /** Returns why the node cannot run restic, or undefined if it can. */
 export function explainUnusableNode(node: Node): string | undefined {
-  if (node.status.state !== 'ready') return `${getNodeName(node)} is ${node.status.state}`;
-  return canRunRestic(node) ? undefined : `${getNodeName(node)} runs an older version of swarm-ts`;
-}
-
-/**
- * Returns why the node is too old to restore backups of the volume's method. Such a node would not see those backups,
- * and would use older ones.
- */
-export function explainUnsupportedMethod({ policy: { backup } }: Volume, node: Node): string | undefined {
-  if (backup?.method === 'freeze') return undefined; // its backups are plain files, as those of `stop`
-  const [unknownFeature] = knownFeatures.findUsedAbove(getNodeLevel(node), 'BackupPolicy', { method: backup?.method });
-  return unknownFeature && `${getNodeName(node)} runs an older version of swarm-ts, which lacks ${unknownFeature.name}`;
+  return node.status.state === 'ready' ? undefined : `${getNodeName(node)} is ${node.status.state}`;
 }
 
 /**
@@ -127,7 +110,7 @@ export function explainRestartObstacle(view: StoreView, volume: Volume): string 
 /** Returns why the volume cannot be restored on the node, or undefined if it can. */
 export function explainUnfitRestoreNode(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = getNodeName(node);
-  const why = explainUnusableNode(node) ?? explainUnsupportedMethod(volume, node);
+  const why = explainUnusableNode(node);
   if (why !== undefined) return why;
   if (node.id === volume.node_id) return explainRestartObstacle(view, volume);
   if (!isSchedulable(node)) return `${name} takes no new tasks`;

@@ -2,9 +2,7 @@
 import { getErrorMessage, hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
-import { PARTIAL_SETS_LEVEL } from '../../../model/features/levels.js';
 import type { Volume } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { VolumeOperationRun } from '../volumes/run.js';
 import type { VolumeBackup } from './volume-backup.js';
 
@@ -61,10 +59,9 @@ export class PartFailures {
 
   /** Leaves the volume out. Throws the error instead if it is not the volume's fault, or no other volume is left. */
   add(volume: Volume, error: unknown): void {
-    const { view, volumes, operation } = this.#run;
+    const { volumes, operation } = this.#run;
     const isVolumeFault = error instanceof SwarmError && VOLUME_FAULTS.some((code) => error.code === code);
-    if (!isVolumeFault || this.reasons.size + 1 >= volumes.length || getClusterLevel(view) < PARTIAL_SETS_LEVEL)
-      throw addVolumeContext(volume, error);
+    if (!isVolumeFault || this.reasons.size + 1 >= volumes.length) throw addVolumeContext(volume, error);
     // A backup set reports the reasons of all its volumes together.
     this.reasons.set(volume.id, getErrorMessage(operation.stack === '' ? error : addVolumeContext(volume, error)));
   }

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { MARKS_LEVEL } from '../../../model/features/levels.js';
 import { NO_SAMPLES } from '../../../model/health/problem.js';
 import { runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
@@ -44,7 +43,7 @@ async function setRoles({ cluster }: BackupWorld, role: 'manager' | 'worker', ..
     await cluster.write({ action: 'update', kind: 'node', object: makeNode({ ...node, spec: { role } }) });
 }
 /** Stores a target as the last release did: without a check, and without a record of who knows its password. */
-async function storeAsBefore(world: BackupWorld, { id = '', spec }: BackupTargetInput): Promise<void> {
+async function storeUnrecorded(world: BackupWorld, { id = '', spec }: BackupTargetInput): Promise<void> {
   const old = world.cluster.view.backupTargets.get(id);
   const object = makeBackupTarget({ ...old, id, spec: { ...old?.spec, ...spec }, password_known_to: 'unrecorded' });
   await world.cluster.write({ action: old ? 'update' : 'create', kind: 'backup_target', object });
@@ -140,7 +139,7 @@ test('passwords: a swarm of managers may have one target for all, and hears of i
 test('passwords: after an upgrade, a shared target keeps working, and the advice leads to separate ones', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@daily' });
   await world.backUp();
-  await storeAsBefore(world, { id: 'v', spec: DAILY });
+  await storeUnrecorded(world, { id: 'v', spec: DAILY });
   await world.pass(DAY);
   assert.deepEqual([world.nodes.good().length, world.nodes.good('c/_managers').length], [2, 2]);
   assert.match(await world.restore({ test: true }), /^succeeded/);
@@ -164,17 +163,15 @@ test('passwords: after an upgrade, a shared target keeps working, and the advice
   assert.deepEqual(whoGot(world, 'sesame'), ['h3']);
 });
 
-test('passwords: older targets are judged by their volumes, also while an older manager remains', async () => {
-  for (const level of [MARKS_LEVEL, undefined]) {
-    const world = await BackupWorld.open(level);
-    await storeAsBefore(world, { id: 'own', spec: OWN });
-    await assert.rejects(check(world, 'managers', 'h1'), { code: 'TARGET_RESERVED' });
-    await world.deploy({ data: { backup: { target: 'vault', method: 'live' } } });
-    assert.equal(reported(world), '');
-    // No worker has needed this password so far, but the next backup must not fail.
-    await storeAsBefore(world, { id: 'twin', spec: { ...OWN, name: 'twin', credentials: { password: 'hunter2' } } });
-    assert.match(reported(world), /^the managers' backups in twin are open to workers/);
-    assert.match(await world.backUp(), /^succeeded/);
-    assert.equal(world.targets.get('twin').password_known_to, level ? 'unrecorded' : 'workers');
-  }
+test('passwords: a target without a record is judged by its volumes', async () => {
+  const world = await BackupWorld.open();
+  await storeUnrecorded(world, { id: 'own', spec: OWN });
+  await assert.rejects(check(world, 'managers', 'h1'), { code: 'TARGET_RESERVED' });
+  await world.deploy({ data: { backup: { target: 'vault', method: 'live' } } });
+  assert.equal(reported(world), '');
+  // No worker has needed this password so far, but the next backup must not fail.
+  await storeUnrecorded(world, { id: 'twin', spec: { ...OWN, name: 'twin', credentials: { password: 'hunter2' } } });
+  assert.match(reported(world), /^the managers' backups in twin are open to workers/);
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.equal(world.targets.get('twin').password_known_to, 'workers');
 });

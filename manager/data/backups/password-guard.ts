@@ -5,7 +5,6 @@
  * to read.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { PASSWORDS_LEVEL } from '../../../model/features/levels.js';
 import type { NodeCallName, NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import {
   hasSamePassword,
@@ -16,7 +15,6 @@ import {
 import { makeBackupTarget } from '../../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
@@ -36,8 +34,8 @@ const findRequestTarget = (request: NodeCallRequest<NodeCallName>): BackupTarget
   'repository' in request ? request.repository.target : 'target' in request ? request.target : undefined;
 
 /**
- * Returns the writes which record that a worker gets this password, in all targets that have it. A cluster whose
- * feature level is too low records nothing. Throws TARGET_RESERVED.
+ * Returns the writes which record that a worker gets this password, in all targets that have it. Throws
+ * TARGET_RESERVED.
  */
 function buildDisclosureWrites(view: StoreView, spec: BackupTargetSpec, nodeId: string): StoreChange[] {
   // A new or changed target is tested before it is stored, so `spec` may not be in the store.
@@ -47,7 +45,6 @@ function buildDisclosureWrites(view: StoreView, spec: BackupTargetSpec, nodeId: 
       node: formatNodeName(view, nodeId),
       why: describePasswordReservation(spec, reservedBy.spec),
     });
-  if (getClusterLevel(view) < PASSWORDS_LEVEL) return [];
   return [...view.backupTargets.values()]
     .filter((each) => hasSamePassword(each.spec, spec) && each.password_known_to !== 'workers')
     .map((each) => ({ action: 'update', kind: 'backup_target', object: { ...each, password_known_to: 'workers' } }));

@@ -7,13 +7,11 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
-import { FREEZE_LEVEL } from '../../../model/features/levels.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
@@ -23,7 +21,7 @@ const RETRY_DELAY: Millis = 30_000;
 const needsPrivateCopy = (volume: Volume): boolean =>
   Boolean(getBackupMethod(volume.policy.backup ?? {}).freezesTasks) && (volume.in_use || isBeingBackedUp(volume));
 
-const canBeCleaned = (node: Node): boolean => node.status.state === 'ready' && getNodeLevel(node) >= FREEZE_LEVEL;
+const canBeCleaned = (node: Node): boolean => node.status.state === 'ready';
 
 const listRecordedNodes = (view: StoreView): string[] => view.cluster()?.private_copy_nodes ?? [];
 

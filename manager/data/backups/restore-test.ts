@@ -5,10 +5,8 @@
  * test-schedule.ts decides when a test is due.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { RESTORE_TESTS_LEVEL } from '../../../model/features/levels.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
@@ -51,10 +49,10 @@ async function runRestoreTest(run: VolumeOperationRun, options: StageOptions): P
 
 /**
  * Whether to record a failed test in the volume's backup status. That is only done if the failure casts doubt on the
- * volume's own backups. Nothing is recorded while the cluster's feature level is too low.
+ * volume's own backups.
  */
 function shouldRecordFailure(view: StoreView, volume: Volume): boolean {
-  if (!volume.policy.backup || getClusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
+  if (!volume.policy.backup) return false;
   // If the user named a snapshot or a time, a failure while the test is still looking for that backup (the phase
   // `searching`) is not recorded: the user may simply have named one that does not exist.
   return (

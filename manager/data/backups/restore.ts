@@ -16,7 +16,6 @@ import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { capitalize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { BACKUP_AGE_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getFutureNodeId } from '../../../model/volume/activity.js';
 import { listBackupAgeWarnings } from '../../../model/volume/backup-age.js';
@@ -25,7 +24,6 @@ import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupChoice, BackupStatus, Volume, VolumeCopy } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
 import { listBoundServices, formatStoredVolumeRef, formatNodeName } from '../../rules/volumes/find.js';
@@ -104,7 +102,7 @@ async function restore(run: VolumeOperationRun, options: StageOptions): Promise<
     change: (stored, view) => {
       checkStillNeeded(view, stored);
       const next = withRestoredData(run, staged, { setAside, mark })(stored, view);
-      if (!operation.automatic || getClusterLevel(view) < BACKUP_AGE_LEVEL) return next;
+      if (!operation.automatic) return next;
       return withBackupStatus(next, {
         automatic_restore: summarizeAutomaticRestore(view, stored, staged, clock.now()),
       });

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { ARCHIVE_LEVEL } from '../../../model/features/levels.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
 import type { StoredBackup } from '../../../model/volume/calls/backup.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -31,8 +29,8 @@ function part(chain: string, hour: number, first: string, last: string): Archive
 }
 
 /** A database that was restored between 8 and 10 o'clock. Its receiver on h2 has more than the target. */
-async function archive(level = FEATURE_LEVEL) {
-  const { cluster } = await BackupWorld.open(level);
+async function archive() {
+  const { cluster } = await BackupWorld.open();
   const target = {
     backups: [base('old', 2, '1'), base('old', 5, '3'), base('new', 10, '4')],
     parts: [part('old', 3, '1', '2'), part('old', 6, '2', '4'), part('old', 8, '4', '6'), part('new', 12, '4', '5')],
@@ -103,11 +101,6 @@ test('search: a suspect base backup needs a choice only if it is of another data
   assert.match(await search({}), /^new-10 /);
   target.backups.push({ ...base('empty', 15, '1'), suspect: true });
   await assert.rejects(search({}), /is suspect.*give a time with --at/);
-});
-
-test('search: a node that would overlook base backups is refused', async () => {
-  const { search } = await archive(ARCHIVE_LEVEL - 1);
-  await assert.rejects(search({}), /h3 runs an older version of swarm-ts, which lacks the backup method postgres/);
 });
 
 test('search: a chain was left at the failover, also if the next chain has begun later or not at all', async () => {

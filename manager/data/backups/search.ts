@@ -21,18 +21,10 @@ import {
 } from '../../../model/volume/spans.js';
 import { pickFurtherPosition } from '../../../model/volume/wal.js';
 import type { Volume } from '../../../proto/types.js';
-import { resolveNode } from '../../rules/objects/resolve.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { flushArchive, type ArchiveCaller } from './archive/flush.js';
-import {
-  chooseBackup,
-  findBackupOrigin,
-  resolveRepository,
-  findPolicyVolume,
-  type ChosenBackup,
-  type RestoreRequest,
-} from './choice.js';
-import { isNodeUp, explainUnsupportedMethod } from './nodes.js';
+import { chooseBackup, findBackupOrigin, resolveRepository, type ChosenBackup, type RestoreRequest } from './choice.js';
+import { isNodeUp } from './nodes.js';
 import { isNewRepository } from './repository.js';
 
 export interface FoundBackup extends ChosenBackup {
@@ -44,7 +36,7 @@ export interface FoundWal {
   replay: WalReplay;
   /** An RFC 3339 time up to which the parts have all commits, or "" if unknown. */
   until: string;
-  /** The WAL position that the archive has recorded for the parts, or "" if an older version wrote them. */
+  /** The WAL position that the archive has recorded for the parts, or "" if it has none. */
   position: string;
   /** The segment after which WAL is missing although the chain has later parts, or "" if there is no such hole. */
   holeAfter: string;
@@ -55,9 +47,8 @@ export interface FoundWal {
 }
 
 /**
- * `at` in the request is the point in time to restore to, or "" for the latest state. The node must support the
- * volume's backup "method", the way in which its backups are made. A "suspect" backup is one that was empty or had
- * shrunk. Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target.
+ * `at` in the request is the point in time to restore to, or "" for the latest state. A "suspect" backup is one that
+ * was empty or had shrunk. Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, and the errors of the target.
  */
 export async function searchBackup(
   caller: ArchiveCaller,
@@ -66,11 +57,6 @@ export async function searchBackup(
 ): Promise<FoundBackup> {
   const { view, callNode, signal } = caller;
   const repository = resolveRepository(view, volume, request.backup);
-  const reason = explainUnsupportedMethod(
-    findPolicyVolume(view, volume, request.backup),
-    resolveNode(view, request.node_id),
-  );
-  if (reason !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: reason });
   const { backups } = await callNode(request.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
   const found = { ...chooseBackup(view, volume, request, backups), repository };
   const { base } = found.backup;

@@ -181,9 +181,6 @@ export function listRestoreCaveats(staged: StagedBackup, at: string): string[] {
     matchesCompanions && 'That is the last one that the other volumes of its task have too',
     replayed?.lastCommit && `Its last commit is from ${replayed.lastCommit}`,
     shortfall && `It is partial: ${shortfall}`,
-    log &&
-      !replayed?.end &&
-      'That node runs an older version of swarm-ts, which does not check that the replay is complete',
     at === '' &&
       log?.leftAt &&
       `What was committed since ${truncateToSecond(log.leftAt)} is missing: it had no base backup yet`,

@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, formatRfc3339, HOUR, MINUTE } from '../../../lib/clock.js';
 import { renderMetrics, createMetricPrinters } from '../../../lib/metrics.js';
-import { MARKS_LEVEL } from '../../../model/features/levels.js';
 import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { markSplit, withFilledCopy } from '../../../model/volume/copies.js';
 import { LogSizeCounter } from '../../../model/volume/suspect.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
-import { makeBackupTarget, makeNode, makeService } from '../../../proto/objects.js';
+import { makeBackupTarget, makeService } from '../../../proto/objects.js';
 import { BACKUP_METRICS } from '../../metrics/backups.js';
 import { BackupWorld, NEVER, VAULT } from './testing/backup-world.js';
 
@@ -94,7 +93,7 @@ test('suspect: a size that a user has accepted is the new measure, and an empty 
   assert.match(await backUpWith(world, ''), SUSPECT);
 });
 
-test('suspect: empty backups that an older version has confirmed are not accepted ones', async () => {
+test('suspect: a confirmed empty backup that no user has accepted makes no later one good', async () => {
   const world = await backedUp();
   Object.assign(world.nodes.repositories.get('c/data')![0]!, { data: '', bytes: 0 });
   assert.match(await backUpWith(world, ''), SUSPECT);
@@ -130,17 +129,6 @@ test('suspect: managers that were restored from an old backup judge by the repos
   assert.match(await backUpWith(world, 'rows'), SUSPECT);
   await world.cluster.putVolume({ backup_status: {} });
   assert.match(await world.restore({ test: true }), /^failed: the last backup of data is suspect/);
-});
-
-test('suspect: an older node is not asked to confirm it, and a restore still does not pass it by', async () => {
-  const world = await backedUp({ keep: { last: 1 } });
-  const node = world.cluster.view.nodes.get('h1')!;
-  const object = makeNode({ ...node, description: { ...node.description, feature_level: MARKS_LEVEL - 1 } });
-  await world.cluster.write({ action: 'update', kind: 'node', object });
-  world.nodes.older.add('h1');
-  assert.match(await backUpWith(world, ''), /suspect: .* Warning: h1 runs an older version/);
-  assert.deepEqual([world.nodes.good(), problemsIn(world)], [[FULL], ['suspect']]);
-  await assert.rejects(world.restore({ replace: true }), /use "swarm volume restore --snapshot aaaaaaa1 data"$/);
 });
 
 test('suspect: a restore and its test are refused with both choices, before any question', async () => {

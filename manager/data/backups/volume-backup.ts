@@ -7,12 +7,6 @@
 import { must } from '../../../lib/assert.js';
 import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import {
-  ANONYMOUS_VOLUMES_LEVEL,
-  LOG_SIZES_LEVEL,
-  MARKS_LEVEL,
-  UPLOADS_LEVEL,
-} from '../../../model/features/levels.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
@@ -28,7 +22,6 @@ import { withUpload } from '../../../model/volume/uploads.js';
 import { makeBackupChoice, makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupChoice, BackupStatus, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { withBaseBackup, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
 import { formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { SingleVolumeRun } from '../volumes/run.js';
@@ -162,22 +155,13 @@ export class VolumeBackup {
    * part of the backup of a whole stack (a "backup set"), and names the backup sets whose snapshots must stay.
    */
   async confirm(signal: AbortSignal, keptSets?: RetainedBackupSets): Promise<ConfirmedBackup> {
-    const { volume, operation, view } = this.run;
+    const { volume, operation } = this.run;
     const { policy, repository, pass } = this.plan;
     const { snapshot, bytes, warnings } = must(this.#lastPassResult, 'the pass that is confirmed');
     this.warnings.push(...warnings);
     const size = { kind: pass.source.kind, bytes };
     const suspect =
       !operation.accept && (await this.#hasLostData({ ...size, snapshot }, keptSets !== undefined, signal));
-    const node = view.nodes.get(volume.node_id);
-    // Leave a suspect snapshot unconfirmed if the node runs an older version (a feature level below MARKS_LEVEL). That
-    // node would confirm it as a good backup, and let older backups expire in its favour.
-    if (suspect && (!node || getNodeLevel(node) < MARKS_LEVEL)) {
-      this.warnings.push(
-        `${formatNodeName(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
-      );
-      return { ...size, snapshot, suspect };
-    }
     const keep = mayExpireOthers(this.run) ? getRetention(policy.keep, policy.schedule) : makeBackupRetention();
     const request = { repository, snapshot, keep, suspect, ...(keptSets && { keptSets }) };
     const confirmed = await this.#callNode(volume.node_id, 'backup-confirm', request, { signal });
@@ -226,15 +210,13 @@ export class VolumeBackup {
     const last = good.findLast(({ kind }) => kind === backup.kind);
     if (!hasShrunk || !last) return hasShrunk;
     if (last.generation !== volume.generation && resolveOnLossPolicy(volume, view.cluster()) === 'empty') return false;
-    const node = view.nodes.get(volume.node_id);
-    if (backup.kind !== 'files' || isEmptyBackup(backup) || !node || getNodeLevel(node) < LOG_SIZES_LEVEL) return true;
+    if (backup.kind !== 'files' || isEmptyBackup(backup)) return true;
     const measureWithoutLogs = async ({ snapshot, bytes }: MeasuredBackup): Promise<number> =>
-      bytes - (await this.#callNode(node.id, 'backup-measure-logs', { repository, snapshot }, { signal })).bytes;
+      bytes - (await this.#callNode(volume.node_id, 'backup-measure-logs', { repository, snapshot }, { signal })).bytes;
     return !hasOnlyCompactedLogs({ before: await measureWithoutLogs(last), after: await measureWithoutLogs(backup) });
   }
 
   #withUpload(status: BackupStatus): BackupStatus {
-    if (getClusterLevel(this.run.view) < UPLOADS_LEVEL) return status;
     return withUpload(status, this.#addedBytes, this.#startedAt);
   }
 
@@ -278,7 +260,7 @@ function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
 /**
  * Checks before a backup that the tasks really keep their data in the volume, and not in an anonymous volume. Throws
  * BACKUP_IMPOSSIBLE if the data is elsewhere. Without this check, backups of each new task's empty database would make
- * the good backups expire. A node whose version (feature level) is too old to report anonymous volumes is not checked.
+ * the good backups expire.
  */
 async function checkDataLocation(
   { view, volume }: SingleVolumeRun,
@@ -287,10 +269,9 @@ async function checkDataLocation(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, node_id: nodeId } = volume;
-  const node = view.nodes.get(nodeId);
   /** The tasks on the volume's true copy, without one-off tasks (`swarm run`) and jobs. */
   const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
-  if (!node || getNodeLevel(node) < ANONYMOUS_VOLUMES_LEVEL || tasks.length === 0) return;
+  if (tasks.length === 0) return;
   const services = [...new Set(tasks.map(({ service_name }) => service_name))];
   /** Anonymous volumes in which these tasks have data. */
   const strayVolumes = listStrayData(

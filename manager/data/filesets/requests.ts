@@ -193,10 +193,7 @@ export class FilesetApi {
     return fileset.digest === '' ? undefined : findManifest(this.#options.filesets(), fileset);
   }
 
-  /**
-   * Returns undefined if the node cannot be asked (it is not ready, or its version is too old), fails, or does not
-   * answer in time.
-   */
+  /** Returns undefined if the node is not ready, fails, or does not answer in time. */
   async #queryNode<Name extends keyof ProjectCalls>(
     nodeId: string,
     name: Name,

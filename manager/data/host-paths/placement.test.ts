@@ -4,7 +4,6 @@ import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { HOST_PATHS_LEVEL } from '../../../model/features/levels.js';
 import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
 import { explainTask } from '../../services/scheduler/explain.js';
@@ -304,32 +303,14 @@ test('host paths: a task does not leave its volume for a path, nor its folder wi
   assert.match(c.task('db').status.err, /does not exist on h2: \/conf\. Node h1 has it/);
 });
 
-test('host paths: tasks may try a node that is old or silent', async () => {
+test('host paths: tasks may try a node that is silent', async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;
-  await hosts.setLevel('h2', HOST_PATHS_LEVEL - 1);
+  hosts.silent.add('h2');
   hosts.silent.add('h3');
   await c.deploy('web', mounting(['/d'], { mode: { replicated: { replicas: 2 } } }));
   await c.settle(limits.host_path_answer_ms);
   assert.equal(c.shown('web'), 'running on h2, running on h3');
-});
-
-test('host paths: an upgrade restarts nothing, and records where tasks run', async () => {
-  const hosts = await Hosts.start(HOST_PATHS_LEVEL - 1);
-  const c = hosts.cluster;
-  hosts.put('files', everywhere('/d'));
-  await c.deployAll({ a: mounting(['/d']), b: mounting(['/d']) });
-  const before = [...c.view.tasks.values()];
-  assert.deepEqual([c.shown('b'), hosts.questions], ['running on h2', 0]);
-  await c.change({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...c.view.cluster()!, feature_level: HOST_PATHS_LEVEL },
-  });
-  assert.deepEqual([...c.view.tasks.values()], before);
-  await c.remove('b');
-  await c.deploy('b', mounting(['/d']));
-  assert.equal(c.shown('b'), 'running on h2');
 });
 
 test('host paths: the record of a deleted folder goes, and then nobody is asked any more', async () => {

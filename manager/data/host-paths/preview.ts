@@ -5,7 +5,6 @@
 import { hasCode } from '../../../lib/errors.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';
-import { tracksHostPaths } from '../../../model/host-paths/entries.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
@@ -40,7 +39,7 @@ async function fetchHostPaths(
   signal: AbortSignal,
 ): Promise<HostPathRefresher> {
   const paths = [...new Set(specs.flatMap((spec) => listBindMountSources(spec, view)))];
-  if (paths.length === 0 || !tracksHostPaths(view.cluster())) return keepStoredPaths;
+  if (paths.length === 0) return keepStoredPaths;
   const queries = [...view.nodes.values()].map((node) => ({ node, paths }));
   const findings = await queryHostPaths(options, queries, signal);
   return (current) => {

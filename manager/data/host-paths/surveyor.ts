@@ -7,7 +7,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, runInSlices, mapInSteps } from '../../../lib/slices.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
-import { isPathEntryOutdated, tracksHostPaths } from '../../../model/host-paths/entries.js';
+import { isPathEntryOutdated } from '../../../model/host-paths/entries.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -45,9 +45,6 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     this.#pollSoon();
   }
   protected readonly watches: StoreEventHandlers = {
-    cluster: (event) => {
-      if (event.action !== 'update' || event.old.feature_level !== event.object.feature_level) this.enqueueAll();
-    },
     node: (event) => {
       if (!this.#hasHostPaths) return;
       const old = event.action === 'update' ? event.old : undefined;
@@ -78,7 +75,6 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
     const { view } = store;
-    if (!tracksHostPaths(view.cluster())) return;
     this.#hasHostPaths = true; // so that the watches stay active
     const usage = new HostPathUsage(view);
     await runInSlices(

@@ -4,12 +4,10 @@
  * standby. A database is represented by its data volume. A `StoreMoment` is a view of the cluster's state with the
  * current time. Pure.
  */
-import { STANDBY_LEVEL } from '../../../model/features/levels.js';
 import { isAwayForReboot } from '../../../model/node/reboot.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { findPrimaryService, explainTakeoverObstacle } from '../../rules/placement/takeover.js';
 import { computeNodeReturnDeadline, isRunningAsDesired, acceptsServiceTasks } from '../../rules/tasks/task.js';
@@ -75,8 +73,8 @@ export function assessStandby(
 }
 
 /**
- * Returns the best node for a new standby. The node's version (its feature level) must support standbys. Prefers nodes
- * on which no standby has failed, then those without an older copy of the volume, then those with fewer tasks.
+ * Returns the best node for a new standby. Prefers nodes on which no standby has failed, then those without an older
+ * copy of the volume, then those with fewer tasks.
  */
 export function chooseStandbyNode(view: StoreView, volume: Volume, observation: StandbyObservation): Node | undefined {
   const [task, service] = [findPrimaryTask(view, volume), findPrimaryService(view, volume)];
@@ -89,7 +87,6 @@ export function chooseStandbyNode(view: StoreView, volume: Volume, observation: 
     !occupiedNodeIds.includes(node.id) &&
     acceptsServiceTasks(node, service) &&
     !isAwayForReboot(node) &&
-    getNodeLevel(node) >= STANDBY_LEVEL &&
     node.description?.platform?.architecture === architecture &&
     observation.freeBytes(node.id) >= observation.neededBytes &&
     fitsOnNode(view, task, node.id);

@@ -91,7 +91,7 @@ function withPairInStatus(volume: Volume, { epoch, standby, phase }: StandbyPair
  * that the pair has had.
  */
 export function withPairResetForNewData(stored: Volume, { now }: StandbyContext): Volume {
-  // Removes a standby that a leader older than version 0.16.0 has left in the status.
+  // A stored status may still have a standby of the former data.
   const volume =
     getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
   const foundEpoch = parseMarkEpoch(volume.mark);

@@ -53,7 +53,7 @@ test('standby: the removal of the service deletes its volume only if the true co
   for (const isPruned of [false, true]) {
     const world = await StandbyWorld.inSync();
     const { cluster, clone, nodes } = world;
-    if (isPruned) nodes.more['volume-survey'] = () => ({ found: [] });
+    if (isPruned) nodes.more['volume-survey'] = () => ({ found: [], now: 0 });
     await cluster.remove('db');
     await world.pass(10_000);
     assert.deepEqual(world.removed, isPruned ? [] : [clone]);

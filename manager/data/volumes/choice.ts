@@ -9,7 +9,6 @@
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { BACKUP_AGE_LEVEL } from '../../../model/features/levels.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { volumeAllows, ensureVolumeAllows, type DataRequest } from '../../../model/volume/arbiter.js';
@@ -34,7 +33,6 @@ import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isClone } from '../../../model/volume/standby.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { collectMoveGroup } from '../../rules/placement/move-plan.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { isOnLostNode } from '../../rules/tasks/task.js';
@@ -85,18 +83,17 @@ function choosesOtherData(volume: Volume, nodeId: string): boolean {
 }
 
 /** Whether a backup follows the choice. A database with a WAL archive gets a new base backup anyway. */
-export const isBackedUpAfterChoice = (view: StoreView, volume: Volume, nodeId: string): boolean =>
+export const isBackedUpAfterChoice = (volume: Volume, nodeId: string): boolean =>
   nodeId !== '' &&
   choosesOtherData(volume, nodeId) &&
   volume.policy.backup !== null &&
-  volume.policy.backup.method !== 'postgres' &&
-  getClusterLevel(view) >= BACKUP_AGE_LEVEL;
+  volume.policy.backup.method !== 'postgres';
 
 /** Records that the volume's backups are not of its present data. */
-export const withOtherData = (view: StoreView, volume: Volume): Volume =>
-  getClusterLevel(view) < BACKUP_AGE_LEVEL
-    ? volume
-    : { ...volume, backup_status: { ...volume.backup_status, has_other_data: true } };
+export const withOtherData = (volume: Volume): Volume => ({
+  ...volume,
+  backup_status: { ...volume.backup_status, has_other_data: true },
+});
 
 /**
  * Whether a node can run the volume's tasks with the chosen copy, and with their other volumes. An empty volume needs a
@@ -155,7 +152,7 @@ export function applyCopyChoice(view: StoreView, stored: Volume, choice: CopyCho
     withoutOperation,
   );
   const chosen = withChosenCopy(view, withReplicatedServices(view, withUnusedMerged, nodeId), choice, now);
-  const next = withBackupsAfterChoice(view, chosen, stored, nodeId);
+  const next = withBackupsAfterChoice(chosen, stored, nodeId);
   const origin = competitor ?? view.volumes.get(findCopyOnNode(stored, nodeId)?.former_id ?? '');
   return [
     nodeId === stored.node_id ? next : withOriginBackups(view, origin, next, stored),
@@ -164,11 +161,11 @@ export function applyCopyChoice(view: StoreView, stored: Volume, choice: CopyCho
   ];
 }
 
-function withBackupsAfterChoice(view: StoreView, chosen: Volume, before: Volume, nodeId: string): Volume {
-  const volume = choosesOtherData(before, nodeId) ? withOtherData(view, chosen) : chosen;
+function withBackupsAfterChoice(chosen: Volume, before: Volume, nodeId: string): Volume {
+  const volume = choosesOtherData(before, nodeId) ? withOtherData(chosen) : chosen;
   const is_backup_due = confirmsTrueCopy(before, nodeId)
     ? before.backup_status.is_backup_due
-    : isBackedUpAfterChoice(view, before, nodeId);
+    : isBackedUpAfterChoice(before, nodeId);
   return { ...volume, backup_status: { ...volume.backup_status, is_backup_due, automatic_restore: null } };
 }
 

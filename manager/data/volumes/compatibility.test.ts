@@ -1,4 +1,4 @@
-/** The fixture is a snapshot that 0.8.2 has written, with a moved volume, a split one, and those of two replicas. */
+/** The fixture is a snapshot without marks, with a moved volume, a split one, and those of two replicas. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';

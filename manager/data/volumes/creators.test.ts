@@ -10,8 +10,8 @@ import { VolumeTracker } from './tracker.js';
 const NAME = 'shop_db_data';
 
 /** A holder of "shop" has deployed a service with a policy for the volume. Only h2 knows that "shop_db" has created it. */
-async function setUp(level: number) {
-  const world = await VolumeStore.open(level);
+async function setUp() {
+  const world = await VolumeStore.open(FEATURE_LEVEL);
   const disks = new VolumeDisks(world);
   disks.make(`h2:${NAME}`, { stack: 'shop_db' });
   const labels = { [STACK_LABEL]: 'shop' };
@@ -20,7 +20,7 @@ async function setUp(level: number) {
   const object = makeService({
     id: 'app',
     spec: { name: 'app', labels, volumes, task_template: { container_spec: { mounts } } },
-    confinement: { holder: 'ci', stacks: level >= 21 ? ['shop'] : [] },
+    confinement: { holder: 'ci', stacks: ['shop'] },
   });
   await world.write({ action: 'create', kind: 'service', object });
   await world.addTask('app');
@@ -31,11 +31,6 @@ async function setUp(level: number) {
 }
 
 test("the node's label decides who has created a volume, and a service that may not mount it sets no policy", async () => {
-  const { node_id, creator, policy } = await setUp(FEATURE_LEVEL);
+  const { node_id, creator, policy } = await setUp();
   assert.deepEqual([node_id, creator, policy.backup], ['h2', 'shop_db', null]);
-});
-
-test('no creator is recorded while older managers would drop it', async () => {
-  const { node_id, creator } = await setUp(20);
-  assert.deepEqual([node_id, creator], ['h2', '']);
 });

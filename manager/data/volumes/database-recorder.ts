@@ -1,17 +1,15 @@
 /**
  * The leader's loop that stores in which directories the nodes have found a database's files.
  *
- * - Watches: the nodes' write records, services with mounts, and the cluster's feature level.
+ * - Watches: the nodes' write records, and services with mounts.
  * - Writes: `Service.database_mounts`.
  */
 import { mapInSteps, runInSlices } from '../../../lib/slices.js';
 import { DatabaseEvidence, listDatabaseRecords } from '../../../model/directories/database-mounts.js';
-import { DATABASE_MOUNTS_LEVEL } from '../../../model/features/levels.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
@@ -25,8 +23,6 @@ export class DatabaseRecorder extends KeyedLoop {
     this.enqueue(ONLY_KEY);
   }
   protected readonly watches: StoreEventHandlers = {
-    cluster: (event) =>
-      event.action === 'update' && event.old.feature_level !== event.object.feature_level && this.enqueueAll(),
     node: (event) => {
       const before = event.action === 'update' ? listDatabaseRecords(event.old) : [];
       if (!isSameMessage(before, listDatabaseRecords(event.object))) this.enqueueAll();
@@ -36,7 +32,6 @@ export class DatabaseRecorder extends KeyedLoop {
 
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
-    if (getClusterLevel(store.view) < DATABASE_MOUNTS_LEVEL) return;
     const services = [...store.view.services.values()].filter(mayHaveDatabase);
     const evidence = new DatabaseEvidence([...store.view.nodes.values()], services);
     const buildUpdate = (service: Service | undefined): StoreChange[] => {

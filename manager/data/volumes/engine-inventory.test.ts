@@ -9,14 +9,14 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 import { EngineInventory } from './engine-inventory.js';
 
-test('a node that hangs or is too old is left out of the answer', async () => {
+test('a node that hangs or fails is left out of the answer', async () => {
   const clock = new SimClock();
-  const nodes = ['hangs', 'old', 'h3'].map((id) =>
+  const nodes = ['hangs', 'fails', 'h3'].map((id) =>
     makeNode({ id, description: { hostname: id, tunnels: true }, status: { state: 'ready' } }),
   );
   const project = { name: 'photos', node: '', folder: '', containers: [], volumes: [] };
   const callNode: CallNode = async (node, _name, _request, { signal }) => {
-    if (node === 'old') throw swarmError('NODE_TOO_OLD', { node });
+    if (node === 'fails') throw swarmError('NODE_AWAY', { node, why: 'it is down' });
     if (node === 'hangs') await raceWithAbort(new Promise(() => undefined), signal);
     return { projects: [project], existing: [] };
   };

@@ -5,7 +5,6 @@ import { swarmError } from '../../../lib/errors.js';
 import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { limits } from '../../../lib/limits.js';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
@@ -16,6 +15,7 @@ import { moveVolume } from './move-requests.js';
 import { createMoveProcedure } from './move.js';
 import { VolumeOperationLoop } from './operations.js';
 import { VolumeApi } from './requests.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 
 const MIB = 2 ** 20;
 
@@ -61,7 +61,7 @@ class World {
     }
   }
   setNode(id: string, { description, ...more }: NodeInput = {}): Promise<void> {
-    const facts = { hostname: id, feature_level: VOLUMES_LEVEL, resources: { memory_bytes: 1000 }, ...description };
+    const facts = { hostname: id, feature_level: FEATURE_LEVEL, resources: { memory_bytes: 1000 }, ...description };
     const { version } = this.store.view.nodes.get(id)!;
     const object = makeNode({ id, version, status: { state: 'ready' }, description: facts, ...more });
     return this.store.write({ action: 'update', kind: 'node', object });
@@ -301,8 +301,6 @@ test('move: a request that cannot succeed is refused with the reason, and stores
       (world) => world.setNode('h2', { status: { state: 'ready', reason_code: 'busy', message: 'it is busy' } }),
       /h2 cannot take it: it does not answer/,
     ],
-    [(world) => world.setNode('h2', { description: { feature_level: 1 } }), /h2 .* older version/],
-    [(world) => world.setNode('h1', { description: { feature_level: 1 } }), /h1 runs an older version/],
     [({ store }) => store.setNode('h1', 'down'), /its data is on h1, which is down/],
     [({ store }) => store.putVolume({ id: 'data@h2', node_id: 'h2' }), /separate data in a volume data, as data@h2/],
     [({ store }) => store.putVolume({ has_driver: true }), /it has a driver or options/],

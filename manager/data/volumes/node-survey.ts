@@ -6,13 +6,11 @@
  * record if its tasks must run where the true copy is. A record's `survey` is 'done' unless a survey of all nodes is
  * pending, and its `missing` is 'present' unless the true copy has disappeared.
  */
-import { OWNERS_LEVEL } from '../../../model/features/levels.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import { findCopyOnNode, hasBoundServices } from '../../../model/volume/copies.js';
 import { awaitsSuccessor } from '../../../model/volume/successors.js';
 import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { findFreeId, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -115,15 +113,13 @@ function findOwningRecord(
 /**
  * Creates a record for a marked volume. A service that is deployed again must find the data that it had, even if the
  * store was restored from a backup that predates the volume. Does nothing if the volume is empty, or if a record or a
- * starting task already claims it. The stack that created the volume is recorded only if all managers are new enough
- * (OWNERS_LEVEL).
+ * starting task already claims it.
  */
 function createRecordForCopy(view: StoreView, name: string, { nodeId, found }: VolumeSurveyAnswer): StoreChange[] {
-  const { mark = '', empty = true, stack = '' } = found.get(name) ?? {};
+  const { mark = '', empty = true, stack: creator = '' } = found.get(name) ?? {};
   const isTaken = (id: string): boolean => view.volumes.get(id) !== undefined;
   const id = isTaken(name) ? findFreeId(`${name}@${formatNodeName(view, nodeId)}`, isTaken) : name;
   if (empty || !isUnclaimed(view, makeVolume({ id, name }), nodeId)) return [];
-  const creator = getClusterLevel(view) < OWNERS_LEVEL ? '' : stack;
   const object = makeVolume({ id, name, node_id: nodeId, generation: 1, has_data: true, mark, creator });
   return [{ action: 'create', kind: 'volume', object }];
 }

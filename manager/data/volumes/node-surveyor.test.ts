@@ -53,7 +53,7 @@ async function setUp(volume: VolumeInput = {}, mark = volume.mark ?? 'a') {
   };
 }
 
-test('marks: a true copy from an earlier version gets one, and nothing is in doubt', async () => {
+test('marks: a true copy without a mark gets one, and nothing is in doubt', async () => {
   const { world, disks, doubts } = await setUp({ mark: '' });
   assert.match(world.volume().mark, /^\w{25}$/);
   assert.deepEqual([disks.get('h1:data')?.mark, doubts()], [world.volume().mark, []]);

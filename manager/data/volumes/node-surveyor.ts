@@ -16,7 +16,6 @@ import { limits } from '../../../lib/limits.js';
 import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { isRelocating } from '../../../model/volume/activity.js';
-import { tracksVolumes } from '../../../model/volume/binding.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { hasBoundServices } from '../../../model/volume/copies.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
@@ -26,7 +25,6 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import type { VolumeSurveyAnswer } from './survey-answer.js';
@@ -224,17 +222,13 @@ const hasMovedOn = (view: StoreView, queried: readonly Volume[], name: string): 
  * count, since they are kept in volumes.
  */
 function isSurveyNeeded(view: StoreView): boolean {
-  if (!tracksVolumes(view.cluster())) return false;
   if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;
   return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
 }
 
-/**
- * Whether the node can be surveyed again, or was upgraded (its feature level has changed), so that it may now support
- * marks.
- */
+/** Whether the node has returned or joined. */
 const needsNewSurvey = (node: Node, old: Node | undefined): boolean =>
-  canBeSurveyed(node) && (!old || !canBeSurveyed(old) || getNodeLevel(old) !== getNodeLevel(node));
+  canBeSurveyed(node) && (!old || !canBeSurveyed(old));
 
 function planRemovalFromUnsurveyedNodes(view: StoreView, nodeId: string): StoreChange[] {
   const cluster = view.cluster();

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { SUCCESSORS_LEVEL } from '../../../model/features/levels.js';
 import { formatDoubt, listDoubtKinds, listRecoveryOptions, listVolumeDoubts } from '../../../model/volume/doubts.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeNode } from '../../../proto/objects.js';
@@ -11,6 +10,7 @@ import { Scheduler } from '../../services/scheduler/scheduler.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 
 const { signal } = new AbortController();
 const MINUTE = 60_000;
@@ -18,7 +18,7 @@ const ON_H1 = { node_id: 'h1', services: ['db'], in_use: true, has_data: true, g
 
 /** The service db needs the volume "data". Without `volume`, the swarm knows nothing about that. */
 async function setUp(volume?: VolumeInput, onLoss: 'wait' | 'empty' = 'wait') {
-  const world = await VolumeStore.open(SUCCESSORS_LEVEL);
+  const world = await VolumeStore.open(FEATURE_LEVEL);
   const disks = new VolumeDisks(world);
   const pass = () => world.clock.advance(MINUTE);
   await pass();
@@ -80,7 +80,7 @@ test('notices: a node that was down gets one when it returns', async () => {
   assert.equal(disks.get('h1:data')?.notice?.node, 'h2');
 });
 
-test('notices: a stale copy that an earlier version has left gets one, with the time of its replacement', async () => {
+test('notices: a stale copy without a notice gets one, with the time of its replacement', async () => {
   const since = formatRfc3339(5000);
   const { disks, start } = await setUp({ ...ON_H1, copies: [{ node_id: 'h2', since, settled_at: since }] });
   disks.make('h1:data', { mark: 'a' });

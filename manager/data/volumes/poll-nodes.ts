@@ -16,9 +16,9 @@ export interface NodePollOptions {
 }
 
 /**
- * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. `canBeSurveyed` skips the
- * nodes that cannot take calls, and at most `findings_nodes_max` nodes are asked. The oldest nodes are preferred:
- * callers look for leftovers of Docker Compose, which usually ran on the swarm's first server.
+ * Returns the answers that arrive within `ms`. `among` restricts the call to these node ids. At most
+ * `findings_nodes_max` ready nodes are asked. The oldest nodes are preferred: callers look for leftovers of Docker
+ * Compose, which usually ran on the swarm's first server.
  */
 export async function pollNodes<Name extends NodeCallName>(
   { store, callNode, clock }: NodePollOptions,

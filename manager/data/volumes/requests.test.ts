@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
-import { REPLACEMENTS_LEVEL } from '../../../model/features/levels.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeService, makeTask } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -11,8 +10,8 @@ import { VolumeApi } from './requests.js';
 const { signal } = new AbortController();
 
 /** The true copy of "data" is on h1. `engines`: the volumes that the nodes have, as "h1:data". */
-async function setUp(volume: VolumeInput = {}, engines = ['h1:data', 'h2:data'], level?: number) {
-  const store = await VolumeStore.open(level);
+async function setUp(volume: VolumeInput = {}, engines = ['h1:data', 'h2:data']) {
+  const store = await VolumeStore.open();
   await store.putVolume({ node_id: 'h1', services: ['db'], has_data: true, in_use: true, generation: 1, ...volume });
   const nodes = { has: new Set(engines), fails: undefined as Error | undefined };
   const answer = (node: string, call: string, { name = '', names }: { name?: string; names?: string[] }) => {
@@ -48,14 +47,12 @@ test('use: the chosen copy becomes the true one of a new generation, and the cho
   assert.deepEqual(store.records(), ['data on h1 for db; stale on h2']);
 });
 
-test('use and cp: the record notes other data, once all managers know the field', async () => {
-  const { store, api, use } = await setUp(on('h2', 'split'), undefined, REPLACEMENTS_LEVEL);
+test('use and cp: the record notes other data', async () => {
+  const { store, api, use } = await setUp(on('h2', 'split'));
   assert.equal((await use('h1')).replacement, null);
   assert.equal((await use('h2')).replacement?.kind, 'choice');
   await api.noteCopy({ name: 'data', node: 'h2' }, signal);
   assert.equal(store.volume().replacement?.kind, 'copy');
-  const older = await setUp(on('h2', 'split'), undefined, REPLACEMENTS_LEVEL - 1);
-  assert.equal((await older.use('h2')).replacement, null);
 });
 
 test('use: choosing the true copy ends a split, even while no node answers', async () => {
@@ -96,13 +93,6 @@ test('use: a node without the volume is refused, or the task would start empty',
   const { store, use } = await setUp(on('h2', 'stale'), ['h1:data']);
   for (const node of ['h2', 'h3']) await assert.rejects(use(node), { code: 'VOLUME_NO_COPY' });
   assert.equal(store.volume().node_id, 'h1');
-});
-
-test('use: an old node cannot be asked, so only a recorded copy counts there', async () => {
-  const { nodes, use } = await setUp(on('h2', 'split'));
-  nodes.fails = swarmError('NODE_TOO_OLD', { node: 'h2' });
-  await assert.rejects(use('h3'), { code: 'NODE_TOO_OLD' });
-  assert.equal((await use('h2')).node_id, 'h2');
 });
 
 test('use: an empty volume keeps the old data as a stale copy', async () => {

@@ -1,14 +1,11 @@
 import { formatRfc3339, SECOND, type Clock, type Millis } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { REPLACEMENTS_LEVEL } from '../../../model/features/levels.js';
 import { volumeAllows, ensureVolumeAllows } from '../../../model/volume/arbiter.js';
-import { tracksVolumes } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import {
-  findCopyOnNode,
   withEmptiedData,
   isPerNodeVolume,
   markSplit,
@@ -30,7 +27,6 @@ import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { predictBackupOnNode, predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
@@ -135,7 +131,7 @@ export class VolumeApi {
         return applyCopyChoice(view, volume, choice, now)
           .map((next) =>
             next.id === volume.id && next.generation !== volume.generation
-              ? withReplacement(view, next, { kind: 'choice', at: formatRfc3339(now) })
+              ? { ...next, replacement: { kind: 'choice' as const, at: formatRfc3339(now) } }
               : next,
           )
           .map(buildVolumeUpdate);
@@ -152,7 +148,7 @@ export class VolumeApi {
     const action = restore ? 'volume_restore' : 'volume_use';
     const reason = restore || canRunAfterChoice(view, volume, nodeId) ? action : 'no_node_for_copy';
     const stoppedByBackup = group.filter(
-      (each) => isBackedUpAfterChoice(view, each, nodeId) && getBackupMethod(each.policy.backup ?? {}).stopsTasks,
+      (each) => isBackedUpAfterChoice(each, nodeId) && getBackupMethod(each.policy.backup ?? {}).stopsTasks,
     );
     const downtimes = [
       ...(nodeId === volume.node_id ? [] : predictVolumeDowntimes(view, action, group, { isForced: true, reason })),
@@ -182,9 +178,9 @@ export class VolumeApi {
       await runWithTimeout(this.#clock, limit, (signal) =>
         surveyNode(this.#options, volume.node_id, { names: [] }, signal),
       );
-    } catch (error) {
+    } catch {
       callerSignal.throwIfAborted();
-      if (!hasCode(error, 'NODE_TOO_OLD')) throw createError();
+      throw createError();
     }
   }
 
@@ -195,18 +191,13 @@ export class VolumeApi {
   async #verifyAndMarkCopy(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
     const { view } = this.#store;
     const { name } = volume;
-    try {
-      const { empty } = await this.#findCopy(name, nodeId, signal);
-      if (empty && nodeId === volume.node_id)
-        throw swarmError('VOLUME_EMPTY', {
-          name,
-          node: formatNodeName(view, nodeId),
-          ref: formatStoredVolumeRef(view, volume),
-        });
-    } catch (error) {
-      if (!hasCode(error, 'NODE_TOO_OLD') || (!findCopyOnNode(volume, nodeId) && nodeId !== volume.node_id))
-        throw error;
-    }
+    const { empty } = await this.#findCopy(name, nodeId, signal);
+    if (empty && nodeId === volume.node_id)
+      throw swarmError('VOLUME_EMPTY', {
+        name,
+        node: formatNodeName(view, nodeId),
+        ref: formatStoredVolumeRef(view, volume),
+      });
     return this.#markCopy(volume, nodeId, signal);
   }
   /** Throws VOLUME_NO_COPY. */
@@ -222,12 +213,7 @@ export class VolumeApi {
   async #markCopy(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
     const { callNode, random } = this.#options;
     const request = { name: volume.name, mark: (nodeId === volume.node_id && volume.mark) || generateId(random) };
-    try {
-      return (await callNode(nodeId, 'volume-mark', request, { signal })).mark === request.mark ? request.mark : '';
-    } catch (error) {
-      if (hasCode(error, 'NODE_TOO_OLD')) return '';
-      throw error;
-    }
+    return (await callNode(nodeId, 'volume-mark', request, { signal })).mark === request.mark ? request.mark : '';
   }
 
   /**
@@ -252,10 +238,8 @@ export class VolumeApi {
         );
         return [
           buildVolumeUpdate({
-            ...withReplacement(view, withOtherData(view, withChainEnded(replaced, 'files were copied into it')), {
-              kind: 'copy',
-              at: now,
-            }),
+            ...withOtherData(withChainEnded(replaced, 'files were copied into it')),
+            replacement: { kind: 'copy', at: now },
             has_data: true,
             missing: 'present',
             mark,
@@ -379,8 +363,7 @@ function findCopyOwner(view: StoreView, name: string, nodeId: string): CopyOwner
  * copy that has replaced it can be reached.
  */
 function explainCopyNeeded(view: StoreView, owner: CopyOwner | undefined): string | undefined {
-  if (!owner)
-    return tracksVolumes(view.cluster()) ? 'is no copy of a volume that the swarm knows' : 'may be the only copy';
+  if (!owner) return 'is no copy of a volume that the swarm knows';
   if (!owner.copy) return 'is the true copy';
   if (owner.copy.state === 'stale') {
     const { node_id, has_data, survey } = owner.volume;
@@ -390,9 +373,3 @@ function explainCopyNeeded(view: StoreView, owner: CopyOwner | undefined): strin
   }
   return owner.copy.state === 'split' ? MAY_HAVE_MORE_DATA : 'was put there by a user';
 }
-
-/**
- * Records that a user has given the volume other data, unless the cluster's feature level is too low for that field.
- */
-const withReplacement = (view: StoreView, volume: Volume, replacement: Volume['replacement']): Volume =>
-  getClusterLevel(view) < REPLACEMENTS_LEVEL ? volume : { ...volume, replacement };

@@ -8,7 +8,6 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { OWNERS_LEVEL, SUCCESSORS_LEVEL } from '../../../model/features/levels.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun, isTerminal } from '../../../model/task/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -32,7 +31,6 @@ import { withPredecessorsSettled } from '../../../model/volume/successors.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Volume, VolumeCopy } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { formatNodeName, listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -80,20 +78,17 @@ export function applySurveyAnswer(
   const finding = getFinding(view, stored, found);
   /**
    * `creator` is the stack that the volume belongs to. It is taken from the true copy's label, or from any copy while
-   * there is no true copy. It is recorded only if all managers support that (OWNERS_LEVEL).
+   * there is no true copy.
    */
-  const maySetCreator = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
+  const maySetCreator = [nodeId, ''].includes(stored.node_id);
   const volume = { ...stored, copies, creator: (maySetCreator && finding?.stack) || stored.creator };
   if (nodeId === volume.node_id) {
     if (!finding || !isTrueCopyReplaced(view, volume, finding)) return applyTrueCopyFinding(view, volume, finding, now);
     const withoutLocation = withTrueCopy(volume, { nodeId: '', oldCopy: markSplit('found'), now });
-    return withFoundCopy(view, withoutLocation, nodeId, finding, now);
+    return withFoundCopy(withoutLocation, nodeId, finding, now);
   }
   if (!finding || !isUnknownCopy(view, volume, nodeId, finding)) return volume;
-  return withPredecessorsSettled(
-    withFoundCopy(view, volume, nodeId, finding, now),
-    formatNodeName(view, volume.node_id),
-  );
+  return withPredecessorsSettled(withFoundCopy(volume, nodeId, finding, now), formatNodeName(view, volume.node_id));
 }
 
 /** A reader's forked copy stays empty. If the record forgot it, the reader would be replaced after each survey. */
@@ -121,23 +116,19 @@ export function getFinding(
   return isOwn && ![...view.services.values()].some(isDeclared) ? undefined : finding;
 }
 
-/** Whether the copy says that it was replaced, and the store can record that. */
-export const hasNotice = (view: StoreView, { notice }: VolumeFinding): boolean =>
-  notice !== undefined && getClusterLevel(view) >= SUCCESSORS_LEVEL;
-
 /**
  * Whether the notice on the record's true copy is newer than the record, as after the managers were restored from a
  * backup. Otherwise a failed move has left it, or the copy has become the true one again.
  */
 export function isTrueCopyReplaced(view: StoreView, volume: Volume, finding: VolumeFinding): boolean {
-  if (!hasNotice(view, finding) || finding.empty || !hasBoundServices(volume)) return false;
+  if (!finding.notice || finding.empty || !hasBoundServices(volume)) return false;
   return volume.survey === 'after_recovery' || (!isSameCopy(finding, volume.mark) && mustWaitIfMissing(view, volume));
 }
 
-function withFoundCopy(view: StoreView, volume: Volume, nodeId: string, finding: VolumeFinding, now: string): Volume {
+function withFoundCopy(volume: Volume, nodeId: string, finding: VolumeFinding, now: string): Volume {
   const copy = { node_id: nodeId, since: now, ...markSplit('found') };
   const { notice, mark = '', modified } = finding;
-  if (!notice || !hasNotice(view, finding)) return withCopy(volume, { ...copy, mark });
+  if (!notice) return withCopy(volume, { ...copy, mark });
   // A mark beside a notice identifies no true copy: its node has failed before the mark was removed.
   const settled_at = modified > parseTime(notice.settled_at) ? '' : notice.settled_at;
   return withCopy(volume, { ...copy, successor: { ...notice, settled_at } });

@@ -21,16 +21,13 @@ import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import {
   getFinding,
-  hasNotice,
   isUnclaimed,
   suitsAnyService,
   applySurveyAnswer,
   type VolumeSurveyAnswer,
 } from './survey-answer.js';
 
-/** A node without `tunnels` runs a version that is too old to accept calls from managers. */
-export const canBeSurveyed = ({ status, description }: Node): boolean =>
-  status.state === 'ready' && description?.tunnels === true;
+export const canBeSurveyed = ({ status }: Node): boolean => status.state === 'ready';
 
 /**
  * Returns the nodes to ask: those with a known copy, or all nodes if one may have data that the cluster store does not
@@ -69,7 +66,7 @@ export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyR
   const listCandidates = (copies: readonly VolumeCopy[]): CandidateCopy[] =>
     copies.flatMap(({ node_id: nodeId }) => {
       const finding = getNodeReport(nodeId);
-      return finding && !hasNotice(view, finding) ? [{ ...finding, nodeId }] : [];
+      return finding && !finding.notice ? [{ ...finding, nodeId }] : [];
     });
   if (awaitsSuccessor(volume))
     return withSuccessorAsTrueCopy(
@@ -130,8 +127,7 @@ function listAwaitedNodes(
   // too.
   const listedNodeIds = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
   const unsurveyed = [...listedNodeIds, ...newCopies.map(({ node_id }) => node_id)];
-  const isNeeded = ({ id, status, description }: Node): boolean => {
-    if (description?.tunnels === false && status.state === 'ready') return false; // too old to answer
+  const isNeeded = ({ id, status }: Node): boolean => {
     if (volume.survey !== 'after_recovery') return mustWaitForData && volume.node_id === '' && unsurveyed.includes(id);
     return mustWaitForData || (status.state !== 'down' && !round.isLate);
   };

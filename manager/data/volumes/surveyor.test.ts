@@ -24,12 +24,14 @@ async function surveying(
     const disk = disks[nodeId];
     if (disk === 'silent')
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
-    return Promise.resolve({ found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [] });
+    return Promise.resolve({
+      found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [],
+      now: world.clock.now(),
+    });
   };
   const surveyNode = createSurveyFunction({
     ...world.options,
     callNode: callNode as CallNode,
-    dial: () => assert.fail('no tunnel'),
   });
   await world.putService('db', service);
   new VolumeSurveyor({ ...world.options, surveyNode, onSkipped: () => undefined }).start();

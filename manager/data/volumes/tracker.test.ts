@@ -6,8 +6,8 @@ import { listVolumeBindings } from '../../../model/volume/binding.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
 
-async function tracked(level?: number): Promise<VolumeStore> {
-  const world = await VolumeStore.open(level);
+async function tracked(): Promise<VolumeStore> {
+  const world = await VolumeStore.open();
   new VolumeTracker(world.options).start();
   return world;
 }
@@ -28,18 +28,17 @@ test('volume records: a new service gets one without a node, and its task waits 
   assert.deepEqual(boundTo(world, task), ['data']);
 });
 
-test('volume records: at an upgrade, services keep the data that they have, and a job follows them', async () => {
-  const world = await tracked(1);
+test('volume records: services that run without a record keep the data that they have, and a job follows them', async () => {
+  const world = await VolumeStore.open();
   await world.putService('backup', JOB);
   await world.endTask(await world.addTask('backup', 'h3'), 'complete');
   await world.putService('db');
   await world.endTask(await world.addTask('db', 'h2'));
-  const task = await world.addTask('db', 'h1');
+  await world.addTask('db', 'h1');
   await world.putService('other');
   await world.addTask('other', 'h2');
-  assert.deepEqual([world.records(), boundTo(world, task)], [[], []]);
-
-  await world.write({ action: 'update', kind: 'cluster', object: { ...world.view.cluster()!, feature_level: 2 } });
+  new VolumeTracker(world.options).start();
+  await world.clock.advance(0);
   assert.deepEqual(world.records(), ['data on h1 for db, backup', 'data@other on h2 for other']);
   assert.ok(world.volume().has_data);
 });

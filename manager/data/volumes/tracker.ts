@@ -7,13 +7,11 @@
  *   The tasks of `services` must run on the node with the data. `spread_services` once had to, but now run
  *   several tasks. `bypassed` is true if all tasks of the `spread_services` are on other nodes.
  * - Watches: tasks and services with local volumes; volumes; nodes that go down, come back or are removed; the
- *   end of revisions and tombstones; the cluster's feature level, since `tracksVolumes` is false until all managers
- *   support the records.
+ *   end of revisions and tombstones.
  * - Writes: volumes.
  * - Never: changes which node's copy is the true copy for one of a record's `services`.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { tracksVolumes } from '../../../model/volume/binding.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
@@ -28,9 +26,7 @@ export class VolumeTracker extends KeyedLoop {
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) =>
-      tracksVolumes(view.cluster())
-        ? fitTransaction(reconcileVolumeRecords(view, name, formatRfc3339(this.options.clock.now())))
-        : [],
+      fitTransaction(reconcileVolumeRecords(view, name, formatRfc3339(this.options.clock.now()))),
     );
   }
   protected enqueueAll(): void {
@@ -47,9 +43,6 @@ export class VolumeTracker extends KeyedLoop {
       if (isNowUnused && !this.options.store.view.nodes.get(node_id)) this.#enqueueLostVolumes();
     },
     service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
-    cluster: (event) => {
-      if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.enqueueAll();
-    },
     stack_revision: ({ action, object }) => (action === 'remove' || object.removal) && this.#enqueueLostVolumes(),
     service_revision: ({ action }) => action === 'remove' && this.#enqueueLostVolumes(),
     removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueLostVolumes(),

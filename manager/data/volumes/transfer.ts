@@ -164,7 +164,6 @@ export class VolumeTransfer {
 /** Error codes whose messages already name the node, or do not concern it. */
 const UNPREFIXED_ERROR_CODES = new Set([
   'NODE_AWAY',
-  'NODE_TOO_OLD',
   'NODE_CALL_BROKEN',
   'CANCELLED',
   'VOLUME_PAUSE_OVER',

@@ -21,7 +21,7 @@ export interface ResticRepository {
 /**
  * A "pool" is a named group of restic containers that a node keeps running between calls. Calls that name the same pool
  * may reuse each other's containers. The result then has `pooled: true`, and the caller must finish with
- * `backup-close-pool`. Nodes before 0.17.0 ignore the pool.
+ * `backup-close-pool`.
  */
 export interface PooledRequest {
   pool?: string | undefined;
@@ -63,7 +63,7 @@ export type BackupSource =
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string; frozenCopy?: string }
   /** The output of a command, which must print something and exit with 0. */
   | ({ kind: 'dump' } & ContainerExecRequest)
-  /** Like `dump`, for a command that prints a base backup. `input` may be secret, and older nodes ignore it. */
+  /** Like `dump`, for a command that prints a base backup. `input` may be secret. */
   | ({ kind: 'base'; base: Omit<BaseBackup, 'ended'>; input?: string } & ContainerExecRequest)
   /** A backup of the managers' state, which is sent as the call's upload. */
   | { kind: 'upload' }
@@ -143,8 +143,7 @@ export interface WalReplayResult {
    * missing.
    */
   missing: string;
-  /** Nodes with an older version (a feature level below VERIFIED_LEVEL) do not report this. */
-  end?: WalReplayEnd;
+  end: WalReplayEnd;
   /** What the user must know before clients use the data. */
   warning?: string;
 }
@@ -203,8 +202,8 @@ export interface BackupCalls {
   /**
    * Confirms a snapshot, which changes its id. Then deletes unconfirmed snapshots, and applies the retention `keep`. A
    * failure of these two steps is only a warning. With `suspect`, the snapshot is instead marked as suspect, and `keep`
-   * applies only to suspect snapshots. Nodes with an older version (a feature level below MARKS_LEVEL) ignore that
-   * flag. A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
+   * applies only to suspect snapshots. A backup that belongs to a set is retained, unless `keptSets` shows that the set
+   * is gone.
    */
   'backup-confirm': {
     request: PooledRequest & {
@@ -218,10 +217,7 @@ export interface BackupCalls {
     };
     result: { backup: StoredBackup; warnings: string[] };
   };
-  /**
-   * Returns the backups, oldest first. Suspect backups are only included on request, since an older leader would
-   * mistake them for good ones.
-   */
+  /** Returns the backups, oldest first. Suspect backups are only included on request. */
   'backup-list': {
     request: PooledRequest & { repository: ResticRepository; withSuspect?: boolean };
     result: { backups: StoredBackup[] };

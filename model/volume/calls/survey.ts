@@ -35,7 +35,7 @@ export interface SurveyCalls {
    */
   'volume-survey': {
     request: { names?: string[]; unread?: string[]; marked?: boolean; whole?: boolean };
-    result: { found: [string, VolumeFinding][]; now?: number };
+    result: { found: [string, VolumeFinding][]; now: number };
   };
   /**
    * Sets a volume's mark, or removes it if `mark` is "". With `replaces`, does so only if that is the current mark.

@@ -6,12 +6,10 @@
 import { formatRfc3339 } from '../../../../lib/clock.js';
 import { generateBase36 } from '../../../../lib/id.js';
 import { listWritableMounts } from '../../../../model/directories/write-records.js';
-import { EMPTY_DATA_LEVEL } from '../../../../model/features/levels.js';
 import { cleanPath } from '../../../../model/host-paths/entries.js';
 import { toArchiveRepository } from '../../../../model/volume/archive.js';
 import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
 import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
-import { getClusterLevel } from '../../../rules/objects/levels.js';
 import type { DatabaseReport } from '../driver.js';
 import { getRepositoryAddress, isNewRepository } from '../repository.js';
 import type { ArchiveState } from './state.js';
@@ -45,7 +43,7 @@ export function findChainBreak(
   const isRepositoryReset = status.has_base && isNewRepository(volume.backup_status, baseRepository);
   if (isRepositoryReset || status.repository !== getRepositoryAddress(toArchiveRepository(baseRepository)))
     return 'target';
-  // The segment is compared too, because a chain from an older version has no fingerprint (WAL checksum) yet.
+  // The segment is compared too, because a stored chain may have no fingerprint (WAL checksum) yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
   // 'unknown' means that the database has already removed the WAL segment that would prove its history, which happens
   // under heavy load. That counts as a gap only if the database now runs in another task.
@@ -81,18 +79,17 @@ export function startNewChain(
  * healthy.
  */
 export function detectDatabaseReplacement(
-  { view, volume, status, now }: ArchiveState,
+  { volume, status, now }: ArchiveState,
   task: Task,
   { facts }: DatabaseReport,
 ): Partial<ArchiveStatus> {
   const [former, current] = [status.facts['system'], facts['system']];
-  const data_path = getClusterLevel(view) < EMPTY_DATA_LEVEL ? '' : findDataPath(task, volume);
+  const data_path = findDataPath(task, volume);
   if (current === status.replaced_system) return { data_path, replaced_at: '', replaced_system: '' };
   const isFirstReplacement = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
-  const hasOtherFolder = data_path !== '' && status.data_path !== '' && data_path !== status.data_path;
   // A service gets another folder only with a user's consent, who has then chosen to leave the former database.
-  const isAccepted = hasOtherFolder;
-  return former && former !== current && isFirstReplacement && !isAccepted
+  const hasOtherFolder = data_path !== '' && status.data_path !== '' && data_path !== status.data_path;
+  return former && former !== current && isFirstReplacement && !hasOtherFolder
     ? { data_path, replaced_at: formatRfc3339(now), replaced_system: former }
     : { data_path };
 }

@@ -48,7 +48,8 @@ export function connectToDatabase(
   const run: ArchivedDatabase['run'] = async (command, input) => {
     const denial = explainVolumeCopyDenial(view, volume.name);
     if (denial) throw swarmError('ARCHIVE_FAILED', { why: `that needs commands in a container, but ${denial}` });
-    // Only the node can tell whether the command hangs or is starved. The manager's timeout is for older nodes.
+    // Only the node can tell whether the command hangs or is starved. The manager's timeout is for a node that never
+    // answers.
     const timeoutMs = limits.archive_command_ms;
     return runWithTimeout(
       clock,

@@ -11,14 +11,12 @@ import { formatRfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
 import { generateId, generateTokenSecret } from '../../../../lib/id.js';
 import { limits } from '../../../../lib/limits.js';
-import { WAL_VERIFICATION_LEVEL } from '../../../../model/features/levels.js';
 import { isTerminal } from '../../../../model/task/state.js';
 import { volumeAllows } from '../../../../model/volume/arbiter.js';
 import { toArchiveRepository } from '../../../../model/volume/archive.js';
 import { parseFingerprint } from '../../../../model/volume/wal.js';
 import { isSameMessage } from '../../../../proto/objects.js';
 import type { ArchiveStatus, BackupPolicy, Secret, Task, Volume } from '../../../../proto/types.js';
-import { getNodeLevel } from '../../../rules/objects/levels.js';
 import { buildServiceCreation } from '../../../rules/specs/service-writes.js';
 import { isOnLostNode } from '../../../rules/tasks/task.js';
 import {
@@ -154,14 +152,11 @@ function createPassword({ view, volume: { id }, random }: ArchiveState): Archive
 
 /**
  * Fingerprints the receiver's WAL after a database task has terminated, with the call `seal`. The receiver may have
- * more WAL than the last reconciliation saw, and the next task must prove that it has all of that WAL. Nodes of an
- * older version (below WAL_VERIFICATION_LEVEL) cannot do this.
+ * more WAL than the last reconciliation saw, and the next task must prove that it has all of that WAL.
  */
 function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
   const { view, volume, status, memory } = state;
-  const node = view.nodes.get(status.node_id);
-  const canFingerprint = node && isNodeUp(view, node.id) && getNodeLevel(node) >= WAL_VERIFICATION_LEVEL;
-  return canFingerprint && !memory.isSealed && status.generation === volume.generation
+  return isNodeUp(view, status.node_id) && !memory.isSealed && status.generation === volume.generation
     ? callOnce(state, { kind: 'seal' })
     : undefined;
 }

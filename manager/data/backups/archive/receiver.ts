@@ -5,7 +5,6 @@
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../../lib/errors.js';
-import { ARCHIVE_LEVEL } from '../../../../model/features/levels.js';
 import { supportsAnyPlatform } from '../../../../model/image/platform.js';
 import { ARCHIVE_LABEL, areReceiversOff } from '../../../../model/labels.js';
 import { listClusterNetworks } from '../../../../model/network/needs.js';
@@ -25,7 +24,6 @@ import type {
   Task,
   Volume,
 } from '../../../../proto/types.js';
-import { getNodeLevel } from '../../../rules/objects/levels.js';
 import { toValidatedSpec } from '../../../rules/specs/service-writes.js';
 import { isRunningAsDesired } from '../../../rules/tasks/task.js';
 import { getArchiveStatus } from '../../../rules/volumes/archive-status.js';
@@ -100,8 +98,8 @@ export function listReceiverTasks(view: StoreView, volumeId: string, nodeId: str
 
 /**
  * Chooses the receiver's node: a node other than the database's, if one is eligible. The receiver stays where it is,
- * unless that is the database's node. A node must have the feature level for archives, and must not still have the
- * spool of an earlier receiver (`left_nodes`). Throws ARCHIVE_FAILED.
+ * unless that is the database's node. A node must not still have the spool of an earlier receiver (`left_nodes`).
+ * Throws ARCHIVE_FAILED.
  */
 export function chooseReceiverNode(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
   const status = getArchiveStatus(volume);
@@ -114,7 +112,6 @@ export function chooseReceiverNode(view: StoreView, volume: Volume, database: Ta
   const isEligible = (node: Node): boolean =>
     node.status.state === 'ready' &&
     (node.spec.availability === 'active' || hasReceiver(node)) &&
-    getNodeLevel(node) >= ARCHIVE_LEVEL &&
     supportsAnyPlatform(database.spec.placement?.platforms ?? [], node) &&
     (isOrBecomesManager(node) || !isPasswordForManagersOnly) &&
     (node.id === database.node_id || !areReceiversOff(node.spec.labels)) &&

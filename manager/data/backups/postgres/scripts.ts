@@ -92,7 +92,7 @@ finish`;
 /**
  * Prints a base backup. It includes the WAL written while it runs, so it can be restored even without the archive. If
  * pg_hba.conf does not let the superuser replicate, the script uses the WAL receiver's role, whose password it reads
- * from stdin. An older node provides no stdin.
+ * from stdin.
  */
 export const BASE_BACKUP_SCRIPT = `password=$(cat)
 ${CONNECT_PREAMBLE}

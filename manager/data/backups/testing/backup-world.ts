@@ -40,10 +40,9 @@ export class BackupWorld {
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
     const localManager = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
-    const dial = (): Promise<never> => Promise.reject(new Error('no test dials'));
     this.#loops = [
       new VolumeTracker(options),
-      ...createVolumeLoops({ ...options, ...NO_PULLS, ...NO_MONITORING, localManager, dial }),
+      ...createVolumeLoops({ ...options, ...NO_PULLS, ...NO_MONITORING, localManager }),
     ];
     cluster.store.watch(({ events }) => {
       for (const event of events)
@@ -53,10 +52,10 @@ export class BackupWorld {
     for (const loop of this.#loops) loop.start();
   }
 
-  static async open(level = FEATURE_LEVEL): Promise<BackupWorld> {
-    const cluster = await VolumeStore.open(level);
+  static async open(): Promise<BackupWorld> {
+    const cluster = await VolumeStore.open(FEATURE_LEVEL);
     for (const node of [...cluster.view.nodes.values()]) {
-      const description = { ...node.description, feature_level: level };
+      const description = { ...node.description, feature_level: FEATURE_LEVEL };
       const object = makeNode({ ...node, description, manager_status: node.id === 'h3' ? { addr: 'h3:2377' } : null });
       await cluster.write({ action: 'update', kind: 'node', object });
     }

@@ -21,8 +21,6 @@ export class FakeNodes {
   readonly calls: { name: NodeCallName; node: string; request: object }[] = [];
   /** Runs at the beginning of each call. It may throw, or return the time that the call takes. */
   before: (name: NodeCallName, request: object) => number | undefined = () => undefined;
-  /** The nodes that do not know suspect backups. */
-  readonly older = new Set<string>();
   /** The calls that a test answers itself. */
   more: Handlers = {};
   damage = '';
@@ -85,6 +83,7 @@ export class FakeNodes {
 
   readonly #handlers: Handlers = {
     'volume-survey': ({ names = [] }, node) => ({
+      now: this.#clock.now(),
       found: names
         .filter((name) => this.data.has(`${node}:${name}`))
         .map((name) => [name, { shared: false, empty: false, modified: 0 }]),
@@ -121,11 +120,11 @@ export class FakeNodes {
       });
       return { snapshot, bytes: data.length, addedBytes: this.addedBytes, warnings: [] };
     },
-    'backup-confirm': ({ repository, snapshot, keep, suspect, keptSets, spared = [] }, node) => {
+    'backup-confirm': ({ repository, snapshot, keep, suspect, keptSets, spared = [] }) => {
       const snapshots = this.#open(repository);
       const backup = snapshots.find((each) => each.snapshot === snapshot)!;
       backup.counts = true;
-      if (suspect && !this.older.has(node)) backup.suspect = true;
+      if (suspect) backup.suspect = true;
       // Of all retentions, it knows only one that has nothing but `last`.
       const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
       if (Object.values(keep).filter((count) => count > 0).length === 1)
@@ -134,10 +133,8 @@ export class FakeNodes {
             snapshots.splice(snapshots.indexOf(old), 1);
       return { backup, warnings: [] };
     },
-    'backup-list': ({ repository, withSuspect }, node) => ({
-      backups: this.#open(repository).filter(
-        ({ counts, suspect }) => counts && (!suspect || (withSuspect && !this.older.has(node))),
-      ),
+    'backup-list': ({ repository, withSuspect }) => ({
+      backups: this.#open(repository).filter(({ counts, suspect }) => counts && (!suspect || withSuspect)),
     }),
     // In these volumes, each "#" is a byte of a log.
     'backup-measure-logs': ({ repository, snapshot }) => ({

@@ -60,6 +60,7 @@ export class StandbyWorld {
       'archive-command': ({ input }, node) =>
         this.error ? { code: 2, output: this.error } : { code: 0, output: this.#psql(node, input) },
       'volume-survey': ({ names = [] }, node) => ({
+        now: cluster.clock.now(),
         found: names.map((name) => [
           name,
           {
