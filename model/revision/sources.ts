@@ -7,7 +7,7 @@ import { limits } from '../../lib/limits.js';
 import type { DeployFindings } from '../../proto/gen/swarm/v1/DeployFindings.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { StackRevision } from '../../proto/types.js';
-import { DEFINITIONS_LEVEL, QUESTIONS_LEVEL, REPOSITORIES_LEVEL, SOURCES_LEVEL } from '../features/levels.js';
+import { QUESTIONS_LEVEL } from '../features/levels.js';
 
 /**
  * Returns the sources of `revision`. A rollback inherits them from the revision that it returns to, whose number is in
@@ -38,12 +38,10 @@ export const NO_FINDINGS: DeployFindings = {
 
 /** Leaves out the findings, and what the managers of a cluster with this feature level cannot store. */
 export function toStorableSources(sources: DeploySources | null, level: number): DeploySources | null {
-  if (!sources || level < SOURCES_LEVEL) return null;
+  if (!sources) return null;
   const storable = {
     ...sources,
     findings: null,
-    ...(level < REPOSITORIES_LEVEL && { repository: null }),
-    ...(level < DEFINITIONS_LEVEL && { is_from_web_ui: false }),
     ...(level < QUESTIONS_LEVEL && { is_from_branch: false, shell_variables: [], unset_variables: [] }),
   };
   return Buffer.byteLength(JSON.stringify(storable)) > limits.deploy_sources_bytes_max ? null : storable;

@@ -3,7 +3,6 @@
  * database schema. Pure.
  */
 import type { ServiceSpec } from '../../proto/types.js';
-import { MIGRATION_SERVICES_LEVEL } from '../features/levels.js';
 import { isJob, isOneOffJob } from './mode.js';
 
 /** Whether other services wait for `name` to complete: it is an `x-pre-deploy` job, or its equivalent in Compose. */
@@ -22,8 +21,7 @@ export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceS
 /**
  * Whether a rollback may skip running this job or migration again, if its version has already succeeded. A global
  * service is never skipped, since it prepares each node, including nodes that join later. A one-off job is one without
- * a schedule. `featureLevel` says what all managers support: older ones can skip only jobs.
+ * a schedule.
  */
-export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec, featureLevel: number): boolean =>
-  isOneOffJob(spec) ||
-  (featureLevel >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));
+export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec): boolean =>
+  isOneOffJob(spec) || (!spec.mode.global && isMigrationService(specs, spec));

@@ -12,7 +12,6 @@ import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { createUpdateStatus } from '../../rules/specs/service-changes.js';
 import { buildServiceRestoration } from '../../rules/specs/service-writes.js';
@@ -104,7 +103,7 @@ function revertUpdate(
   const former = view.serviceRevisions.byService(id).find(({ number }) => number === upgrade.former_revision);
   if (!former) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number: upgrade.former_revision });
   const specs = [...view.services.values()].map((other) => other.spec);
-  const skipsRun = canSkipOnRollback(specs, former.spec, getClusterLevel(view));
+  const skipsRun = canSkipOnRollback(specs, former.spec);
   // The update of a version that has failed must not go on.
   const status =
     former.outcome === 'failed'

@@ -5,7 +5,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
-import { BACKUP_SETS_LEVEL, PARTIAL_SETS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { listSecretRefs } from '../../../model/route/secrets.js';
@@ -18,7 +17,6 @@ import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { findBackupRefusal, withBackupSetPolicy } from '../../data/backups/backup-plan.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { ReadonlyTable } from '../../store/object-table.js';
@@ -58,8 +56,7 @@ export const toBackupSetVolume = (view: StoreView, { id, name, services, policy,
 
 /**
  * Divides the stack's volumes into those that a set can have now, and those that it would lack. `isJudged` selects the
- * volumes to check. Throws BACKUP_IMPOSSIBLE or STACK_BACKUP_IMPOSSIBLE if none is sound, or a manager is too old for a
- * partial set.
+ * volumes to check. Throws BACKUP_IMPOSSIBLE or STACK_BACKUP_IMPOSSIBLE if none is sound.
  */
 export function planBackupSetVolumes(
   view: StoreView,
@@ -73,24 +70,17 @@ export function planBackupSetVolumes(
       `it has more than ${limits.set_volumes_max} volumes. Leave some out with "x-backup: false"`,
     );
   const refusals = volumes.filter(isJudged).flatMap((volume) => {
-    const error = findSetRefusal(view, stack, volume);
+    const error = findSetRefusal(view, volume);
     return error ? { volume, error } : [];
   });
   const sound = volumes.filter((volume) => !refusals.some((refusal) => refusal.volume === volume));
-  if (refusals[0] && (sound.length === 0 || getClusterLevel(view) < PARTIAL_SETS_LEVEL)) throw refusals[0].error;
+  if (refusals[0] && sound.length === 0) throw refusals[0].error;
   return { sound, missing: refusals.map(({ volume, error }) => toMissingVolume(volume.id, error.message)) };
 }
 
 /** Returns why the volume cannot be part of a set now, if it cannot. */
-export function findSetRefusal(view: StoreView, stack: string, volume: Volume): Error | undefined {
-  const refusal = findBackupRefusal(view, withBackupSetPolicy(view, volume));
-  const node = view.nodes.get(volume.node_id);
-  if (refusal || !node || getNodeLevel(node) >= BACKUP_SETS_LEVEL) return refusal;
-  return createBackupError(
-    stack,
-    `${formatNodeName(view, node.id)} has the volume ${volume.name}, but runs an older version of swarm-ts`,
-  );
-}
+export const findSetRefusal = (view: StoreView, volume: Volume): Error | undefined =>
+  findBackupRefusal(view, withBackupSetPolicy(view, volume));
 
 /**
  * Describes a change of the stack's code after the time `since`, because of which the current code may not fit data

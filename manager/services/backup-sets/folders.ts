@@ -9,7 +9,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listFolderMounts, isReproducibleVolume } from '../../../model/project/mounts.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
@@ -18,8 +17,6 @@ import { writesToVolume } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import { isNodeUp } from '../../data/backups/nodes.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
-import { resolveNode } from '../../rules/objects/resolve.js';
 import { hasStarted, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/kinds.js';
 import { toBackupSetVolume } from './contents.js';
@@ -131,12 +128,7 @@ export function planFolderResets(
     ...placed.map((placement) => ({ ...placement, nodeId: findSiblingNode(placement.record) ?? placement.nodeId })),
     ...replicaCopies.map((record) => ({ source: toBackupSetVolume(view, record), record, nodeId: record.node_id })),
   ];
-  for (const { record, nodeId } of placements) {
-    ensureVolumeAllows(view, record, 'restore');
-    if (getNodeLevel(resolveNode(view, nodeId)) >= FOLDER_VERSIONS_LEVEL) continue;
-    const why = `${formatNodeName(view, nodeId)} runs an older version of swarm-ts, which cannot return ${record.name} to the project's files. Use "swarm upgrade"`;
-    throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
-  }
+  for (const { record } of placements) ensureVolumeAllows(view, record, 'restore');
   return placements;
 }
 

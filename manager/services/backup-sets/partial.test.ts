@@ -57,14 +57,10 @@ test('a doubtful volume is left out at once, and the set says so until a complet
   assert.deepEqual(listProblems(world), []);
 });
 
-test('a set without any sound volume fails, and so does a partial one while a manager is older', async () => {
+test('a set without any sound volume fails', async () => {
   const world = await openSplit();
-  const cluster = world.cluster.view.cluster()!;
-  await world.cluster.change({ action: 'update', kind: 'cluster', object: { ...cluster, feature_level: 22 } });
-  await assert.rejects(world.beginBackup(), /cannot back up the volume shop_b: it was split/);
-  const other = await openSplit();
-  await splitVolume(other, 'shop_a');
-  await assert.rejects(other.beginBackup(), { code: 'BACKUP_IMPOSSIBLE' });
+  await splitVolume(world, 'shop_a');
+  await assert.rejects(world.beginBackup(), { code: 'BACKUP_IMPOSSIBLE' });
 });
 
 test('a new cluster restores a partial set only with consent, and takes the earlier backup of what it lacks', async () => {

@@ -6,7 +6,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { looksClustered } from '../../../model/disruption/members.js';
-import { BACKUP_SETS_LEVEL } from '../../../model/features/levels.js';
 import { isSchedulable } from '../../../model/node/schedulable.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
@@ -17,7 +16,6 @@ import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, Service, SetVolume, Task, Volume } from '../../../proto/types.js';
 import { pickBestNode } from '../../data/backups/nodes.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import { findFreeId, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { buildLastingTask, RestoreCapacityPlan } from './plan-capacity.js';
@@ -59,10 +57,7 @@ export function placeRestoredVolumes(
   const unplaced: SetVolume[] = [];
   const shortages: string[] = [];
   const capacity = new RestoreCapacityPlan(view, stack);
-  /** The nodes that can take tasks, and whose version (feature level) supports stack backups. */
-  const nodes = [...view.nodes.values()].filter(
-    (node) => isSchedulable(node) && getNodeLevel(node) >= BACKUP_SETS_LEVEL,
-  );
+  const nodes = [...view.nodes.values()].filter((node) => isSchedulable(node));
   const wasOn = ({ volumes }: VolumeGroup, { id }: Node): boolean =>
     volumes.some(({ node }) => node === formatNodeName(view, id));
   const isOn = ({ volumes }: VolumeGroup, { id }: Node): boolean =>

@@ -10,9 +10,7 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { hasStackPrefix } from '../../../model/access/volume-owners.js';
-import { getServiceImage, guardsAppUpgrades, isSameImage } from '../../../model/app-upgrade/definition.js';
-import { WRITE_RECORDS_LEVEL } from '../../../model/features/levels.js';
-import { OWNERS_LEVEL } from '../../../model/features/levels.js';
+import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import { computeMaxStopTime } from '../../../model/route/drain.js';
 import { formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
@@ -21,7 +19,6 @@ import { makeService } from '../../../proto/objects.js';
 import type { BackupSet, StackBackup, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
 import { isNodeGone } from '../../data/backups/nodes.js';
 import { getClusterId } from '../../data/backups/repository.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { buildVariablesRestore } from '../../rules/objects/variables.js';
 import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
@@ -125,9 +122,8 @@ function startVolumeRestores(
       (name) => !record.spread_services.includes(name),
     );
     // The restore may create the volume before any service mounts it. The volume then needs the label that names the
-    // stack which created it (`creator`), if all managers' versions support that.
-    const belongsToStack = getClusterLevel(view) >= OWNERS_LEVEL && hasStackPrefix(record.name, stack);
-    const creator = record.creator || (belongsToStack ? stack : '');
+    // stack which created it (`creator`).
+    const creator = record.creator || (hasStackPrefix(record.name, stack) ? stack : '');
     const input = {
       id,
       stack,
@@ -234,7 +230,6 @@ async function replaceData(run: StackOperationRun): Promise<void> {
 
 /** The restore creates the services anew, so their own records would not keep `x-auto-update` from these images. */
 function collectRevertedImages({ view, record, operation }: StackOperationRun): StackBackup['reverted_images'] {
-  if (!guardsAppUpgrades(view.cluster())) return {};
   const entries = operation.services.flatMap(({ spec }) => {
     const image = view.services.byName(spec.name)?.app_upgrade?.image ?? record.reverted_images[spec.name];
     return image === undefined || isSameImage(image, getServiceImage(spec)) ? [] : [[spec.name, image] as const];
@@ -279,7 +274,7 @@ function createRestoreDeploy(
       set_variables: [],
       // Allow data that is older than what the services last used: the user has agreed to that by requesting the
       // restore, and the data is already replaced.
-      accept_older_data: getClusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
+      accept_older_data: true,
       accept_empty_data: true,
       // The images belong to the restored data, so this is no upgrade.
       skip_backup: true,

@@ -87,7 +87,7 @@ function computeSetRetryTime(view: StoreView, record: StackBackup, policy: Stack
   const { id: stack, partial_set: partial, status } = record;
   const isSound = ({ id }: MissingVolume): boolean => {
     const volume = view.volumes.get(id);
-    return !volume?.stacks.includes(stack) || !findSetRefusal(view, stack, volume);
+    return !volume?.stacks.includes(stack) || !findSetRefusal(view, volume);
   };
   const retriedId = partial?.missing_volumes.some(isSound) ? partial.id : undefined;
   const history = record.history.map((past) => (past.id === retriedId ? { ...past, state: 'failed' as const } : past));

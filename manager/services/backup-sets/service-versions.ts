@@ -10,7 +10,6 @@
 import { getServiceImage, isSameImage } from '../../../model/app-upgrade/definition.js';
 import { isRevisionHeldAtGate, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { assessJob } from '../../../model/convergence/job.js';
-import { HOSTNAMES_LEVEL } from '../../../model/features/levels.js';
 import { findFolderMount, withFolderVersions } from '../../../model/project/mounts.js';
 import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
 import {
@@ -31,7 +30,6 @@ import { makeService } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec, SetVolume, StackRevision } from '../../../proto/types.js';
 import { findSwitchToOlderData } from '../../rules/directories/older-data.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { isTaskOutdated, isFinished } from '../../rules/tasks/task.js';
 import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
 import { isPayloadRemoved, listReferencedIds } from '../../store/references.js';
@@ -99,7 +97,6 @@ export function chooseSetServices(view: StoreView, stack: string, volumes: reado
 }
 
 function collectInheritedHostnames(view: StoreView, service: Service): Service['restored_hostnames'] {
-  if (getClusterLevel(view) < HOSTNAMES_LEVEL) return {};
   const inherited = listSlotHostnames([...view.tasks.byService(service.id)]).filter(({ isInherited }) => isInherited);
   return {
     ...service.restored_hostnames,
@@ -152,8 +149,8 @@ function chooseFormerVersion(
 }
 
 /** Whether the service is a job or a database migration, which runs to completion once for each version. */
-const runsOnce = ({ view, specs }: SelectionContext, spec: ServiceSpec): boolean =>
-  isJob(spec) || canSkipOnRollback(specs, spec, getClusterLevel(view));
+const runsOnce = ({ specs }: SelectionContext, spec: ServiceSpec): boolean =>
+  isJob(spec) || canSkipOnRollback(specs, spec);
 
 /**
  * Returns the service's last working version. Prefers a version that its tasks are desired to run, since in a paused
@@ -185,7 +182,7 @@ function findWorkingVersion(
  */
 function hasJobCompleted({ view, specs }: SelectionContext, service: Service): boolean {
   if (service.run_skipped) return true;
-  if (!canSkipOnRollback(specs, service.spec, getClusterLevel(view))) return false;
+  if (!canSkipOnRollback(specs, service.spec)) return false;
   return isOneOffJob(service.spec)
     ? assessJob(buildObservedState(view, [service.id]), service).phase === 'converged'
     : [...view.tasks.byService(service.id)].some((task) => isFinished(task) && !isTaskOutdated(task, service, view));
@@ -258,7 +255,7 @@ function buildService(context: SelectionContext, choice: VersionChoice): Service
     },
     stopped,
     confinement: version.confinement ?? service.confinement,
-    run_skipped: canSkipOnRollback(context.specs, spec, getClusterLevel(context.view)),
+    run_skipped: canSkipOnRollback(context.specs, spec),
   });
 }
 

@@ -1,10 +1,8 @@
 /** Recognizes a stack that has not changed since its last set, apart from the data in its volumes. */
 import { createHash } from 'node:crypto';
-import { FREEZE_LEVEL } from '../../../model/features/levels.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { SetVolume } from '../../../proto/types.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import { collectObjects, requireStackPolicy } from './contents.js';
@@ -16,7 +14,7 @@ import { chooseSetServices } from './service-versions.js';
  */
 export function computeSetContentId(view: StoreView, stack: string, volumes: readonly SetVolume[]): string {
   const areAllFrozen = volumes.every(({ policy }) => getBackupMethod(policy.backup ?? {}).freezesTasks);
-  if (volumes.length === 0 || !areAllFrozen || getClusterLevel(view) < FREEZE_LEVEL) return '';
+  if (volumes.length === 0 || !areAllFrozen) return '';
   const { services, revision, warnings } = chooseSetServices(view, stack, volumes);
   const { networks, secrets, configs, variables } = collectObjects(view, stack, services);
   const target = view.backupTargets.byName(requireStackPolicy(view, stack).target);

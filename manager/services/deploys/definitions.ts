@@ -3,7 +3,6 @@
  * a rollback or a change of variables inherits the files together with the other sources. Pure.
  */
 import { limits } from '../../../lib/limits.js';
-import { DEFINITIONS_LEVEL, EDITS_LEVEL } from '../../../model/features/levels.js';
 import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { selectUploadedMounts, type UploadedMount } from '../../../model/project/mounted-files.js';
 import { withFolderVersions } from '../../../model/project/mounts.js';
@@ -100,13 +99,12 @@ export interface SourcesToStore {
 /** Never takes `definition_id` from the request, which could name the files of another stack. */
 export function planSources(
   view: StoreView,
-  { stack, id, sources: requested, files: sentFiles }: DeployStackRequest,
+  { stack, id, sources: requested, files }: DeployStackRequest,
   inherited: DeploySources | null,
 ): SourcesToStore {
   const level = getClusterLevel(view);
   const sources = toStorableSources(requested ? { ...requested, definition_id: '' } : inherited, level);
-  const files = sentFiles && level < EDITS_LEVEL ? { ...sentFiles, edit: null, env_files: [] } : sentFiles;
-  if (!requested || !sources || !files || level < DEFINITIONS_LEVEL || !fitsStackFilesLimit(files)) return { sources };
+  if (!requested || !sources || !files || !fitsStackFilesLimit(files)) return { sources };
   const current = findCurrentDefinition(view, stack);
   if (current && isSameMessage(current.files, files)) return { sources: { ...sources, definition_id: current.id } };
   const newDefinition = getCodec<StackDefinitionInput, StackDefinition>('StackDefinition').canonical({

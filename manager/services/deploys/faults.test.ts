@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { FAULTS_LEVEL } from '../../../model/features/levels.js';
 import { getRevisionDisplayState } from '../../../model/revision/stack-history.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { ROUTED } from '../../testing/requests.js';
@@ -276,14 +275,4 @@ test('a release has its name on one line, and a rollback has the name of its tar
     world.revisions.map(({ name }) => name),
     ['a1b2c3d Fix [1mit', `${'x'.repeat(97)}…`, 'a1b2c3d Fix [1mit'],
   );
-});
-
-test('while a manager is older, nothing that it does not know is stored', async () => {
-  const { world } = await visited();
-  const cluster = { ...world.store.view.cluster()!, feature_level: FAULTS_LEVEL - 1 };
-  await world.write({ action: 'update', kind: 'cluster', object: cluster });
-  await world.deploy(release('500', 'late'), { name: 'two' });
-  await world.pass(3 * MINUTE);
-  const { name, answers_before, settled_at, fault } = world.revisions[1]!;
-  assert.deepEqual([name, answers_before, settled_at, fault], ['', [], '', null]);
 });

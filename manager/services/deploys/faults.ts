@@ -8,7 +8,6 @@
  */
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { getSlotKey } from '../../../model/convergence/observed.js';
-import { FAULTS_LEVEL } from '../../../model/features/levels.js';
 import { isServiceStranded } from '../../../model/health/external-cause.js';
 import { isDuringStop, listRelatedStops } from '../../../model/health/planned-stops.js';
 import { NO_SAMPLES, type HealthContext, type PlannedStop } from '../../../model/health/problem.js';
@@ -36,7 +35,6 @@ import {
   type RequestTally,
 } from '../../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { FAILURE_FREE_MS, isServiceStable } from './found-revision.js';
 import type { LatestRequestCounts } from './proxies.js';
@@ -166,10 +164,9 @@ export function hasRecovered(evidence: ReleaseEvidence, revision: StackRevision,
 
 /**
  * Returns the stack's active services with routes. Includes services that the deploy has not changed, since a change of
- * any service may break those with routes. Returns none while the cluster's feature level is too low to record faults.
+ * any service may break those with routes.
  */
 function listRoutedServices({ view }: StoreMoment, { stack }: StackRevision): Service[] {
-  if (getClusterLevel(view) < FAULTS_LEVEL) return [];
   return listStackServices(view, stack).filter(
     (service) => service.spec.routes.length > 0 && !shouldHaveNoTasks(service),
   );

@@ -8,7 +8,6 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
-import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/levels.js';
 import { getFolderVersions, deriveFolderVersions } from '../../../model/project/folder-versions.js';
 import { findFolderMount } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -23,7 +22,6 @@ import {
   listDesiredFolders,
   listDesiredFolderVersions,
 } from '../../rules/objects/folder-versions.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getVersionOutcome } from '../../rules/specs/good-version.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreMoment } from '../../store/types.js';
@@ -48,7 +46,6 @@ export function withFolders(
   revision: StackRevision,
   { target, lost = [] }: FolderOrigin = {},
 ): StackRevision {
-  if (getClusterLevel(view) < FOLDER_VERSIONS_LEVEL) return revision;
   const current = listDesiredFolders(view, revision.stack);
   const updates = revision.steps.filter(({ removes }) => !removes);
   const folders = deriveFolderVersions(revision.services, formatRfc3339(now)).map((requested): FolderVersion => {

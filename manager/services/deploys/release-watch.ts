@@ -4,11 +4,9 @@
  * until it recovers. Pure.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
-import { FAULTS_LEVEL } from '../../../model/features/levels.js';
 import { findLastGoodStackRevision, findRollbackTarget } from '../../../model/revision/stack-history.js';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { StackRevision } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import { hasRecovered, findLaterFault, type ReleaseEvidence, type ReleaseFault } from './faults.js';
 import { findUserInterference } from './observer.js';
@@ -27,7 +25,7 @@ export function watchRelease(
 ): { changes: StoreChange[]; recheckAt?: Millis } {
   const { view, now } = evidence;
   const last = history.at(-1);
-  if (!last || getClusterLevel(view) < FAULTS_LEVEL) return { changes: [] };
+  if (!last) return { changes: [] };
   // If a user has changed the services since, their failures say nothing about the release.
   const isLive = last.state === 'succeeded' && findUserInterference(view, last) === undefined;
   if (!isLive) return { changes: clearFormerLogins(history) };

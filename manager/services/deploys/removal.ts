@@ -9,7 +9,6 @@
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { REMOVALS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import {
   isRevisionInProgress,
@@ -19,7 +18,6 @@ import {
 import { fitsRevisionSizeLimit } from '../../../model/revision/stack-size.js';
 import { makeService } from '../../../proto/objects.js';
 import type { RemovedObject, Service, StackRevision } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { hasStack, buildTombstoneWrites, listUnrecordedRemovals } from '../../rules/objects/tombstones.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { captureFoundState, isServiceStable } from './found-revision.js';
@@ -29,14 +27,14 @@ import { listStackServices, withLogin } from './stack.js';
 
 /**
  * Returns the transaction that removes a service for a user. For the last service of a stack, it also records the
- * stack's removal. Nothing is recorded until all managers support that (REMOVALS_LEVEL).
+ * stack's removal.
  */
 export function planServiceRemoval(moment: StoreMoment, object: Service, author: string): StoreChange[] {
   const { view } = moment;
   const { id, spec, stopped, confinement } = object;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
-  if (stack === '' || getClusterLevel(view) < REMOVALS_LEVEL) return [removal];
+  if (stack === '') return [removal];
   // The leader changes autoscaled and scheduled services by itself, even while their stack is being removed. That must
   // not count as a user's change, so such a service keeps the `spec_version` of its last stored revision.
   const isChangedByLeader = spec.autoscale !== null || spec.schedule !== '';

@@ -9,9 +9,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
-import { guardsAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import { checkRenamesPruned } from '../../../model/directories/renames.js';
-import { FAULTS_LEVEL, FOLLOW_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { checkAnswered, decodeConsent, isAnyAccepted } from '../../../model/questions/consent.js';
 import type { Question } from '../../../model/questions/question.js';
@@ -31,7 +29,6 @@ import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import { createConfinement } from '../../access/roles/confinement.js';
 import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { isRollForward, planUpgradeGate } from '../../rules/specs/app-upgrades.js';
 import { toValidatedSpec } from '../../rules/specs/service-writes.js';
@@ -142,15 +139,14 @@ export function acceptDeploy(
   /**
    * `sources` are the files that the deploy has read, and `deployed_values` the variables' values. `routes_await` names
    * the services that must run before HTTP routes switch. `conversion` is set if the deploy copies host folders into
-   * volumes. `logins` are registry credentials. A field stays empty while the cluster's feature level is below the
-   * field's `…_LEVEL` constant.
+   * volumes. `logins` are registry credentials.
    */
   const drafted = createStackRevision(stack, nextNumber + untrackedRevisions.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
-    name: getClusterLevel(view) < FAULTS_LEVEL ? '' : getReleaseName(request, history),
-    commit: getClusterLevel(view) < FOLLOW_LEVEL ? null : sanitizeCommit((rollbackTarget ?? request).commit),
+    name: getReleaseName(request, history),
+    commit: sanitizeCommit((rollbackTarget ?? request).commit),
     sources: sourcesToStore.sources,
     deployed_values: rollbackTarget
       ? findRestoredValues(history, rollbackTarget)
@@ -158,7 +154,7 @@ export function acceptDeploy(
     request_id: id,
     accept_older_data: isAnyAccepted(decodeConsent(request), 'OLDER_DATA'),
     upgrade_gate: gate && { ...gate, replaced_variables: listReplacedVariables(view, stack, variableUpdate) },
-    skips_backup: request.skip_backup === true && guardsAppUpgrades(view.cluster()),
+    skips_backup: request.skip_backup === true,
     restores,
     rollback_on_failure,
     timeout,

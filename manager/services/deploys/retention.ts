@@ -22,9 +22,8 @@ type History = readonly StackRevision[];
 const RESULT_RETENTION_MS = 60_000;
 
 /**
- * Returns the revisions of a stack that is gone, although no revision records its removal. That happens while some
- * managers run a version of swarm-ts that does not record removals, and for the temporary stack in which a backup is
- * test-restored.
+ * Returns the revisions of a stack that is gone, although no revision records its removal. That happens to the
+ * temporary stack in which a backup is test-restored.
  */
 export const listOrphanedRevisions = (view: StoreView, history: History): History =>
   isRemovedWithoutRecord(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];

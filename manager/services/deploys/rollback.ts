@@ -16,7 +16,6 @@ import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { checkStackRollback } from '../../rules/directories/rollbacks.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
@@ -75,7 +74,7 @@ export function findRollbackObstacle(view: StoreView, stack: string): string | u
     spec.name === earlier.name ||
     (!specs.some(({ name }) => name === spec.name) && findRenames([earlier], [spec]).length > 0);
   const names = specs
-    .filter((spec) => !canSkipOnRollback(specs, spec, getClusterLevel(view)))
+    .filter((spec) => !canSkipOnRollback(specs, spec))
     .filter((spec) =>
       live.some(
         (service) => isSuccessor(spec, service) && judgeImageAgainstData(view, service, spec.task_template) !== 'safe',

@@ -4,7 +4,6 @@
  * their `former_routes` until the new tasks run, and then all routes switch together. So a failed release leaves the
  * site as it was. Pure.
  */
-import { FORMER_ROUTES_LEVEL } from '../../../model/features/levels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { getRouteKey, getServedRoutes } from '../../../model/route/hosts.js';
 import { isProxyPort } from '../../../model/route/ports.js';
@@ -15,7 +14,6 @@ import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Route, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { isTaskOutdated, isFinished } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
@@ -32,7 +30,6 @@ export function listServicesAwaitedByRoutes(
   { changed }: DeployWork,
   last: StackRevision | undefined,
 ): string[] {
-  if (getClusterLevel(view) < FORMER_ROUTES_LEVEL) return [];
   const takesAddress = changed.some(
     ({ current, spec }) =>
       current && !current.stopped && getServedRoutes(current).some((route) => !findSameAddressRoute(route, spec)),

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../lib/clock.js';
 import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import type { Question } from '../../../model/questions/question.js';
 import { isRevisionInProgress, listUndoableRemovals } from '../../../model/revision/stack-history.js';
 import { ensureStackAllows } from '../../../model/volume/arbiter.js';
@@ -12,10 +11,9 @@ import { isSameMessage } from '../../../proto/objects.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { StackRevision } from '../../../proto/types.js';
 import { keepStoredPaths } from '../../data/host-paths/preview.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactStackRevision, summarizeStackRevision } from '../../rules/objects/redact.js';
 import { hasStack } from '../../rules/objects/tombstones.js';
-import type { Store, StoreView } from '../../store/types.js';
+import type { Store } from '../../store/types.js';
 import { acceptDeploy } from './request.js';
 import type { RevisionStep } from './revision.js';
 import { applyStep, isChangingStep } from './steps.js';
@@ -37,7 +35,9 @@ export class StackApi {
   }
 
   listRevisions({ stack, with_services }: ListStackRevisionsRequest): StackRevision[] {
-    return getStackHistory(this.#store.view, stack).map(with_services ? redactStackRevision : summarizeStackRevision);
+    return this.#store.view.stackRevisions
+      .byStack(stack)
+      .map(with_services ? redactStackRevision : summarizeStackRevision);
   }
 
   listRemoved(): RemovedStack[] {
@@ -60,7 +60,7 @@ export class StackApi {
     refresh = keepStoredPaths,
     questions: readonly Question[] = [],
   ): Promise<StackRevision | null> {
-    const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
+    const getHistory = (): StackRevision[] => this.#store.view.stackRevisions.byStack(request.stack);
     const findOwnRevision = (): StackRevision | undefined =>
       getHistory().find(({ request_id }) => request_id !== '' && request_id === request.id);
     let unstoredRevision: StackRevision | undefined;
@@ -107,10 +107,4 @@ export class StackApi {
       });
     }
   }
-}
-
-/** Throws FEATURE_UNAVAILABLE if the cluster has versions that are too old to store revisions. */
-function getStackHistory(view: StoreView, stack: string): StackRevision[] {
-  checkFeaturesAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
-  return view.stackRevisions.byStack(stack);
 }

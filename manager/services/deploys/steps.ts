@@ -19,7 +19,6 @@ import { isRestoreRevision } from '../../../model/volume/activity.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Confinement, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { buildVariablesRollback } from '../../rules/objects/variables.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
 import { computeUpdate } from '../../rules/specs/service-changes.js';
 import { withConfinement } from '../../rules/specs/service-history.js';
@@ -159,7 +158,7 @@ function planServiceWrites(
   const target = history.find(({ number }) => number === revision.restores);
   const hasRun = step.run_skipped || (target !== undefined && hasVersionSucceeded(spec, target, history));
   /** A rollback does not repeat a job or migration whose version has already succeeded. */
-  const skipsRun = hasRun && canSkipOnRollback(revision.services, spec, getClusterLevel(view));
+  const skipsRun = hasRun && canSkipOnRollback(revision.services, spec);
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live) {
     const remove_services = revision.steps.flatMap(({ service, removes }) => (removes ? service : []));

@@ -5,7 +5,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { computeKeyFingerprint, isSameServer, parseGitRemote, type GitRemote } from '../../../model/follow/remote.js';
 import { normalizeFollowSpec } from '../../../model/follow/spec.js';
 import { isAttemptInProgress } from '../../../model/follow/state.js';
@@ -14,7 +13,6 @@ import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
 import type { FollowStackRequest } from '../../../proto/gen/swarm/v1/FollowStackRequest.js';
 import type { StackFollow } from '../../../proto/types.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactStackFollow } from '../../rules/objects/redact.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { checkCount, checkKnownEnum, fieldError } from '../../rules/validate/errors.js';
@@ -59,7 +57,6 @@ export class FollowApi {
   async follow(request: FollowStackRequest, { signal }: ClusterCall): Promise<StackFollow> {
     const { store, clock } = this.#options;
     const id = validateStackName(request.stack);
-    checkFeaturesAvailable(knownFeatures, store.view, 'Change', { stack_follow: {} });
     const settings = await this.#resolveSettings(request, signal);
     const build = (view: StoreView): StackFollow => {
       const stored = view.stackFollows.get(id);

@@ -173,7 +173,7 @@ export class FollowRun {
     return { error: swarmError('FOLLOW_INTERRUPTED', { why: 'the node that built it does not answer' }), log };
   }
 
-  /** The leader builds in place of a node that is lost, removed or too old. */
+  /** The leader builds in place of a node that is lost or removed. */
   async #chooseBuildNode(usesBuildKit: boolean, signal: AbortSignal): Promise<BuildNode> {
     const { store, callNode, nodeId } = this.#options;
     const { build_node: ref } = this.#follow.spec;

@@ -3,7 +3,6 @@ import test from 'node:test';
 import { HOUR, MINUTE, SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { makeNode, makeService, makeServiceRevision, makeStackRevision, makeTask } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { storeWith } from '../../testing/store.js';
@@ -12,8 +11,7 @@ import { ImageCleaner } from './cleaner.js';
 const web = (tag: string): string => `swarm.internal/shop/web:${tag}`;
 const template = (image: string) => ({ container_spec: { image } });
 const spec = (image: string) => ({ name: 'web', task_template: template(image) });
-const node = (id: string, feature_level: number) =>
-  makeNode({ id, status: { state: 'ready' }, description: { feature_level } });
+const node = (id: string, state: 'ready' | 'down') => makeNode({ id, status: { state } });
 
 test('image cleaner: nodes learn all builds that a task has or can get, and are asked again when they say', async (t) => {
   const clock = new SimClock();
@@ -35,8 +33,8 @@ test('image cleaner: nodes learn all builds that a task has or can get, and are 
   const task = (id: string, state: 'running' | 'shutdown') =>
     makeTask({ id, service_id: 's', spec: template(web(id)), status: { state } });
   await store.update(() => [
-    { action: 'create', kind: 'node', object: node('new', FEATURE_LEVEL) },
-    { action: 'create', kind: 'node', object: node('old', 7) },
+    { action: 'create', kind: 'node', object: node('up', 'ready') },
+    { action: 'create', kind: 'node', object: node('away', 'down') },
     {
       action: 'create',
       kind: 'service',
@@ -56,12 +54,12 @@ test('image cleaner: nodes learn all builds that a task has or can get, and are 
     { action: 'create', kind: 'task', object: task('f', 'shutdown') },
   ]);
   await clock.advance(MINUTE);
-  assert.deepEqual(calls.splice(0), ['new: a b c d e']);
+  assert.deepEqual(calls.splice(0), ['up: a b c d e']);
   await store.update((view) =>
     [...view.stackRevisions.values()].map((object) => ({ action: 'remove', kind: 'stack_revision', object })),
   );
   await clock.advance(MINUTE);
-  assert.deepEqual(calls.splice(0), ['new: a b c e']);
+  assert.deepEqual(calls.splice(0), ['up: a b c e']);
   await clock.advance(HOUR);
   assert.equal(calls.length, 1);
 });

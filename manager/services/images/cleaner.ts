@@ -8,7 +8,6 @@
 import type { Millis } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { BUILD_CLEANUP_LEVEL } from '../../../model/features/levels.js';
 import { parseBuiltImageStack } from '../../../model/image/built.js';
 import { toImageCopyName } from '../../../model/image/pulled.js';
 import { withoutDigest } from '../../../model/image/reference.js';
@@ -17,7 +16,7 @@ import { isTerminal } from '../../../model/task/state.js';
 import type { ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js';
+import { getNodeDisplayName } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 
@@ -75,16 +74,12 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
     this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, delay));
   }
 
-  /**
-   * Skips a node whose version (`getNodeLevel`) is too old. The node's reply says in how many milliseconds it wants the
-   * next call (`again`).
-   */
+  /** The node's reply says in how many milliseconds it wants the next call (`again`). */
   protected async reconcile(id: string): Promise<void> {
     const { store, callNode, log } = this.options;
     const node = store.view.nodes.get(id);
     if (!node) return;
-    if (node.status.state !== 'ready' || getNodeLevel(node) < BUILD_CLEANUP_LEVEL)
-      return this.enqueueAfter(id, LONG_DELAY);
+    if (node.status.state !== 'ready') return this.enqueueAfter(id, LONG_DELAY);
     const needed = (this.#needed ??= listNeededBuiltImages(store.view));
     try {
       const { again: nextCleanIn = Infinity } = await callNode(

@@ -32,11 +32,11 @@ const built = (Architecture = 'amd64', created = 0, isPacked = false): ImageFind
   builds: listPlatformImages({ Os: 'linux', Architecture }).map((build) => ({ ...build, isPacked })),
 });
 
-/** The nodes with an ARM processor, and what they emulate. "old" has a version that does not say. */
+/** The nodes with an ARM processor, and what they emulate. "mute" does not say. */
 const ARM: Record<string, { architectures: string[] } | null> = {
   pi: { architectures: [] },
   qemu: { architectures: ['amd64'] },
-  old: null,
+  mute: null,
 };
 
 /** `images`: the nodes, with what their engines have. Names that begin with "m" are managers. */
@@ -223,11 +223,9 @@ test('images: if no node has the image, tasks are placed, so that they fail and 
   assert.deepEqual(placed(), ['m', 'w']);
 });
 
-test('images: records return if an older manager drops them, and end with their service', async (t) => {
-  const { clock, services, create, put, obstacle } = await setUp(t, { m: built() });
+test('images: records end with their service', async (t) => {
+  const { clock, services, create, obstacle } = await setUp(t, { m: built() });
   await create(1);
-  await put('m', { images: [] });
-  await clock.advance(SECOND);
   assert.equal(obstacle('m'), '');
   await services.remove({ ref: 'web' });
   await clock.advance(SECOND);
@@ -243,20 +241,20 @@ test('images: a plan expects that nodes can run an image that was not checked ye
   );
 });
 
-test('images: a node that has the image gets tasks if it emulates it, or is too old to say', async (t) => {
+test('images: a node that has the image gets tasks if it emulates it, or does not say', async (t) => {
   const packed = built('amd64', 0, true); // containerd unpacks only native builds when it loads them
-  const { create, placed, copies } = await setUp(t, { m: built(), qemu: packed, old: packed, pi: packed });
+  const { create, placed, copies } = await setUp(t, { m: built(), qemu: packed, mute: packed, pi: packed });
   await create('global');
-  assert.deepEqual([placed(), copies], [['m', 'old', 'qemu'], []]);
+  assert.deepEqual([placed(), copies], [['m', 'mute', 'qemu'], []]);
 });
 
 test('images: a node gets a copy for its emulator, also when that is installed later', async (t) => {
-  const cluster = await setUp(t, { m: built(), qemu: 'missing', old: 'missing', pi: 'missing' });
+  const cluster = await setUp(t, { m: built(), qemu: 'missing', mute: 'missing', pi: 'missing' });
   const { clock, create, node, put, placed, obstacle, copies } = cluster;
   await create('global');
   await clock.advance(2 * COPYING);
   assert.deepEqual([placed(), copies], [['m', 'qemu'], ['m>qemu']]);
-  assert.match(obstacle('old'), /is for linux\/amd64/);
+  assert.match(obstacle('mute'), /is for linux\/amd64/);
   await put('pi', { description: { ...must(node('pi').description, 'pi'), emulation: { architectures: ['amd64'] } } });
   await clock.advance(2 * COPYING);
   assert.deepEqual(placed(), ['m', 'pi', 'qemu']);

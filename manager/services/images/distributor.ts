@@ -71,8 +71,6 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       // Return early: most clusters use no such image, and each run goes through all tasks and nodes.
       if (this.#knowledge.size === 0 && event.object.images.length === 0) return;
       if (event.action !== 'update' || hasRelevantChange(event.old, event.object)) this.#invalidate([event.object.id]);
-      // A manager of an older version drops `Node.images` when it writes a node.
-      else if (event.object.images.length < event.old.images.length) this.enqueue(ONLY_KEY);
     },
     service: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
@@ -160,17 +158,16 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#staleNodes.clear();
   }
 
-  /** Asks the node which of the images it has. An agent without `tunnels` is too old to accept calls from managers. */
+  /** Asks the node which of the images it has. */
   async #inspectNode(node: Node, needed: readonly string[]): Promise<void> {
     const { engines, log } = this.options;
     const images = needed.filter((image) => !this.#getKnowledge(image).findings.has(node.id));
     if (images.length === 0 || node.status.state !== 'ready') return;
     let findings: ImageFinding[] = [];
     try {
-      if (node.description?.tunnels)
-        findings = await this.jobs.runWithTimeout(limits.image_inspect_ms, (signal) =>
-          engines.inspect(node.id, images, signal),
-        );
+      findings = await this.jobs.runWithTimeout(limits.image_inspect_ms, (signal) =>
+        engines.inspect(node.id, images, signal),
+      );
     } catch (error) {
       log.debug(
         { node: getNodeName(node), reason: getErrorMessage(error) },

@@ -35,7 +35,7 @@ export class ImageInspector {
     const answers = await pollNodes(this.#options, 'image-volumes', { images }, { signal });
     const found = new Map<string, ImageVolumes>();
     for (const summary of answers.flatMap((answer) => answer.images))
-      if (!found.get(summary.image)?.is_exact) found.set(summary.image, { ...OLDER_NODE_FIELDS, ...summary });
+      if (!found.get(summary.image)?.is_exact) found.set(summary.image, summary);
     const missing = lookups.filter(({ image }) => getImageDigest(image) !== '' && !found.get(image)?.is_exact);
     const downloads = missing.slice(0, limits.image_lookups_max).map((lookup) => this.#lookUp(lookup, signal));
     for (const summary of await Promise.all(downloads)) if (summary) found.set(summary.image, summary);
@@ -80,6 +80,3 @@ export class ImageInspector {
     return undefined;
   }
 }
-
-/** Nodes before 0.23 send none of these. */
-const OLDER_NODE_FIELDS = { is_exact: false, stop_signal: '', postgres_data: '', postgres_major: 0 };

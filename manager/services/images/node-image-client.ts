@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient, type UrlQuery } from '../../../engine/client.js';
 import { checkImageLoaded, type InspectedImage } from '../../../engine/images/platforms.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
 import type { NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
@@ -67,17 +67,9 @@ export class NodeImageClient {
     }
   }
 
-  /**
-   * Returns how many of the lowest layers the node has. A node of an older version cannot tell, and counts as having
-   * none.
-   */
-  async findPresentLayers(request: NodeCallRequest<'image-layers'>): Promise<NodeCallResult<'image-layers'>> {
-    try {
-      return await this.#queryLayers(request);
-    } catch (error) {
-      if (hasCode(error, 'NODE_TOO_OLD')) return { present: 0, image: '' };
-      throw error;
-    }
+  /** Returns how many of the lowest layers the node has. */
+  findPresentLayers(request: NodeCallRequest<'image-layers'>): Promise<NodeCallResult<'image-layers'>> {
+    return this.#queryLayers(request);
   }
 
   /** `image` is an id, or a name with a tag. Without a tag, the engine would send the images of all tags. */

@@ -39,8 +39,7 @@ const RECHECK_INTERVAL: Millis = 600_000;
 /** Says that no service needs the image. `decideImageDistribution` then copies it only to managers. */
 const NEEDED_BY_NO_SERVICE: ImageNeed = { services: new Set(), isAwaited: false };
 
-/** An older agent does not open `tunnels`: the connections through which managers reach a node's images. */
-const isReachable = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
+const isReachable = (node: Node): boolean => node.status.state === 'ready';
 /** A "trusted" manager is one that is not being demoted. */
 const isReachableManager = (node: Node): boolean => isTrustedManager(node) && isReachable(node);
 

@@ -39,7 +39,7 @@ export interface SupplyOptions extends NodeAccess {
 export type StoredImage = LayeredImage<StoredLayer>;
 /**
  * A node's answer. `present`: how many of an image's lowest layers it has. `partial`: the names of its images that only
- * hold the layers of an unfinished upload, and can be removed after the load. An older node omits `partial`.
+ * hold the layers of an unfinished upload, and can be removed after the load.
  */
 type PresentLayers = NodeCallResult<'image-layers'>;
 
@@ -156,14 +156,9 @@ export class LayerSupply {
     return this.#loadIf(() => true, nodeId, image, signal);
   }
 
-  /**
-   * Loads a partial image (the layers of an unfinished upload), unless the node has these layers, or is too old to
-   * remove the partial image afterwards.
-   */
+  /** Loads a partial image (the layers of an unfinished upload), unless the node has these layers. */
   preload(nodeId: string, image: StoredImage, signal: AbortSignal): Promise<void> {
-    const shouldLoad = ({ present, partial }: PresentLayers): boolean =>
-      partial !== undefined && present < image.layers.length;
-    return this.#loadIf(shouldLoad, nodeId, image, signal);
+    return this.#loadIf(({ present }) => present < image.layers.length, nodeId, image, signal);
   }
 
   #loadIf(
@@ -177,7 +172,7 @@ export class LayerSupply {
       const presentLayers = await node.findPresentLayers({ layers: image.layers.map(({ bytes }) => bytes) });
       if (!shouldLoad(presentLayers)) return;
       await this.#send(nodeId, node, image, presentLayers.present);
-      if (!presentLayers.partial?.length) return;
+      if (presentLayers.partial.length === 0) return;
       await callNode(nodeId, 'image-remove-partial', { names: presentLayers.partial }, { signal }).catch(
         (error: unknown) =>
           log.info(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { formatRfc3339, HOUR } from '../../../lib/clock.js';
+import { formatRfc3339, HOUR, SECOND } from '../../../lib/clock.js';
 import { runInSlices } from '../../../lib/slices.js';
 import { NO_SAMPLES } from '../../../model/health/problem.js';
 import { buildHealthReport } from '../../../model/health/report.js';
@@ -15,6 +15,7 @@ import type { OnLoss } from '../../../proto/types.js';
 import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
 import { checkNoDownWriters } from '../../rules/volumes/down-writers.js';
 import { createStoreDraft } from '../../store/draft.js';
+import { Hosts } from '../../testing/host-path-cluster.js';
 import { START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const PGDATA = '/var/lib/postgresql/data';
@@ -273,9 +274,18 @@ test('shared storage: status reports two servers on different hosts, also if one
   assert.match(await readStatus(cluster), /db\.1 on h2 and db\.1 on h1 both run on the volume nas/);
 });
 
+/** Only h1 has the folder. */
+async function startWithFolder(path: string): Promise<VolumeCluster> {
+  const hosts = await Hosts.start();
+  await hosts.cluster.setOnLoss('wait');
+  hosts.put('files', [`h1:${path}`]);
+  return hosts.cluster;
+}
+
 test('host folder: removing the node with its only copy needs consent', async () => {
-  const cluster = await VolumeCluster.start();
+  const cluster = await startWithFolder('/srv/notes');
   await cluster.deploy('db', run('notes:1', { type: 'bind', source: '/srv/notes', target: '/data' }));
+  await cluster.settle(SECOND);
   const check = (id: string, request: object) => () =>
     checkRemovalConsent(cluster.view, cluster.view.nodes.get(id)!, { ref: id, force: true, ...request });
   assert.throws(check('h1', { accept_data_risk: false }), { message: /h1 has the only copy of \/srv\/notes\./ });
@@ -308,20 +318,22 @@ test('host folder: removing a lost node needs consent, also if the service that 
 
 test('host folder: a node that returns gets the next server only after its old one has stopped', async () => {
   const folder = { type: 'bind', source: '/srv/db', target: PGDATA } as const;
-  const cluster = await VolumeCluster.start();
+  const cluster = await startWithFolder('/srv/db');
   await cluster.deploy('db', run('postgres:15', folder, ['node.id==h1']));
+  await cluster.settle(SECOND);
   await stall(cluster);
   await cluster.deploy('db', run('postgres:15.1', folder, ['node.id==h1']));
   cluster.stops = () => false;
   await cluster.setUp('h1');
   cluster.stops = () => true;
-  await cluster.settle();
+  await cluster.settle(SECOND);
   assert.deepEqual([cluster.shown('db'), cluster.mostAtOnce], ['running on h1', 1]);
 });
 
 test('host folder: that also holds if the old server was told to stop before its node went down', async () => {
-  const cluster = await VolumeCluster.start();
+  const cluster = await startWithFolder('/srv/db');
   await cluster.deploy('db', run('postgres:15', { type: 'bind', source: '/srv/db', target: PGDATA }, ['node.id==h1']));
+  await cluster.settle(SECOND);
   const old = cluster.task('db');
   cluster.stops = () => false;
   await cluster.setSpec('h1', { availability: 'pause' });

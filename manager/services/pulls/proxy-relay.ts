@@ -7,12 +7,10 @@
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
 import { limits } from '../../../lib/limits.js';
-import { SYSTEM_IMAGES_LEVEL } from '../../../model/features/levels.js';
 import { resolveSystemImage } from '../../../model/image/system-images.js';
 import { getProxyImage } from '../../../model/route/settings.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
@@ -37,13 +35,10 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
     node: ({ object }) => this.#mayLackImage(object) && !this.#attempts.has(object.id) && this.enqueue(object.id),
   };
 
-  /**
-   * Whether the node's proxy reports a problem that a missing image could explain, and the node's version can use a
-   * copy.
-   */
+  /** Whether the node's proxy reports a problem that a missing image could explain. */
   #mayLackImage(node: Node): boolean {
     const proxy = node.description?.proxy;
-    if (!proxy?.problem || node.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return false;
+    if (!proxy?.problem || node.status.state !== 'ready') return false;
     const cluster = this.options.store.view.cluster();
     return proxy.state === 'failed' || proxy.image !== resolveSystemImage(cluster, getProxyImage(cluster));
   }

@@ -4,8 +4,7 @@
  * the service's credentials for this image. The leader asks the registry at once, since the credentials of a CI job
  * expire with that job. The loop's keys are service ids.
  *
- * - Watches: services whose image has a digest, and the cluster's feature level, since older managers do not know these
- *   records.
+ * - Watches: services whose image has a digest.
  * - Writes: `Service.pulled_images`.
  */
 import { computeBackoffDelay } from '../../../lib/backoff.js';
@@ -13,7 +12,6 @@ import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isRateLimited, isLoginRequired } from '../../../lib/registry-refusal.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
-import { PULLS_LEVEL } from '../../../model/features/levels.js';
 import { toCanonicalImageName, isPulledByDigest, findPullRecord } from '../../../model/image/pulled.js';
 import { hasLoginSecret, selectRegistryLogin } from '../../../model/image/registry-login.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -21,7 +19,6 @@ import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import type { PulledImage } from '../../../proto/gen/swarm/v1/PulledImage.js';
 import type { Service, TaskSpec } from '../../../proto/types.js';
 import { CONCURRENT_KEYS, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -52,8 +49,6 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: ImageRegis
     );
   }
   protected readonly watches: StoreEventHandlers = {
-    cluster: (event) =>
-      event.action === 'update' && event.old.feature_level !== event.object.feature_level && this.enqueueAll(),
     service: (event) => {
       if (event.action === 'update' && lacksRecord(event.old) && getPullKey(event.old) === getPullKey(event.object))
         return;
@@ -65,7 +60,7 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: ImageRegis
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     const service = store.view.services.get(id);
-    if (!service || !lacksRecord(service) || getClusterLevel(store.view) < PULLS_LEVEL) return;
+    if (!service || !lacksRecord(service)) return;
     const sharedRecord = findSharedRecord(store.view, service);
     if (sharedRecord) return store.update((view) => storePullRecord(view, id, sharedRecord));
     const spec = service.spec.task_template;

@@ -10,7 +10,6 @@ import { formatRfc3339, MINUTE, SECOND, type Millis } from '../../../lib/clock.j
 import { limits } from '../../../lib/limits.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
 import { truncateToBytes } from '../../../lib/truncate.js';
-import { IMAGE_RENEWALS_LEVEL } from '../../../model/features/levels.js';
 import { findSystemImage, isBeingRenewed, listUsedSystemImages } from '../../../model/image/system-images.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getProxyImage, runsProxy } from '../../../model/route/settings.js';
@@ -19,7 +18,6 @@ import type { ImageRenewal } from '../../../proto/gen/swarm/v1/ImageRenewal.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 import { isReadyManager, type ImageSources } from './sources.js';
@@ -83,10 +81,7 @@ export class SystemImageRenewer extends KeyedLoop<Options> {
     if (renewing.renewal.node_id !== '') return this.#awaitNewProxy(renewing);
     const isProxyImage = image === getProxyImage(view.cluster());
     const nodes = isProxyImage ? [...view.nodes.values()].filter((node) => awaitsReplacement(node, renewing)) : [];
-    // Nodes of older versions come first, so that they stop the renewal before it has changed anything.
-    const [next] = nodes.sort(
-      (a, b) => getNodeLevel(a) - getNodeLevel(b) || getNodeName(a).localeCompare(getNodeName(b)),
-    );
+    const [next] = nodes.sort((a, b) => getNodeName(a).localeCompare(getNodeName(b)));
     return next ? this.#replaceProxy(renewing, next) : this.#finish(renewing);
   }
 
@@ -110,8 +105,6 @@ export class SystemImageRenewer extends KeyedLoop<Options> {
 
   async #replaceProxy(renewing: RenewingImage, node: Node): Promise<void> {
     const { store } = this.options;
-    if (getNodeLevel(node) < IMAGE_RENEWALS_LEVEL)
-      return this.#fail(renewing, `node ${getNodeName(node)} must be upgraded first`);
     const isReady = (): boolean => store.view.nodes.get(node.id)?.status.state === 'ready';
     // A node that is neither ready nor down, as after an election, soon becomes one of the two.
     if (!isReady()) return;

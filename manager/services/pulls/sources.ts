@@ -8,7 +8,6 @@ import type { Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { PULLS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/levels.js';
 import { toImageCopyName, findPullRecord } from '../../../model/image/pulled.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { findSystemImage, resolveSystemImage } from '../../../model/image/system-images.js';
@@ -17,7 +16,6 @@ import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isTrustedManager } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
@@ -84,7 +82,7 @@ export function listLikelyImageSources(view: StoreView, service: Service | undef
   const rank = (node: Node): number =>
     isTrustedManager(node) ? 0 : withTasks.has(node.id) ? 1 : service && fitsPlacement(node, service) ? 2 : 3;
   return [...view.nodes.values()]
-    .filter(({ status, description }) => status.state === 'ready' && description?.tunnels)
+    .filter(({ status }) => status.state === 'ready')
     .map((node) => ({ node, rank: rank(node) }))
     .sort((a, b) => a.rank - b.rank || (a.node.id < b.node.id ? -1 : 1))
     .slice(0, limits.image_sources_max)
@@ -142,7 +140,7 @@ export class ImageSources {
   ): Promise<string | undefined> {
     const { store, engines } = this.#options;
     const node = store.view.nodes.get(nodeId);
-    if (node?.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return undefined;
+    if (node?.status.state !== 'ready') return undefined;
     const name = resolveSystemImage(store.view.cluster(), image);
     const step = { step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal };
     const state = await this.#tryStep(step, async (timeoutSignal) => {
@@ -175,8 +173,7 @@ export class ImageSources {
     const { store, engines } = this.#options;
     const { view } = store;
     const target = view.nodes.get(to);
-    // A node of an older version (feature level) would not look for the copy.
-    if (!target || getNodeLevel(target) < PULLS_LEVEL) return false;
+    if (!target) return false;
     if (await this.find(to, image, signal)) return true;
     let failures = 0;
     for (const node of listLikelyImageSources(view, service)) {

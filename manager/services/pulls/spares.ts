@@ -15,14 +15,12 @@ import { computeBackoffDelay } from '../../../lib/backoff.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { PULLS_LEVEL } from '../../../model/features/levels.js';
 import { isPulledByDigest, findPullRecord } from '../../../model/image/pulled.js';
 import { hasLoginSecret } from '../../../model/image/registry-login.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { Node, Service } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { isTrustedManager } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
@@ -222,10 +220,9 @@ export class SpareImageKeeper extends KeyedLoop<Options> {
 }
 
 /**
- * Whether a node may get a spare copy. Its version of swarm-ts must support that (PULLS_LEVEL), and the image must have
- * a build for its platform. A worker that may not run the service gets neither its credentials nor its image.
+ * Whether a node may get a spare copy. The image must have a build for its platform. A worker that may not run the
+ * service gets neither its credentials nor its image.
  */
 const mayHoldImage = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
-  getNodeLevel(node) >= PULLS_LEVEL &&
   choosePlatformImage(builds, getHostPlatform(node.description))?.runs === 'natively' &&
   (isTrustedManager(node) || (node.spec.availability === 'active' && fitsPlacement(node, service)));

@@ -41,10 +41,10 @@ const [NEW_PROXY_PIN, NEW_RESTIC_PIN] = [
 const target = makeBackupTarget({ id: 't', spec: { name: 'vault' } });
 
 /** A swarm with the manager m1, a route and a backup target. */
-async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVEL } = {}) {
+async function setUp(t: TestContext, { isOn = true } = {}) {
   const clock = new SimClock();
   const store = await storeWith(clock, [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) },
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }) },
     { action: 'create', kind: 'network', object: makeNetwork({ id: 'n', spec: { name: 'ingress', ingress: true } }) },
   ]);
   const write = async (change: StoreChange): Promise<void> => {
@@ -99,7 +99,7 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
   };
   await changeLeader();
   t.after(stopLoops);
-  const join = (id: string, state: 'serving' | 'failed' = 'serving', level = feature_level) => {
+  const join = (id: string, state: 'serving' | 'failed' = 'serving') => {
     const proxy = {
       state,
       problem: state === 'failed' ? 'no image' : '',
@@ -107,7 +107,7 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
       version: '3.2.11',
     };
     const platform = { os: 'linux', architecture: 'x86_64' };
-    const description = { hostname: id, platform, tunnels: true, feature_level: level, proxy };
+    const description = { hostname: id, platform, tunnels: true, feature_level: FEATURE_LEVEL, proxy };
     const role = id.startsWith('m') && { spec: { role: 'manager' as const }, manager_status: {} };
     const object = makeNode({ id, status: { state: 'ready' }, description, ...role });
     return write({ action: 'create', kind: 'node', object });
@@ -172,10 +172,6 @@ test('system images: each is pinned once its registry answers, and the pin does 
   assert.deepEqual(listPins()?.sort(), [PROXY_PIN, RESTIC_PIN]);
 });
 
-test('system images: nothing is stored beside older managers', async (t) => {
-  assert.deepEqual((await setUp(t, { feature_level: 20 })).listPins(), []);
-});
-
 test('system images: without the registry, new nodes get copies, which no role below admin may load', async (t) => {
   const { store, held, registry, join, runRestic } = await setUp(t);
   registry.isOn = false;
@@ -207,12 +203,6 @@ test('system images: a pulled pin survives a prune of the images without a tag',
   registry.isOn = false;
   assert.equal(await runRestic('w1'), toImageCopyName(RESTIC_PIN));
   assert.ok(held.has(`m1 ${toImageCopyName(PROXY_PIN)}`));
-});
-
-test('system images: an older node pulls the tag, since it would leave a pin without one', async (t) => {
-  const { join, runRestic } = await setUp(t);
-  await join('w1', 'serving', 20);
-  assert.equal(await runRestic('w1'), DEFAULT_RESTIC_IMAGE);
 });
 
 test("system images: without a pin, new nodes get a manager's image, and never a worker's", async (t) => {
@@ -274,13 +264,6 @@ test('system images: no tag is checked or renewed for an image that is unused, o
   assert.deepEqual(await requestRenewals(store), { renewing: [], skipped: [PROXY_PIN] });
   await clock.advance(2 * DAY);
   assert.deepEqual([mock.callCount(), listNotes()], [0, []]);
-});
-
-test('system images: no tag is checked beside managers that would drop the result', async (t) => {
-  const { clock, registry, listPins } = await setUp(t, { feature_level: 21 });
-  const { mock } = t.mock.method(registry, 'distribution');
-  await clock.advance(2 * DAY);
-  assert.deepEqual([mock.callCount(), listPins()?.length], [0, 2]);
 });
 
 test('renewal: a node gets the image before its turn, which comes when the last proxy has served', async (t) => {
@@ -352,12 +335,4 @@ test('renewal: a problem that a proxy had before is not blamed on the new image'
   await renew();
   await replaceProxy('m1');
   assert.ok(listPins()?.includes(NEW_PROXY_PIN));
-});
-
-test('renewal: an older node stops it before any proxy is replaced', async (t) => {
-  const { join, renew, listToldNodes, listNotes } = await setUp(t);
-  await join('w1', 'serving', 21);
-  await renew();
-  assert.deepEqual(listToldNodes(), []);
-  assert.match(listNotes().join(), /node w1 must be upgraded first/);
 });

@@ -12,14 +12,12 @@ import { DAY, formatRfc3339, isWithinLast, parseTime, type Millis } from '../../
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { raceWithAbort } from '../../../lib/timeout.js';
-import { IMAGE_RENEWALS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/levels.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { findSystemImage, listUsedSystemImages } from '../../../model/image/system-images.js';
 import { getProxyImage } from '../../../model/route/settings.js';
 import { makeSystemImage } from '../../../proto/blank.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { queryRegistry, type ImageRegistry } from '../images/digests.js';
 import type { PullEngines } from './engines.js';
@@ -72,8 +70,7 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
 
   protected async reconcile(image: string): Promise<void> {
     const { view } = this.options.store;
-    if (getClusterLevel(view) < SYSTEM_IMAGES_LEVEL || !listUsedSystemImages(view).includes(image))
-      return void this.#failures.delete(image);
+    if (!listUsedSystemImages(view).includes(image)) return void this.#failures.delete(image);
     const pinned = findSystemImage(view.cluster(), image);
     if (!pinned) return this.#pin(image);
     if (this.#isTagCheckDue(pinned)) await this.#checkTag(pinned);
@@ -91,15 +88,14 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
     if (resolved.warning !== '')
       return this.enqueueAfter(image, computeLookupBackoff(this.#countFailure(image), resolved.reason));
     await store.update((view) => {
-      const checked_at = getClusterLevel(view) < IMAGE_RENEWALS_LEVEL ? '' : formatRfc3339(clock.now());
+      const checked_at = formatRfc3339(clock.now());
       return storeSystemImages(view, [makeSystemImage({ image, pin: resolved.image, checked_at })]);
     });
   }
 
   #isTagCheckDue({ image, checked_at }: SystemImage): boolean {
-    const { store, clock } = this.options;
-    if (getClusterLevel(store.view) < IMAGE_RENEWALS_LEVEL || getImageDigest(image) !== '') return false;
-    return !isWithinLast(TAG_CHECK_INTERVAL, parseTime(checked_at), clock.now());
+    if (getImageDigest(image) !== '') return false;
+    return !isWithinLast(TAG_CHECK_INTERVAL, parseTime(checked_at), this.options.clock.now());
   }
 
   /** A registry that does not answer is asked again the next day, and its last answer is kept. */

@@ -11,7 +11,6 @@ import { createQuestion, type Question } from '../../../model/questions/question
 import { canSkipOnRollback } from '../../../model/service/migration.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { isRollForward, listNeighbors, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
@@ -39,7 +38,7 @@ function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, pro
   const later = findLaterVersion(view, spec, specs);
   if (!later) return [];
   // A stack's rollback runs no migration again, and one that only has a database is written for several versions.
-  const isMigration = canSkipOnRollback(listNeighbors(view, spec, specs), spec, getClusterLevel(view));
+  const isMigration = canSkipOnRollback(listNeighbors(view, spec, specs), spec);
   if (isMigration && (isStatelessClient(spec) || (proposal.isRollback && proposal.deploy))) return [];
   const [earlierName, laterName] = [withoutDigest(getServiceImage(spec)), withoutDigest(later.image)];
   const risk =

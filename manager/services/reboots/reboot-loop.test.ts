@@ -148,7 +148,7 @@ test('reboot: one node at a time, and none that cannot tell its boots', async ()
   await assert.rejects(ask('begin', 'h2'), { code: 'REBOOT_UNDER_WAY' });
   await ask('cancel', 'h1');
   await describe('h3', { boot_id: '' });
-  await assert.rejects(ask('begin', 'h3'), { code: 'NODE_TOO_OLD' });
+  await assert.rejects(ask('begin', 'h3'), { code: 'NODE_AWAY' });
   await ask('begin', 'h2');
 });
 

@@ -25,7 +25,7 @@ export interface RebootOptions {
   clock: Clock;
 }
 
-/** Throws NOT_FOUND, AMBIGUOUS, INVALID_FIELD, NODE_TOO_OLD and REBOOT_UNDER_WAY. */
+/** Throws NOT_FOUND, AMBIGUOUS, INVALID_FIELD, NODE_AWAY and REBOOT_UNDER_WAY. */
 export async function servePlanReboot(
   { store, clock }: RebootOptions,
   { ref, action, time, force = false }: PlanRebootRequest,
@@ -79,7 +79,7 @@ function beginReboot(view: StoreView, node: Node, deadline: Millis, force: boole
     });
   }
   const { boot_id, proxy } = node.description ?? {};
-  if (!boot_id) throw swarmError('NODE_TOO_OLD', { node: getNodeName(node) });
+  if (!boot_id) throw swarmError('NODE_AWAY', { node: getNodeName(node), why: 'it has not reported its boot id' });
   const reboot: Reboot = {
     state: 'preparing',
     waits_for: 'the leader has yet to begin',

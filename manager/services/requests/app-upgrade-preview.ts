@@ -1,17 +1,12 @@
 /** Says for a plan what comes before an app upgrade. Pure. */
-import { formatShortList } from '../../../lib/short-list.js';
-import { guardsAppUpgrades } from '../../../model/app-upgrade/definition.js';
 import { describeUpgrades, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
-import { APP_UPGRADES_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { ADD_STACK_BACKUP_ADVICE, findStackBackupPolicy } from '../../../model/stack/backup.js';
-import { isDesiredToRun } from '../../../model/task/state.js';
 import { createWarning, type Warning } from '../../../model/warnings/warning.js';
 import type { AppUpgradePreview } from '../../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { PreviewRequest } from '../../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { buildBackupPreview } from '../../data/backups/backup-plan.js';
-import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js';
 import { canBackUpFirst, isRollForward, listProposedUpgrades, needsRehearsal } from '../../rules/specs/app-upgrades.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 
@@ -25,7 +20,6 @@ export function previewAppUpgrades({ view }: StoreMoment, request: ValidatedRequ
   const [first] = rehearses ? specs : upgraded;
   if (!first) return null;
   const stack = first.labels[STACK_LABEL] ?? '';
-  const isGuarded = guardsAppUpgrades(view.cluster());
   const policy = findStackBackupPolicy(view.services.byStack(stack));
   const backsUp = rehearses || (!skip_backup && upgraded.some((spec) => canBackUpFirst(view, spec, specs)));
   const volumes = [...view.volumes.values()].filter(
@@ -33,35 +27,19 @@ export function previewAppUpgrades({ view }: StoreMoment, request: ValidatedRequ
   );
   const backup = policy && backsUp ? buildBackupPreview(view, policy.target, volumes) : null;
   const services = upgraded.map(({ name }) => name);
-  const warnings = isGuarded ? listOldNodeWarnings(view, upgraded) : [];
-  if (!skip_backup && !(policy && isGuarded)) {
+  const warnings: Warning[] = [];
+  if (!skip_backup && !policy) {
     const text = `${describeUpgrades(services)}. ${explainMissingBackup(view, first)}. ${EXEMPTION_ADVICE}`;
-    warnings.unshift(createWarning('upgrade_of_unprotected_stack', text));
+    warnings.push(createWarning('upgrade_of_unprotected_stack', text));
   }
   return warnings.length > 0 || backup ? { services, backup, warnings, rehearses } : null;
 }
 
 function explainMissingBackup(view: StoreView, spec: ServiceSpec): string {
   const stack = spec.labels[STACK_LABEL];
-  if (!guardsAppUpgrades(view.cluster()))
-    return 'No backup comes first, and the old image may start again after a failure. An upgrade of all managers changes both';
   if (stack === undefined) return 'No backup comes first, since it belongs to no stack';
   if ([...view.services.byStack(stack)].length === 0)
     return 'No backup comes first, since the stack was removed. For that, deploy it once with the old image';
   if (spec.stack_backup) return 'No backup comes first, since x-backup is new. Deploy it once with the old image';
   return `No backup comes first. For that, ${ADD_STACK_BACKUP_ADVICE}, and deploy it once with the old image`;
-}
-
-/** An older node ignores a task's `first_start_time`. */
-function listOldNodeWarnings(view: StoreView, upgraded: readonly ServiceSpec[]): Warning[] {
-  return upgraded.flatMap(({ name }) => {
-    const tasks = [...view.tasks.byService(view.services.byName(name)?.id ?? '')].filter(isDesiredToRun);
-    const nodes = new Set(tasks.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []));
-    const old = [...nodes].filter((node) => getNodeLevel(node) < APP_UPGRADES_LEVEL).map(getNodeDisplayName);
-    if (old.length === 0) return [];
-    return createWarning(
-      'first_start_on_old_node',
-      `${name}: swarm-ts is too old for a slow first start on ${formatShortList(old.sort())}, so a failing check stops the task there while it converts its data. First use "swarm upgrade"`,
-    );
-  });
 }

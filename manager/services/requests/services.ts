@@ -3,7 +3,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { checkAnswered, decodeConsent, isAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
 import type { QuestionFinder } from '../../../model/questions/proposal.js';
@@ -18,7 +17,6 @@ import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateSer
 import { makeService } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { filterServices } from '../../rules/objects/filters.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactService, redactServiceRevision } from '../../rules/objects/redact.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
@@ -148,7 +146,6 @@ export class ServiceApi {
   listRevisions(ref: string): ServiceRevision[] {
     const { view } = this.#store;
     const { id } = resolveService(view, ref);
-    checkFeaturesAvailable(knownFeatures, view, 'Change', { service_revision: {} });
     return view.serviceRevisions.byService(id).map(redactServiceRevision);
   }
 

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { startCluster, until } from '../../testing/managers.js';
 import { World } from '../../testing/orchestrator.js';
 
@@ -23,15 +21,6 @@ test('stop: services change in one commit, or in their order if they are too man
   await w.setStopped(true, ...ids);
   await w.setStopped(true, ...ids);
   assert.deepEqual(commits, [['s1', 's0'], ids.slice(2, -1), ids.slice(-1)]);
-});
-
-test('stop: is refused while an older manager would drop it', async () => {
-  const w = new World();
-  await w.addService('web', {});
-  const write = (stopped: boolean) => () =>
-    checkFeaturesAvailable(knownFeatures, w.store.view, 'Change', { service: { ...w.service('web'), stopped } });
-  assert.doesNotThrow(write(false));
-  assert.throws(write(true), /cannot use stopped services/);
 });
 
 test('stop: an update keeps a service stopped, and a new service of a stopped stack is stopped too', async (t) => {

@@ -2,13 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
 import { collectItems } from '../../../lib/listing.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { EXEC_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import type { PrepareRunRequest } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
-import { makeNode } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
-import { createWriteCheck } from '../../cluster/features/guards.js';
 import { apiWith } from '../../testing/api.js';
 import { callAs } from '../../testing/roles.js';
 import { VolumeCluster } from '../../testing/volume-cluster.js';
@@ -17,12 +13,8 @@ import { RunReconciler } from './reconciler.js';
 const ADMIN = callAs('admin');
 const USUAL = { args: ['sh'], entrypoint: [], env: [], user: '', dir: '', tty: false, volumes: 'volumes_auto' };
 
-async function setUp(level = FEATURE_LEVEL) {
-  const cluster = await VolumeCluster.start('wait', level);
-  for (const node of [...cluster.view.nodes.values()]) {
-    const object = makeNode({ ...node, description: { ...node.description, feature_level: FEATURE_LEVEL } });
-    await cluster.write({ action: 'update', kind: 'node', object });
-  }
+async function setUp() {
+  const cluster = await VolumeCluster.start();
   const reconciler = new RunReconciler(cluster.options);
   reconciler.start();
   const api = apiWith(cluster.options);
@@ -157,11 +149,4 @@ test('runs: the role deploy gets them only in its own, confined stacks', async (
     await assert.rejects(call, { code: 'STACK_REFUSED' });
   await cluster.deploy('shop_web', own(true));
   await assert.rejects(create('shop_web', {}, deployer), { code: 'UNCONFINED' });
-});
-
-test('runs: the check of writes refuses them while a manager is older', async () => {
-  const { cluster, create } = await setUp(7);
-  const { task: object } = await create('web'); // this store has no check of its writes
-  const check = createWriteCheck(knownFeatures);
-  assert.throws(() => check(cluster.view, { action: 'create', kind: 'task', object }), /cannot use swarm run/);
 });

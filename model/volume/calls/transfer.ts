@@ -60,11 +60,11 @@ export interface TransferCalls {
   /**
    * Returns how many of these layers the engine has, counted from the base layer, and the id of an image with them.
    * With `stacks`, only images built for these stacks count. `partial` lists the partial images (see
-   * `image-remove-partial`) that consist only of these layers; nodes before 0.15.0 omit it.
+   * `image-remove-partial`) that consist only of these layers.
    */
   'image-layers': {
     request: { layers: readonly string[]; stacks?: readonly string[] };
-    result: { present: number; image: string; partial?: string[] };
+    result: { present: number; image: string; partial: string[] };
   };
   /**
    * Removes partial images, and ignores all other names. A partial image has only the first layers of an image, and is

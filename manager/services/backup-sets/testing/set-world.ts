@@ -1,7 +1,6 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { generateId } from '../../../../lib/id.js';
-import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../../model/labels.js';
 import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -80,7 +79,7 @@ export class SetWorld {
   }
   /** It has the target, but no stack. */
   static async openEmpty(clusterId = 'c'): Promise<SetWorld> {
-    const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+    const cluster = await VolumeCluster.start();
     const first = cluster.view.cluster()!;
     if (clusterId !== first.id)
       await cluster.change(
@@ -88,11 +87,10 @@ export class SetWorld {
         { action: 'create', kind: 'cluster', object: { ...first, id: clusterId } },
       );
     for (const node of [...cluster.view.nodes.values()]) {
-      const description = { ...node.description, feature_level: FEATURE_LEVEL };
       await cluster.write({
         action: 'update',
         kind: 'node',
-        object: makeNode({ ...node, description, spec: { role: 'manager' } }),
+        object: makeNode({ ...node, spec: { role: 'manager' } }),
       });
     }
     const object = makeBackupTarget({ id: 'v', spec: VAULT, recovery_keys: [RECOVERY_KEY] });
