@@ -13,7 +13,8 @@ test('reasons: the code decides, whatever the message says', () => {
   assert.equal(getTaskReason(statusOf({ err, reason_code: 'evicted' })), 'evicted');
   assert.equal(getNodeReason({ message: 'refused: by its owner', reason_code: 'farewell' }), 'farewell');
   assert.equal(getUpdateReason({ message: 'update waits for ever', reason_code: 'in_progress' }), 'in_progress');
-  assert.equal(getRefusalCode({ swarmCode: 'NODE_AWAY', message: 'managers may not call GET /' }), 'NODE_AWAY');
+  assert.equal(getRefusalCode({ swarmCode: 'NODE_AWAY' }), 'NODE_AWAY');
+  assert.equal(getRefusalCode({ swarmCode: undefined }), undefined);
   const waiting = { message: 'service a to be healthy', reason_code: 'awaits_dependencies', awaited_services: ['b'] };
   assert.deepEqual(listAwaitedServices(statusOf(waiting)), ['b']);
 });
@@ -51,8 +52,6 @@ test('reasons: the messages of versions without codes are recognized', () => {
     updates.map((message) => getUpdateReason({ message, reason_code: '' })),
     ['awaits_dependencies', 'previous_failed_too', undefined],
   );
-  assert.equal(getRefusalCode({ swarmCode: undefined, message: 'managers may not call GET /' }), 'NOT_FOR_MANAGERS');
-  assert.equal(getRefusalCode({ swarmCode: undefined, message: 'No such container' }), undefined);
 });
 
 test('reasons: codes do not change the JSON of an object', () => {

@@ -5,9 +5,8 @@
  * A status has a message for people, and a code for programs. Programs decide only by the code, so that a message can
  * be reworded. Codes are stored, and other versions read them: add new codes, but never rename one.
  *
- * Every write that changes a message also sets its code. An older leader does not know the field, and drops it from
- * each object that it writes. So a status may lack its code, but never has the code of an earlier message. If the code
- * is missing, readers derive it from the message, using the tables at the end of this file.
+ * Every write that changes a message also sets its code. If a stored status lacks its code, readers derive it from the
+ * message, using the tables at the end of this file.
  */
 import { isErrorCode, type ErrorCode } from '../lib/errors.js';
 import type { NodeStatus, TaskStatus, UpdateStatus } from '../proto/types.js';
@@ -127,11 +126,8 @@ export function listAwaitedServices(status: TaskStatus | UpdateStatus): readonly
  * Returns the error code with which a swarmd has refused an HTTP request. Returns undefined if an engine refused the
  * request.
  */
-export function getRefusalCode(refusal: { swarmCode: string | undefined; message: string }): ErrorCode | undefined {
-  const { swarmCode: code, message } = refusal;
-  if (code === undefined) return findCodeByMessage(LEGACY_REFUSALS, message);
-  return isErrorCode(code) ? code : undefined;
-}
+export const getRefusalCode = ({ swarmCode: code }: { swarmCode: string | undefined }): ErrorCode | undefined =>
+  code !== undefined && isErrorCode(code) ? code : undefined;
 
 const findKnownCode = <Code extends string>(codes: readonly Code[], code: string): Code | undefined =>
   codes.find((known) => known === code);
@@ -162,7 +158,6 @@ const LEGACY_UPDATE_MESSAGES: MessagePatterns<UpdateReason> = [
   [/the version before has failed too$/, 'previous_failed_too'],
 ];
 const LEGACY_DEPENDENCY = /\bservice (\S+) to be /g;
-const LEGACY_REFUSALS: MessagePatterns<ErrorCode> = [[/^managers may not call /, 'NOT_FOR_MANAGERS']];
 
 function inferLegacyTaskReason({ state, message, err }: TaskStatusFields): TaskReason | undefined {
   const reason = LEGACY_TASK_ERRORS.get(err);

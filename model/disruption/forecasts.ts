@@ -1,4 +1,4 @@
-/** Asks the managers which services an action will take down. Managers of an older version report none. */
+/** Asks the managers which services an action will take down. */
 import type { Nanos } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';

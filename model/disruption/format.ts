@@ -107,21 +107,14 @@ const NAMES_MAX = 10;
 const formatNames = (names: readonly string[]): string => formatShortList([...new Set(names)].sort(), NAMES_MAX);
 const describeWait = (hold: Nanos): string => `wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
 
-/** Managers before 0.23 name no sites. */
-function describeUnnamedRoutes({ hold, has_published_ports }: ServiceDowntime): string {
-  const wait = `Its routes' requests ${describeWait(hold)}`;
-  return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;
-}
-
 /** Returns for example "is down during the update: its only task stops first, since …". */
 function describeOutage(downtime: ServiceDowntime): string {
-  const { action, kind, reason, remedy, members, stopped_tasks: down, sites, is_deferred } = downtime;
+  const { action, reason, remedy, members, stopped_tasks: down, is_deferred } = downtime;
   const when = formatPhrase(WHEN_BY_ACTION, action, downtime) ?? 'for a time';
   const cause = formatPhrase(REASONS, reason, downtime);
   return [
     `is down ${when}${is_deferred ? ', once a paused or drained node is active again' : ''}${cause ? `: ${cause}` : ''}`,
     ...(members > 0 ? [`That stops the store, with ${down} of ${formatCount(members, 'member')} down`] : []),
-    ...(kind === 'held' && sites.length === 0 ? [describeUnnamedRoutes(downtime)] : []),
     ...[formatPhrase(REMEDIES, remedy, downtime) ?? []].flat(),
     ...(downtime.is_guessed_store ? [OPT_OUT_ADVICE] : []),
   ].join('. ');

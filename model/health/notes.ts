@@ -1,5 +1,4 @@
 /** The notes of `swarm status`. They may stand below "All is well", so each is a warning with a reason (see risks.ts). */
-import { MONITORING_LEVEL } from '../features/levels.js';
 import { createWarning, type Warning } from '../warnings/warning.js';
 import { describeDetours } from './encryption.js';
 import { buildDegradationNotes } from './host-faults.js';
@@ -31,9 +30,6 @@ function buildQuorumNotes({ view }: HealthContext): string[] {
   ];
 }
 
-/** `feature_level` is a version number that all managers have reached. */
 function buildAlertingNotes({ view }: HealthContext): string[] {
-  if ((view.cluster()?.feature_level ?? 0) < MONITORING_LEVEL)
-    return ['There are no alerts, and no changes are named, until all managers are upgraded and up'];
   return view.alertChannels.size === 0 ? ['Nobody gets alerts. Add a channel with "swarm alert add URL"'] : [];
 }

@@ -36,7 +36,7 @@ const toTexts = (value: unknown): string[] =>
 const toDuration = (value: unknown): number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0;
 
-/** The answer only improves warnings, so a failed call, as to an older manager, counts as an empty answer. */
+/** The answer only improves warnings, so a failed call counts as an empty answer. */
 export async function fetchImageSummaries(
   { cluster, call }: ClusterAccess<'findImageVolumes'>,
   { images, lookups = [] }: Pick<FindImageVolumesRequest, 'images'> & Partial<FindImageVolumesRequest>,

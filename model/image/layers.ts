@@ -6,7 +6,7 @@
  * 3. `POST /swarm/layers/load` with a `LoadLayersRequest`. Each line of the response is a `NodeLoadResult`, or empty.
  *
  * During step 2, `POST /swarm/layers/preload` with a `PreloadLayersRequest` sends the finished layers to nodes. It is
- * optional, and has the same response as step 3. Managers before 0.15.0 refuse it.
+ * optional, and has the same response as step 3.
  *
  * The id of a layer is the digest of its tar file, as in `rootfs.diff_ids` of the image's configuration.
  */

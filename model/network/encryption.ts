@@ -58,7 +58,7 @@ export function getEncryptionState({ description, status }: Node): EncryptionSta
 /** Returns why the node cannot encrypt, or undefined if it can. */
 export const findEncryptionProblem = (node: Node): string | undefined =>
   getEncryptionState(node) === 'unable'
-    ? (node.description?.encryption?.problem ?? 'swarmd is too old for --encryption. Run "swarm upgrade"')
+    ? (node.description?.encryption?.problem ?? 'it has not reported whether it can')
     : undefined;
 
 /** Whether managers see the node at an address that it does not have. */

@@ -25,7 +25,7 @@ export type FaultCode = (typeof FAULT_CODES)[number];
 
 /**
  * The host lacks the kernel's bridge filtering. This is a kind of `network_failed`, with a code of its own so that the
- * scheduler can recognize it. Managers before 0.22.0 show it as `host_check_failed`.
+ * scheduler can recognize it.
  */
 export const BRIDGE_FILTER_MISSING = 'bridge_filter_missing';
 

@@ -14,10 +14,7 @@ const computeDrainTimeout = (gracePeriod: Millis): Millis => Math.max(limits.rou
 export const getServiceDrainTimeout = ({ task_template }: ServiceSpec): Millis =>
   computeDrainTimeout(getMaxStopGracePeriod([task_template]));
 
-/**
- * Reads the drain timeout from the route record that a manager sends to a node's proxy. Managers before 0.17.0 omit the
- * field. It then reads as 0, which results in the default timeout.
- */
+/** Reads the drain timeout from the route record that a manager sends to a node's proxy. */
 export const decodeDrainTimeout = ({ drain }: { drain: Nanos }): Millis => computeDrainTimeout(nanosToMillis(drain));
 
 /**

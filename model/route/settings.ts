@@ -3,7 +3,6 @@
  * routes.
  */
 import type { Cluster, Issuer, Node } from '../../proto/types.js';
-import { ROUTES_LEVEL } from '../features/levels.js';
 
 /** A version of HAProxy with long-term support. */
 export const DEFAULT_PROXY_IMAGE = 'haproxy:3.2';
@@ -32,9 +31,5 @@ export const findAcmeAccount = (cluster: Cluster | undefined, issuers: Iterable<
 
 export const isProxyDisabled = ({ spec }: Node): boolean => spec.labels[PROXY_LABEL]?.toLowerCase() === 'false';
 
-/**
- * Whether the node runs a proxy while there are routes. Its version must be new enough (`feature_level`). A drained
- * node runs one too, since DNS still leads to it.
- */
-export const runsProxy = (node: Node): boolean =>
-  !isProxyDisabled(node) && (node.description?.feature_level ?? 0) >= ROUTES_LEVEL;
+/** Whether the node runs a proxy while there are routes. A drained node runs one too, since DNS still leads to it. */
+export const runsProxy = (node: Node): boolean => !isProxyDisabled(node);

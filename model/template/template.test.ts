@@ -9,7 +9,6 @@ import {
   expandContainerSpec,
   expandPayload,
   expandTemplate,
-  hasForeignTemplate,
   type TemplateContext,
   type TemplateKind,
 } from './template.js';
@@ -224,14 +223,12 @@ for (const [value, expected = value] of foreign) {
     const spec = withRule(value);
     validateContainerTemplates(spec);
     assert.equal(expandContainerSpec(spec, context).env.at(-1), `RULE=${expected}`);
-    assert.ok(hasForeignTemplate(spec));
   });
 }
 
-test('template: a value that is valid as a whole is expanded as a whole, also by older nodes', () => {
+test('template: a value that is valid as a whole is expanded as a whole', () => {
   for (const [text, expected] of expansions.filter(([one]) => !/env|secret/.test(one))) {
     assert.equal(expandTemplate(text, context), expected);
-    assert.ok(!hasForeignTemplate(withRule(text)), text);
   }
   assert.equal(expandTemplate('{{"{{"}} normalize .Name }}', context), '{{ normalize .Name }}');
 });

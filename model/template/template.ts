@@ -112,10 +112,6 @@ export function findFirstTemplateIndex(text: string): number {
   const ownPositions = at < 0 ? undefined : findOwnActions(text, FUNCTION_NAMES.spec);
   return ownPositions ? (ownPositions[0] ?? -1) : at;
 }
-/** Whether a value in the specification has braces that are meant for another program, and stay literal text. */
-export function hasForeignTemplate(spec: ContainerSpec): boolean {
-  return someTemplateValue(spec, (text) => findOwnActions(text, FUNCTION_NAMES.spec) !== undefined);
-}
 /** Whether a template in the specification may expand differently on different nodes. */
 export function differsByNode(spec: ContainerSpec): boolean {
   return someTemplateValue(spec, (text) => text.includes('Node'));

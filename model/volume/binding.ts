@@ -101,7 +101,7 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
  * driver, whose data every node may reach. `spec` is the current spec of the task's service.
  */
 export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: VolumeLookup): VolumeBinding[] {
-  if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
+  if (task.spec.container_spec.mounts.length === 0) return [];
   const boundNames = listBoundVolumeNames(task, spec);
   return listNodeIndependentVolumeNames(task).flatMap((name): VolumeBinding[] => {
     const records = [...view.volumes.byName(name)];

@@ -5,7 +5,7 @@
  * A service is "bound" to a volume (listed in its `services`) if its tasks must run on the node with the data, and so
  * follow a move. The policy `on_loss` says whether tasks that cannot run there `wait`, or start `empty` elsewhere.
  */
-import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
@@ -84,20 +84,15 @@ export async function ensureReplicasFollowMoves(
   }
 }
 
-/**
- * Returns what `drainWithMoves` would do now. A move's `answer` is undefined if the managers are too old for previews.
- */
+/** Returns what `drainWithMoves` would do now. */
 export async function previewDrainMoves(
   access: ClusterAccess<'listTasks' | 'previewMove'>,
   node: Node,
   records: VolumeRecords,
-): Promise<DrainMoves<MovePreview | undefined>> {
+): Promise<DrainMoves<MovePreview>> {
   const plan = await requestMoves(node, records, async (request) => {
-    const answer = await access.cluster.previewMove(request, access.call).catch((error: unknown) => {
-      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-      return undefined;
-    });
-    return { answer, takesAlong: ({ name }) => answer?.volumes.includes(name) ?? false };
+    const answer = await access.cluster.previewMove(request, access.call);
+    return { answer, takesAlong: ({ name }) => answer.volumes.includes(name) };
   });
   try {
     await ensureReplicasFollowMoves(access, node, records.volumes);
@@ -117,7 +112,7 @@ export async function drainWithMoves(
   node: Node,
   drain: () => Promise<unknown>,
 ): Promise<DrainMoves<Volume>> {
-  const records = await fetchMovableVolumes(access);
+  const records = await fetchVolumeRecords(access);
   await ensureReplicasFollowMoves(access, node, records.volumes);
   const startedMoves: Volume[] = [];
   try {

@@ -1,5 +1,5 @@
 /** Says whether other data for a lost volume would let its tasks start. Pure. */
-import type { Cluster, Node, Service, Task, Volume } from '../../proto/types.js';
+import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { findHostPathEntry } from '../host-paths/entries.js';
 import { isDesiredToRun } from '../task/state.js';
 import { listAwaitedPaths } from '../warnings/host-folders.js';
@@ -8,7 +8,6 @@ interface LostFolderView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   services: { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task> };
-  cluster(): Cluster | undefined;
 }
 
 /**
@@ -16,10 +15,10 @@ interface LostFolderView {
  * an earlier restore starts nothing, and would only put older data in place of that on a node that returns.
  */
 export function awaitsFolderOfVolumeNode({ node_id, services }: Volume, view: LostFolderView): boolean {
-  const [from, cluster] = [view.nodes.get(node_id), view.cluster()];
-  if (!from || !cluster) return false;
+  const from = view.nodes.get(node_id);
+  if (!from) return false;
   const others = [...view.nodes.values()].filter(({ id }) => id !== node_id);
-  const departure = { cluster, from, others, isExcluded: false };
+  const departure = { from, others, isExcluded: false };
   return services
     .flatMap((name) => view.services.byName(name) ?? [])
     .some(({ id, spec }) =>

@@ -4,7 +4,6 @@
  * would move. Each node's `host_paths` record which services have written to its folders. Shared folders, where all
  * nodes see the same files as on a network file system, need no warning.
  */
-import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isSameMessage } from '../../proto/objects.js';
@@ -12,7 +11,7 @@ import type { Node, ServiceSpec } from '../../proto/types.js';
 import { isSameDirectory, resolveDevice } from '../directories/directory.js';
 import { isWritten } from '../directories/write-records.js';
 import { listUnsharedFolders } from '../host-paths/binds.js';
-import { cleanPath, findHostPathEntry, getHostPathState, tracksHostPaths } from '../host-paths/entries.js';
+import { cleanPath, findHostPathEntry, getHostPathState } from '../host-paths/entries.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatSetting } from '../service/label-settings.js';
 import { getNodeName } from '../node/name.js';
@@ -30,18 +29,13 @@ import {
 import { createWarning, type Warning } from './warning.js';
 
 type ProposedChange = ProposedChanges['services'][number];
-interface BindMountContext {
-  nodes: readonly Node[];
-  /** The managers' records of volumes. Undefined if they keep none. */
-  records: VolumeWarningContext | undefined;
-}
 
 export async function listBindMountWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Warning[]> {
   const changes = proposal.services.filter(({ spec }) => listNodeLocalFolders(spec).length > 0);
   if (changes.length === 0) return [];
   const updates = changes.flatMap(({ spec, before }) => (before ? [spec] : []));
   const forecast = proposal.forecast ?? (await fetchForecastOrEmpty(updates, access));
-  const context = changes.some(mayAffectPlacement) ? await loadContext(access) : undefined;
+  const context = changes.some(mayAffectPlacement) ? await fetchVolumeContext(access) : undefined;
   return changes.flatMap((change) => {
     const moves = listMovedTaskWarnings(change.spec, forecast);
     if (moves.length > 0 || !context) return moves;
@@ -67,13 +61,6 @@ function mayAffectPlacement({ spec, before }: ProposedChange): boolean {
     };
   };
   return !before || !isSameMessage(pickPlacementFields(spec), pickPlacementFields(before));
-}
-
-async function loadContext(access: WarningRuleAccess): Promise<BindMountContext> {
-  const volumeContext = await fetchVolumeContext(access);
-  const nodes =
-    volumeContext?.nodes ?? (await collectItems((await access.cluster.listNodes({ filters: {} }, access.call)).nodes));
-  return { nodes, records: volumeContext };
 }
 
 function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): Warning[] {
@@ -115,7 +102,7 @@ function listRemainingWriterWarnings(
  * Warns if a new service has written to its folder on several hosts, as under earlier swarms. Its task gets the copy
  * that was used last, which need not descend from the others.
  */
-function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMountContext): Warning[] {
+function listRivalCopyWarnings({ spec, before }: ProposedChange, context: VolumeWarningContext): Warning[] {
   if (before || spec.mode.replicated?.replicas !== 1) return [];
   const hasWrittenTo = (node: Node, path: string): boolean =>
     !getHostPathState(node, path).shared &&
@@ -140,7 +127,7 @@ function listRivalCopyWarnings({ spec, before }: ProposedChange, context: BindMo
  * Warns that tasks may run on several nodes, each with its own folder. Warns only once: when the service first mounts
  * the folder, or loses whatever has pinned it to one node.
  */
-function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): Warning[] {
+function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: VolumeWarningContext): Warning[] {
   const alreadyUnpinned = before ? listUnpinnedFolders(before, context) : [];
   const folders = listUnpinnedFolders(spec, context).filter((folder) => !alreadyUnpinned.includes(folder));
   if (folders.length === 0) return [];
@@ -165,29 +152,21 @@ function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: B
  * A task whose local volume has the policy to wait for a lost node (`onLoss`) leaves only with a volume move, which has
  * its own warning.
  */
-function listUnpinnedFolders(spec: ServiceSpec, context: BindMountContext): string[] {
-  const { records: volumeContext } = context;
+function listUnpinnedFolders(spec: ServiceSpec, context: VolumeWarningContext): string[] {
   const eligible = listEligibleNodes(spec, context);
-  if (
-    eligible.length < 2 ||
-    (volumeContext && listRequiredVolumes(spec, volumeContext).some(({ onLoss }) => onLoss === 'wait'))
-  )
-    return [];
-  const returnsToFolder = (folder: string): boolean =>
-    tracksHostPaths(volumeContext?.cluster) && isSoleUser(spec, folder, buildFirstSlotTask(spec));
+  if (eligible.length < 2 || listRequiredVolumes(spec, context).some(({ onLoss }) => onLoss === 'wait')) return [];
+  const returnsToFolder = (folder: string): boolean => isSoleUser(spec, folder, buildFirstSlotTask(spec));
   const isShared = (folder: string): boolean =>
     eligible.some((node) => getHostPathState(node, cleanPath(folder)).shared);
   return listNodeLocalFolders(spec).filter((folder) => !returnsToFolder(folder) && !isShared(folder));
 }
 
-const listEligibleNodes = (spec: ServiceSpec, context: BindMountContext): Node[] =>
+const listEligibleNodes = (spec: ServiceSpec, context: VolumeWarningContext): Node[] =>
   listAllowedNodes(spec, context).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
 
 /** Returns the node to which the service is pinned by its folders, a volume or constraints, if there is exactly one. */
-function findPinnedNode(spec: ServiceSpec, context: BindMountContext): Node | undefined {
-  const ids = context.records
-    ? listRequiredVolumes(spec, context.records).flatMap(({ record }) => record?.node_id || [])
-    : [];
+function findPinnedNode(spec: ServiceSpec, context: VolumeWarningContext): Node | undefined {
+  const ids = listRequiredVolumes(spec, context).flatMap(({ record }) => record?.node_id || []);
   const withData = context.nodes.filter(
     ({ id, host_paths }) => ids.includes(id) || host_paths.some(({ services }) => services.includes(spec.name)),
   );

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
-import { HOST_PATHS_LEVEL as level } from '../features/levels.js';
 import { ARCHIVE_LABEL, STANDBY_LABEL } from '../labels.js';
 import { listDataLeftWarnings } from './data-left.js';
 import { listForgottenFolderWarnings } from './host-folders.js';
@@ -9,11 +8,16 @@ import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } 
 import { listBoundVolumesOnNode } from './volume-context.js';
 
 const folder = bound('/srv/db');
+/** A folder's only user would wait for it. */
+const several = { mode: { replicated: { replicas: 2 } } };
 const drain = async (setting: Setting, moving: string[] = []): Promise<string> =>
   (await listDataLeftWarnings(accessTo(setting), h1, { ...h1.spec, availability: 'drain' }, moving)).join('\n');
 
 test('a drain names the folders of tasks that really go to another node', async () => {
-  assert.match(await drain({ before: db([folder]) }), /^db\.1 moves away from h1, .*"rsync -a \/srv\/db h2:\/srv\/"/);
+  assert.match(
+    await drain({ before: db([folder], several) }),
+    /^db\.1 moves away from h1, .*"rsync -a \/srv\/db h2:\/srv\/"/,
+  );
   assert.equal(await drain({ before: db([folder], { on: 'node.hostname==h1' }) }), '');
   assert.equal(await drain({ before: db([folder], { mode: { global: {} } }) }), '');
   const tied = { before: db([folder, named('data')]), volumes: [record('data')] };
@@ -42,7 +46,7 @@ test('a drain warns of project files only once a task has written to them', asyn
 });
 
 test('a change of labels names the folders of a task that it sends away', async () => {
-  const before = db([folder], { on: 'node.labels.a!=b' });
+  const before = db([folder], { ...several, on: 'node.labels.a!=b' });
   const change = (labels: Record<string, string>) =>
     listDataLeftWarnings(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);
   assert.match((await change({ a: 'b' })).join(), /^db\.1 moves away from h1/);
@@ -53,7 +57,7 @@ test('a drain says that a task waits for its folder, unless the nodes share that
   const nodes = (shared: boolean) => [h1, h2].map((node) => withFolder(node, { shared }));
   const drainOf = async (shared: boolean): Promise<string> => {
     const [from = h1] = nodes(shared);
-    const access = accessTo({ before: db([folder]), level, nodes: nodes(shared) });
+    const access = accessTo({ before: db([folder]), nodes: nodes(shared) });
     return (await listDataLeftWarnings(access, from, { ...from.spec, availability: 'drain' })).join('\n');
   };
   assert.match(

@@ -11,7 +11,6 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { formatForcedDrain } from '../convergence/drain-obstacles.js';
 import { listWritableFolders } from '../host-paths/binds.js';
-import { tracksHostPaths } from '../host-paths/entries.js';
 import { getNodeName } from '../node/name.js';
 import { isSchedulableOrSuspect } from '../node/schedulable.js';
 import { mayBeReproducible } from '../project/mounts.js';
@@ -111,30 +110,16 @@ export async function predictDataLeft(
   return { impact: computeTaskImpact(node, leaving, records), records, folderWarnings };
 }
 
-/**
- * Returns the warnings about the folders of a node that is removed. Newer managers record which services have written
- * to which folders (`host_paths`). With older ones, the node's tasks are used.
- */
-export async function listRemovedNodeFolderWarnings(
-  access: DataLeftAccess,
-  node: Node,
-  records: VolumeRecords,
-): Promise<string[]> {
-  if (tracksHostPaths(records.cluster)) {
-    const specs = node.host_paths.length > 0 ? (await fetchServices(access)).map(({ spec }) => spec) : [];
-    return listForgottenFolderWarnings(node, specs);
-  }
-  const { tasks } = await access.cluster.listTasks({ filters: { node: { values: [node.id] } } }, access.call);
-  return listFolderWarnings(access, { from: node, isExcluded: true }, await collectItems(tasks), {
-    ...records,
-    moving: [],
-  });
+/** Returns the warnings about the folders of a node that is removed. */
+export async function listRemovedNodeFolderWarnings(access: DataLeftAccess, node: Node): Promise<string[]> {
+  const specs = node.host_paths.length > 0 ? (await fetchServices(access)).map(({ spec }) => spec) : [];
+  return listForgottenFolderWarnings(node, specs);
 }
 
 /**
  * Warns about tasks that will wait for their host folders, or start on another node without them. A task that stays or
- * moves with a volume gets the warnings about that volume instead. `isExcluded` means that constraints or the node's
- * removal send the tasks away, and not a drain.
+ * moves with a volume gets the warnings about that volume instead. `isExcluded` means that constraints send the
+ * tasks away, and not a drain.
  */
 async function listFolderWarnings(
   access: DataLeftAccess,
@@ -156,7 +141,7 @@ async function listFolderWarnings(
   return (await fetchServices(access)).flatMap(({ id, spec }) => {
     const serviceTasks = writers.filter(({ service_id }) => service_id === id);
     const others = serviceTasks.length > 0 ? listAllowedNodes(spec, { nodes }) : [];
-    const context = { cluster: records.cluster, from, others, isExcluded };
+    const context = { from, others, isExcluded };
     const awaitedPathsByTask = serviceTasks.map((task) => ({ task, paths: listAwaitedPaths(task, spec, context) }));
     const relocatingTasks = awaitedPathsByTask.flatMap(({ task, paths }) =>
       paths.length > 0 || followsVolume(task) ? [] : task,
@@ -200,7 +185,7 @@ async function listDrainWarnings(
     plan !== undefined &&
     !plan.refusal &&
     plan.unmovable.length === 0 &&
-    plan.moves.every(({ answer }) => !answer?.obstacle);
+    plan.moves.every(({ answer }) => !answer.obstacle);
   const moveCommand = `"swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
   const remedies = canAllMove
     ? [`To take the data along, use ${moveCommand}`]
@@ -229,7 +214,7 @@ async function listDrainWarnings(
  * is undefined if a drain deadline stops the tasks anyway.
  */
 function describePartialMove(
-  plan: DrainMoves<MovePreview | undefined> | undefined,
+  plan: DrainMoves<MovePreview> | undefined,
   records: VolumeRecordsWithMoves,
   node?: string,
 ): string[] {
@@ -237,12 +222,12 @@ function describePartialMove(
     resolveOnLossPolicy(volume, records.cluster) !== 'empty' && !isMoving(volume, records);
   const moves = (plan?.moves ?? []).filter(isAwaitedByTasks);
   const commands = moves
-    .filter(({ answer }) => !answer?.obstacle)
+    .filter(({ answer }) => !answer.obstacle)
     .map(({ ref }) => `"swarm volume move ${shellQuote(ref)}"`);
   const refusals = (plan?.unmovable ?? []).filter(isAwaitedByTasks).map(({ why }) => capitalize(why));
   return [
     ...(commands.length > 0 ? [`To move what can move, use ${commands.join(' and ')}`] : []),
-    ...moves.flatMap(({ answer }) => (answer?.obstacle ? [capitalize(answer.obstacle)] : [])),
+    ...moves.flatMap(({ answer }) => (answer.obstacle ? [capitalize(answer.obstacle)] : [])),
     ...refusals,
     ...(refusals.length > 0 && node
       ? [`To stop the tasks that stay when the others have moved, use ${formatForcedDrain(node)}`]

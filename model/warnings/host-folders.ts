@@ -6,15 +6,9 @@
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Cluster, Node, ServiceSpec, Task } from '../../proto/types.js';
+import type { Node, ServiceSpec, Task } from '../../proto/types.js';
 import { listHostBinds, mustFollowData, isDeclaredShared, listWritableFolders } from '../host-paths/binds.js';
-import {
-  cleanPath,
-  getHostPathState,
-  isMissingOrEmpty,
-  mayReachSameData,
-  tracksHostPaths,
-} from '../host-paths/entries.js';
+import { cleanPath, getHostPathState, isMissingOrEmpty, mayReachSameData } from '../host-paths/entries.js';
 import { formatFolderCopySteps } from '../host-paths/copy-advice.js';
 import { getNodeName } from '../node/name.js';
 import { formatTaskName } from '../task/name.js';
@@ -70,7 +64,6 @@ export function listLeftFolderWarnings(departure: TaskDeparture): Warning[] {
 }
 
 interface DepartureContext {
-  cluster: Cluster;
   from: Node;
   /** The other nodes that could run the task. */
   others: readonly Node[];
@@ -85,9 +78,8 @@ interface DepartureContext {
 export function listAwaitedPaths(
   task: Task,
   spec: ServiceSpec,
-  { cluster, from, others, isExcluded }: DepartureContext,
+  { from, others, isExcluded }: DepartureContext,
 ): string[] {
-  if (!tracksHostPaths(cluster)) return [];
   const isAvailableElsewhere = (path: string): boolean =>
     others
       .map((node) => getHostPathState(node, path))

@@ -16,7 +16,7 @@ import { createWarning, type Warning } from './warning.js';
 export async function listMovedVolumeWarnings(
   proposal: ProposedChanges,
   access: ForecastAccess,
-  context: VolumeWarningContext | undefined,
+  context: VolumeWarningContext,
 ): Promise<Warning[]> {
   const { previews, restarted, nodes } = proposal.forecast ?? (await fetchVolumeForecast(proposal, access));
   const moved = new Set(previews.flatMap(({ moved_task_ids }) => moved_task_ids));
@@ -26,9 +26,7 @@ export async function listMovedVolumeWarnings(
     if (!moved.has(task.id) || !change || dataNodeId === '') return [];
     const stillMounted = new Set(listLocalVolumes(change.spec.task_template));
     const node = nodes.get(dataNodeId);
-    const awaitedVolumes = (context ? listRequiredVolumes(change.spec, context) : []).filter(
-      ({ onLoss }) => onLoss !== 'empty',
-    );
+    const awaitedVolumes = listRequiredVolumes(change.spec, context).filter(({ onLoss }) => onLoss !== 'empty');
     const volumes = listLocalVolumes(task.spec)
       .filter((volume) => stillMounted.has(volume) && !awaitedVolumes.some(({ source }) => source === volume))
       .map((volume) => expandVolumeName(volume, task, node));

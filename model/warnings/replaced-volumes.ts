@@ -1,13 +1,12 @@
 /**
  * Warns if a mount gets a new volume in place of one with data, where the managers say nothing: they compare only
- * writable mounts, and those of 0.23.0 leave a renamed volume to the command. Pure.
+ * writable mounts. Pure.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { isHostFolder } from '../directories/directory.js';
 import { explainLeftData } from '../directories/empty-data.js';
 import { holdsData } from '../directories/state.js';
 import { listTrackedMounts } from '../directories/write-records.js';
-import { EMPTY_DATA_LEVEL } from '../features/levels.js';
 import { getNodeName } from '../node/name.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, mayHaveBeenFilled, type VolumeWarningContext } from './volume-context.js';
@@ -16,7 +15,7 @@ import { createWarning, type Warning } from './warning.js';
 export function listReplacedVolumeWarnings(
   spec: ServiceSpec,
   before: ServiceSpec,
-  { cluster, volumes, nodes }: VolumeWarningContext,
+  { volumes, nodes }: VolumeWarningContext,
 ): Warning[] {
   const task = buildFirstSlotTask(spec);
   const mounts = listTrackedMounts(task);
@@ -26,7 +25,7 @@ export function listReplacedVolumeWarnings(
   return dropped.flatMap((old) => {
     const mount = mounts.find(({ target }) => target === old.target);
     if (!mount || isHostFolder(mount) || !holdsData(task, mount.target, false)) return [];
-    if (old.isWritable && mount.isWritable && cluster.feature_level >= EMPTY_DATA_LEVEL) return [];
+    if (old.isWritable && mount.isWritable) return [];
     const records = volumes.filter((volume) => volume.name === old.volume && hasLocalData(volume));
     if (records.length === 0 || volumes.some((volume) => volume.name === mount.volume && mayHaveBeenFilled(volume)))
       return [];

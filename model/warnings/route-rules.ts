@@ -4,25 +4,18 @@
  * some networks (`allow`) or passwords (`users`), and "guarded" if it is private or has a rate limit (`rate`). A
  * route's key is its host and path.
  */
-import { compareNaturally } from '../../lib/human.js';
-import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { PortConfig, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { HTTPS_TASKS_LEVEL, ROUTE_RULES_LEVEL } from '../features/levels.js';
-import { PATH_REDIRECTS } from '../features/table.js';
 import { isLoopback } from '../network/reach.js';
-import { getNodeName } from '../node/name.js';
 import { createQuestion } from '../questions/question.js';
 import { matchRoute, getRouteKey } from '../route/hosts.js';
 import { leadsToTasks } from '../route/ports.js';
-import { replacesPath } from '../route/redirects.js';
-import { hasRouteRules, isGuardedRoute, isPrivateRoute, getBackendPath } from '../route/rules.js';
-import { runsProxy } from '../route/settings.js';
+import { isGuardedRoute, isPrivateRoute, getBackendPath } from '../route/rules.js';
 import type { ProposedChanges } from './proposal.js';
 import type { Risk } from './risk.js';
-import { createWarning, type Warning } from './warning.js';
+import { createWarning } from './warning.js';
 
 /** Finds only what the change adds. A way around a mere rate limit exposes nothing. */
 export function listRuleBypassRisks({ services }: Pick<ProposedChanges, 'services'>): Risk[] {
@@ -134,38 +127,5 @@ export async function listDroppedRuleRisks(
     return lost.join() === '"rate"'
       ? [createWarning('rate_limit_dropped', text)]
       : [createQuestion('ROUTE_EXPOSED', [getRouteKey(route)], text)];
-  });
-}
-
-/** What proxies have learned over time, and what an older one does instead. */
-const PROXY_FEATURES = [
-  { isUsedBy: hasRouteRules, level: ROUTE_RULES_LEVEL, name: 'rules', result: 'all its routes answer 503' },
-  {
-    isUsedBy: (route: Route): boolean => route.protocol === 'https',
-    level: HTTPS_TASKS_LEVEL,
-    name: 'protocol=https',
-    result: 'that route fails',
-  },
-  { ...PATH_REDIRECTS, isUsedBy: replacesPath, result: 'that route is left out' },
-];
-
-/** Warns about nodes whose version is too old for the options of routes. */
-export async function listOldProxyWarnings(
-  { services }: ProposedChanges,
-  { cluster, call }: ClusterAccess<'listNodes'>,
-): Promise<Warning[]> {
-  const uses = services.flatMap(({ spec }) =>
-    PROXY_FEATURES.filter(({ isUsedBy }) => spec.routes.some(isUsedBy)).map((feature) => ({ spec, feature })),
-  );
-  if (uses.length === 0) return [];
-  const nodes = (await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes)).filter(runsProxy);
-  return uses.flatMap(({ spec, feature: { level, name, result } }) => {
-    const old = nodes.filter(({ description }) => (description?.feature_level ?? 0) < level).map(getNodeName);
-    if (old.length === 0) return [];
-    const where = formatShortList(old.sort(compareNaturally));
-    return createWarning(
-      'proxy_too_old',
-      `${spec.name}: swarm-ts is too old for ${name} on ${where}, so ${result} there. Use "swarm upgrade"`,
-    );
   });
 }

@@ -62,7 +62,7 @@ test('route warnings: a full ingress network', async () => {
 
 test('route warnings: programs at the ports of the proxies, on the nodes that would run one', async () => {
   const nodes = ['true', 'false'].map((wanted) =>
-    makeNode({ spec: { name: wanted, labels: { 'swarm-ts.proxy': wanted } }, description: { feature_level: 7 } }),
+    makeNode({ spec: { name: wanted, labels: { 'swarm-ts.proxy': wanted } } }),
   );
   const listeners = ['true', 'false'].map((hostname) => ({ hostname, port: 'tcp/80', program: 'nginx' }));
   const warnings = (list: RouteList) => {

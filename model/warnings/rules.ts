@@ -22,7 +22,6 @@ import { listPlacementWarnings, listRebalanceHints } from './placement.js';
 import type { InspectedChanges, ProposedChanges, WarningRuleAccess } from './proposal.js';
 import { collectRisks } from './risk-rules.js';
 import { selectWarnings } from './risk.js';
-import { listOldProxyWarnings } from './route-rules.js';
 import {
   listHttpsCheckWarnings,
   listIngressShortageWarnings,
@@ -72,7 +71,6 @@ const RULES = {
   proxies: listProxyPortWarnings,
   routes: listRoutedNetworkWarnings,
   checks: applyToEachService([listHttpsCheckWarnings]),
-  versions: listOldProxyWarnings,
   labels: applyToEachService([listRouteLabelWarnings]),
   hosts: listSharedHostWarnings,
   taken: listOverriddenRouteWarnings,

@@ -35,8 +35,8 @@ export async function listSharedVolumeWarnings(
   access: WarningRuleAccess,
 ): Promise<Warning[]> {
   const names = new Set(proposal.services.flatMap(({ spec, before }) => listNewlySharedVolumes(spec, before)));
-  const context = names.size > 0 ? await fetchVolumeContext(access) : undefined;
-  if (!context) return [];
+  if (names.size === 0) return [];
+  const context = await fetchVolumeContext(access);
   const specs = await fetchSpecsAfterChanges(proposal, access);
   const warnings: Warning[] = [];
   for (const name of names)

@@ -33,23 +33,20 @@ interface UnsharedVolume {
 export async function listUnsharedVolumeRisks(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Risk[]> {
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
-  /**
-   * The managers' records of volumes, and the nodes. Undefined if the managers keep no such records. A volume that
-   * `has_driver` is not local, so it needs no warning.
-   */
   const context = await fetchVolumeContext(access);
+  // A volume with a driver is not local, so it needs no warning.
   const localVolumes = all.filter(
-    ({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver),
+    ({ name }) => !context.volumes.some((volume) => volume.name === name && volume.has_driver),
   );
-  const needsOtherSpecs =
-    context && localVolumes.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
+  const needsOtherSpecs = localVolumes.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
   const specs = needsOtherSpecs ? await fetchSpecsAfterChanges(proposal, access) : [];
   return localVolumes.flatMap((unshared): Risk | Risk[] => {
-    const question = context && findQuestion(unshared, context);
+    const question = findQuestion(unshared, context);
     if (question) return question;
     const text =
       describeLostBinding(unshared) ??
-      (context && (describeExcludedData(unshared, context) ?? describeDivergence(unshared, specs, context)));
+      describeExcludedData(unshared, context) ??
+      describeDivergence(unshared, specs, context);
     return toWarnings(unshared, text);
   });
 }

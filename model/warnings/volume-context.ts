@@ -11,7 +11,7 @@ import type { ClusterAccess } from '../cluster-access.js';
 import { matchesConstraints, parseConstraint } from '../service/constraint.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { getEffectiveVolumePolicy } from '../stack/backup.js';
-import { isBoundToVolume, resolveOnLossPolicy, tracksVolumes } from '../volume/binding.js';
+import { isBoundToVolume, resolveOnLossPolicy } from '../volume/binding.js';
 import { isServiceBoundTo } from '../volume/copies.js';
 import { resolveNodeIndependentVolumeName } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
@@ -24,20 +24,14 @@ export interface VolumeWarningContext {
 /** The API client (`cluster`), and the context (`call`) to pass to each of its methods. */
 export type VolumeContextAccess = ClusterAccess<'getCluster' | 'listVolumes' | 'listNodes'>;
 
-/** Returns undefined while some managers are too old to track volumes. In that case, no task waits for its data. */
-export async function fetchVolumeContext({
-  cluster: api,
-  call,
-}: VolumeContextAccess): Promise<VolumeWarningContext | undefined> {
+export async function fetchVolumeContext({ cluster: api, call }: VolumeContextAccess): Promise<VolumeWarningContext> {
   const cluster = await api.getCluster({}, call);
-  if (!tracksVolumes(cluster)) return undefined;
   const [{ volumes }, { nodes }] = await Promise.all([api.listVolumes({}, call), api.listNodes({ filters: {} }, call)]);
   return { cluster, volumes, nodes: await collectItems(nodes) };
 }
 
 export interface VolumeRecords {
   cluster: Cluster;
-  /** Empty while the managers are too old to track volumes. */
   volumes: readonly Volume[];
 }
 
@@ -45,7 +39,7 @@ export type VolumeRecordAccess = ClusterAccess<'getCluster' | 'listVolumes'>;
 
 export async function fetchVolumeRecords({ cluster: api, call }: VolumeRecordAccess): Promise<VolumeRecords> {
   const cluster = await api.getCluster({}, call);
-  return { cluster, volumes: tracksVolumes(cluster) ? (await api.listVolumes({}, call)).volumes : [] };
+  return { cluster, volumes: (await api.listVolumes({}, call)).volumes };
 }
 
 /**

@@ -30,7 +30,7 @@ interface Setting {
 }
 async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {}): Promise<string> {
   const { before = null, cluster: input, record, forecast = EMPTY_FORECAST } = setting;
-  const stored = makeCluster({ feature_level: 2, spec: { on_loss: 'wait' }, ...input });
+  const stored = makeCluster({ spec: { on_loss: 'wait' }, ...input });
   const data = { name: 'data', node_id: 'h1', services: ['db'], has_data: true, in_use: true };
   const volumes = record ? [makeVolume({ ...data, ...record })] : [];
   const cluster = {
@@ -38,7 +38,7 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
     ...{ listServices: unexpected, listTasks: unexpected, preview: unexpected, findListeners: unexpected },
     ...{ listNetworks: unexpected, listRoutes: unexpected, getConfig: unexpected },
     getCluster: () => Promise.resolve(stored),
-    listVolumes: stored.feature_level < 2 ? unexpected : () => Promise.resolve({ volumes }),
+    listVolumes: () => Promise.resolve({ volumes }),
     listNodes: () => Promise.resolve({ nodes }),
   };
   const services = [specs].flat().map((spec) => ({ spec, before }));

@@ -28,7 +28,6 @@ export async function listVolumeWarnings(proposal: ProposedChanges, access: Warn
   if (services.length === 0) return [];
   const context = await fetchVolumeContext(access);
   const movedWarnings = await listMovedVolumeWarnings(proposal, access, context);
-  if (!context) return movedWarnings;
   const specs = services.map(({ spec }) => spec);
   const perService = services.flatMap(({ spec, before }) => [
     ...(before ? listReplacedVolumeWarnings(spec, before, context) : []),

@@ -1,4 +1,4 @@
-/** Mistakes for the clusters with a database to find. 0.15.0 had all of them. */
+/** Mistakes for the clusters with a database to find. */
 import type { Change, ClusterMutation } from './cluster-mutation.js';
 
 const IGNORES_HISTORY: Change = {

@@ -67,10 +67,9 @@ async function removeWithConsent(app: App, ref: string, force: boolean): Promise
 async function collectDataWarnings(app: App, node: Node): Promise<{ warnings: string[]; rescue: string[] }> {
   const context = createClusterContext(app);
   const volumeContext = await fetchVolumeContext(context);
-  if (!volumeContext) return { warnings: [], rescue: [] };
   const warnings = [
     ...listNodeRemovalWarnings(node, volumeContext, await listAllServices(app)),
-    ...(await listRemovedNodeFolderWarnings(context, node, volumeContext)),
+    ...(await listRemovedNodeFolderWarnings(context, node)),
   ];
   return { warnings, rescue: listRescueAdvice(node, volumeContext) };
 }

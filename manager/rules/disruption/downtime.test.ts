@@ -347,13 +347,6 @@ test('downtime of backups: dump is advised for a database, and live only where n
   assert.equal(advise('redis', '/data'), 'freeze');
 });
 
-test('downtime: an older manager names no sites', async () => {
-  const cluster = await deploy({});
-  await addRoute(cluster, 'app');
-  const [downtime] = predictVolumeDowntimes(cluster.view, 'volume_move', [...cluster.view.volumes.values()]);
-  assert.match(describe([{ ...downtime!, sites: [] }]), /new node\. Its routes' requests wait for up to 60 s$/);
-});
-
 test('downtime: codes of a newer manager are left out of the line', async () => {
   const cluster = await deploy({});
   const [downtime] = predictVolumeDowntimes(cluster.view, 'volume_move', [...cluster.view.volumes.values()]);

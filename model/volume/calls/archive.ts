@@ -32,8 +32,7 @@ export interface ArchivePart {
 export interface ArchiveCalls {
   /**
    * Runs a short command, such as a query that the archiving needs, in the database's task. `output` is the end of
-   * stdout, or of stderr after a failure. The node prolongs `timeoutMs` while its host has no idle CPU. Nodes before
-   * 0.24.0 ignore it.
+   * stdout, or of stderr after a failure. The node prolongs `timeoutMs` while its host has no idle CPU.
    */
   'archive-command': {
     request: ContainerExecRequest & { input: string; timeoutMs?: number };

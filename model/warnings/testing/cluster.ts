@@ -8,7 +8,6 @@ import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { Node, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { ClusterAccess } from '../../cluster-access.js';
-import { VOLUMES_LEVEL } from '../../features/levels.js';
 import { summarizeImageConfig } from '../../image/config.js';
 import { EMPTY_FORECAST, type ChangeForecast } from '../../service/forecast.js';
 import type { WarningRuleAccess } from '../proposal.js';
@@ -18,7 +17,7 @@ import { collectWarnings } from '../rules.js';
 
 const ready = (id: string): Node => makeNode({ id, description: { hostname: id }, status: { state: 'ready' } });
 export const [h1, h2] = [ready('h1'), ready('h2')];
-export const cluster = makeCluster({ feature_level: VOLUMES_LEVEL, spec: { on_loss: 'wait' } });
+export const cluster = makeCluster({ spec: { on_loss: 'wait' } });
 
 export const named = (source: string, target = '/data'): MountInput => ({ type: 'volume', source, target });
 export const bound = (source: string): MountInput => ({ type: 'bind', source, target: '/host' });
@@ -51,8 +50,6 @@ export interface Setting {
   existing?: string[];
   nodes?: Node[];
   forecast?: ChangeForecast;
-  /** The cluster's feature level. Default: the first with volumes. */
-  level?: number;
   /** Names of volumes that no other node can take. */
   unmovable?: string[];
   /** What each move would wait for. */
@@ -73,7 +70,6 @@ export function accessTo({
   volumes = [],
   existing = [],
   nodes = [h1, h2],
-  level = VOLUMES_LEVEL,
   unmovable = [],
   obstacle = '',
   images = {},
@@ -90,7 +86,7 @@ export function accessTo({
       findImageVolumes: () =>
         Promise.resolve({ images: Object.entries(images).map(([name, config]) => summarizeImageConfig(name, config)) }),
       findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: existing }),
-      getCluster: () => Promise.resolve({ ...cluster, feature_level: level }),
+      getCluster: () => Promise.resolve(cluster),
       previewMove: ({ ref }) => {
         const name = ref.slice(1);
         if (unmovable.includes(name)) return Promise.reject(swarmError('MOVE_REFUSED', { name, why: 'no room' }));
