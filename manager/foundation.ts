@@ -16,6 +16,8 @@ import { RemovedNodeTracker } from './cluster/members/removed-nodes.js';
 import { openRaftGroup, type OpenedRaftGroup } from './cluster/members/open-group.js';
 import { readBarrierWithDiagnosis } from './cluster/members/outage.js';
 import { isRemovedVoterNeeded } from './cluster/members/quorum.js';
+import { MIGRATIONS } from './cluster/migrations/list.js';
+import { Migrator } from './cluster/migrations/migrator.js';
 import { connectTimelinePeers } from './monitoring/timeline/peers.js';
 import { Timeline } from './monitoring/timeline/timeline.js';
 import { UsageHistory } from './monitoring/usage/history/history.js';
@@ -26,6 +28,7 @@ import type { Store } from './store/types.js';
 
 export interface ManagerFoundation extends OpenedRaftGroup {
   store: MemoryStore;
+  migrator: Migrator;
   server: ClusterServer;
   /** Asks the other managers to admit this one to the raft group. */
   joinClient: RaftJoinClient;
@@ -37,7 +40,10 @@ export interface ManagerFoundation extends OpenedRaftGroup {
   stopping: AbortController;
   /** Starts the server, unless it is already listening. */
   listen: () => Promise<void>;
-  /** The read barrier: resolves once this manager's store has applied everything that was committed before the call. */
+  /**
+   * The read barrier: resolves once this manager's store has applied everything that was committed before the call, and
+   * has had the migrations that are due.
+   */
   barrier: () => Promise<void>;
   /** Returns host:port of a manager. */
   addressOf: (nodeId: string) => string | undefined;
@@ -97,9 +103,14 @@ export async function openFoundation(options: ManagerOptions): Promise<ManagerFo
     raft.onLeadership((leading) => (isLeader = leading));
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
+    const migrator = new Migrator({ migrations: MIGRATIONS, store, group: raft, clock, log, onFatal });
+    store.setWriteGate(() => migrator.waitIfDue());
     return {
-      ...{ ...raftGroup, store, server, joinClient, timeline, usage, stopping, listen },
-      barrier: () => readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient }),
+      ...{ ...raftGroup, store, migrator, server, joinClient, timeline, usage, stopping, listen },
+      barrier: async () => {
+        await readBarrierWithDiagnosis({ ...commonOptions, group: raft, joinClient });
+        await migrator.waitIfDue();
+      },
       addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {
         const { leader } = raft.status();

@@ -34,6 +34,8 @@ import { logLeaderOutages } from './cluster/members/leaderless.js';
 import { readRaftGroupState } from './cluster/members/members-loop.js';
 import { pickSuccessor } from './cluster/members/plan.js';
 import { waitUntilExpelled } from './cluster/members/expulsion.js';
+import { MIGRATIONS } from './cluster/migrations/list.js';
+import { checkMigrationsKnown } from './cluster/migrations/run.js';
 import { createManagerBackup } from './cluster/recovery/backup.js';
 import { computeReconnectWindow } from './cluster/sessions/timing.js';
 import { withHiddenTargetAddresses } from './access/roles/hidden-targets.js';
@@ -120,6 +122,7 @@ export class Manager {
       if (start.kind === 'found') await store.update(() => start.seed);
       await foundation.listen();
       checkStateReadable(store.view.cluster());
+      checkMigrationsKnown(store.view.cluster(), MIGRATIONS);
       manager.#startComponents();
       return manager;
     } catch (error) {
@@ -256,11 +259,12 @@ export class Manager {
    * accepting work, stops the loops, ends the calls and closes the raft log.
    */
   async close(): Promise<void> {
-    const { raft, raftTransport, server, stopping, timeline, usage } = this.#foundation;
+    const { raft, raftTransport, server, migrator, stopping, timeline, usage } = this.#foundation;
     this.#stopOutageLog();
     this.#noLeaderAlert.stop();
     stopping.abort();
     await this.#transferLeadership();
+    migrator.stop();
     await this.#leadership.stop();
     this.#logs.close();
     await this.#nodes.images.stop();
@@ -279,7 +283,7 @@ export class Manager {
 
   #startComponents(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
-    const { raft: group, joinClient, barrier, stopping } = this.#foundation;
+    const { raft: group, joinClient, migrator, barrier, stopping } = this.#foundation;
     this.#agents.start();
     this.#autolock.start();
     this.#noLeaderAlert.start();
@@ -288,7 +292,7 @@ export class Manager {
     this.#nodes.filesets.start();
     void this.usage.catchUp();
     this.#watchCluster();
-    group.onLeadership((leading) => this.#leadership.set(leading));
+    migrator.start((leading) => this.#leadership.set(leading));
     this.#stopOutageLog = logLeaderOutages({ group, barrier, log });
     waitUntilExpelled({ group, joinClient, clock, random, log, signal: stopping.signal }).then((expelled) => {
       if (expelled) onRemoved();
@@ -297,8 +301,8 @@ export class Manager {
 
   /**
    * Passes the root CA certificates from the store to `onRoots`, since a manager needs them to verify its peers even
-   * while its agent has no session that would deliver them. Also stops this manager if the cluster's feature level is
-   * above its own, as after a downgrade.
+   * while its agent has no session that would deliver them. Also stops this manager if the cluster's feature level or its
+   * number of migrations is above its own, as after a downgrade.
    */
   #watchCluster(): void {
     const { store } = this.#foundation;
@@ -308,6 +312,7 @@ export class Manager {
       this.#options.onRoots(getTrustedRootsPem(cluster));
       try {
         checkStateReadable(cluster);
+        checkMigrationsKnown(cluster, MIGRATIONS);
       } catch (error) {
         this.#options.onFatal(error);
       }

@@ -26,6 +26,10 @@ export const memberErrors = {
     'the state of the swarm has feature level {needed}, and this swarmd has only level {level}. Install a newer version of swarm-ts on this host',
     'FAILED_PRECONDITION',
   ),
+  STATE_MIGRATED_FURTHER: defineError(
+    'a later version has migrated the state of the swarm: it has had {stored} migrations, and this swarmd knows only {known}. Install a newer version of swarm-ts on this host',
+    'FAILED_PRECONDITION',
+  ),
   NO_UNLOCK_KEY: defineError('no unlock key is set', 'FAILED_PRECONDITION'),
   AUTOLOCK_OFF: defineError('cannot rotate because autolock is not turned on', 'FAILED_PRECONDITION'),
 };

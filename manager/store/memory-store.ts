@@ -24,6 +24,7 @@ import {
   expandTask,
   expandRevision,
   decodeTransaction,
+  encodeMigration,
   encodeTransaction,
   isTransaction,
   type LoggedChange,
@@ -43,12 +44,16 @@ import type {
 /** Throws if a change must not be proposed. It does not run when the log is applied. */
 export type WriteCheck = (view: StoreView, change: StoreChange) => void;
 
+/** Returns a promise while writes must wait. */
+type WriteGate = () => Promise<void> | undefined;
+
 export class MemoryStore implements Store, StateMachine<ApplyResult> {
   readonly #clock: Clock;
   readonly #tables = createEmptyTables();
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #check: WriteCheck | undefined;
   #proposer: Proposer | undefined;
+  #waitForGate: WriteGate | undefined;
 
   constructor(options: { clock: Clock; check?: WriteCheck }) {
     this.#check = options.check;
@@ -58,6 +63,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   attach(proposer: Proposer): void {
     assert(!this.#proposer, 'a store has one proposer');
     this.#proposer = proposer;
+  }
+  /** Makes each write wait for `gate` before it decides, except those of migrations. */
+  setWriteGate(gate: WriteGate): void {
+    this.#waitForGate = gate;
   }
   get view(): StoreView {
     return this.#tables;
@@ -101,6 +110,8 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   ): Promise<void> {
     const proposer = must(this.#proposer, 'the proposer of the store');
     for (let attempt = 1; ; attempt++) {
+      const gate = options.isMigration ? undefined : this.#waitForGate?.();
+      if (gate) await gate;
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
       /**
@@ -109,8 +120,9 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       const timelineInfo = supportsOrigins(this.#tables) ? options : undefined;
       if (changes.length === 0 && !timelineInfo?.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
+      const encode = options.isMigration ? encodeMigration : encodeTransaction;
       const result = await proposer.propose(
-        encodeTransaction(changes, formatRfc3339(this.#clock.now()), this.#tables, timelineInfo),
+        encode(changes, formatRfc3339(this.#clock.now()), this.#tables, timelineInfo),
         role,
       );
       if (result.applied) return;
@@ -124,13 +136,13 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   }
   apply(index: number, data: Uint8Array): ApplyResult {
     assert(index > this.#tables.index, `raft entry ${index} applied after ${this.#tables.index}`);
-    const { changes, origin, notes } = decodeTransaction(data);
+    const { changes, origin, notes, keeps_spec_versions } = decodeTransaction(data);
     const refusal = findTransactionConflict(changes, this.#tables);
     if (refusal) return { applied: false, refusal };
     this.#tables.index = index;
     this.#emit({
       index,
-      events: changes.map((change) => this.#write(change, index)),
+      events: changes.map((change) => this.#write(change, index, keeps_spec_versions)),
       ...(origin && { origin, notes }),
     });
     return { applied: true };
@@ -151,8 +163,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
    * The log leaves out the parts of tasks and service revisions that are already stored. `expandTask` and
    * `expandRevision` fill them in.
    */
-  #write(change: LoggedChange, index: number): StoreEvent {
+  #write(change: LoggedChange, index: number, keepsSpecVersions: boolean): StoreEvent {
     const tables = this.#tables;
+    if (keepsSpecVersions && change.action === 'update' && (change.kind === 'node' || change.kind === 'service'))
+      return writeToTable(tables.getWritableTable(change.kind), change, index);
     switch (change.kind) {
       case 'node':
         return writeToTable(

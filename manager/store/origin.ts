@@ -13,6 +13,9 @@ import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
  */
 export const supportsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
+/** Stands in the place of a loop's name in the origin of a migration's transactions. */
+export const MIGRATION_ORIGIN = 'migration';
+
 /**
  * Wraps the cluster store so that each write records its origin: the user (`author`) or the reconciliation loop that
  * made it.

@@ -8,9 +8,10 @@ import { limits } from '../../lib/limits.js';
 import { getCodec } from '../../proto/messages.js';
 import type { Change, ChangeInput } from '../../proto/gen/swarm/v1/Change.js';
 import type { Transaction, TransactionInput } from '../../proto/gen/swarm/v1/Transaction.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { ServiceRevision, Task } from '../../proto/types.js';
-import { OBJECT_KINDS } from './kinds.js';
+import { getTable, OBJECT_KINDS } from './kinds.js';
 import type { StoreChange, StoreView, WriteOptions } from './types.js';
 
 const transactionCodec = getCodec<TransactionInput, Transaction>('Transaction');
@@ -43,6 +44,33 @@ export function encodeTransaction(
   view?: StoreView,
   timelineInfo?: WriteOptions,
 ): Uint8Array {
+  return encodeChanges(toWireAll(changes, now, view), now, timelineInfo);
+}
+
+/**
+ * Like `encodeTransaction`, for the changes of a migration. Updates keep their time, and nothing is abridged, since the
+ * parts that are usually left out may be those that change.
+ */
+export function encodeMigration(
+  changes: readonly StoreChange[],
+  now: string,
+  view: StoreView,
+  timelineInfo?: WriteOptions,
+): Uint8Array {
+  const wire = changes.map((change) => toWire(change, change.action === 'update' ? change.object.updated_at : now));
+  const changesSpec = ({ action, kind, object }: StoreChange): boolean =>
+    action === 'update' &&
+    (kind === 'service' || kind === 'node') &&
+    !isSameMessage(object.spec, getTable(view, kind).get(object.id)?.spec);
+  return encodeChanges(wire, now, timelineInfo, changes.some(changesSpec));
+}
+
+function encodeChanges(
+  changes: ChangeInput[],
+  now: string,
+  timelineInfo: WriteOptions | undefined,
+  keeps_spec_versions = false,
+): Uint8Array {
   if (changes.length > limits.transaction_changes_max) {
     throw swarmError('LIMIT_REACHED', {
       what: `the number of changes in one transaction (${changes.length})`,
@@ -50,7 +78,8 @@ export function encodeTransaction(
     });
   }
   const bytes = transactionCodec.encode({
-    changes: toWireAll(changes, now, view),
+    changes,
+    ...(keeps_spec_versions && { keeps_spec_versions }),
     ...(timelineInfo && {
       origin: { time: now, author: timelineInfo.author ?? '', loop: timelineInfo.loop ?? '' },
       notes: [...(timelineInfo.notes ?? [])],

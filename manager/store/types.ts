@@ -65,6 +65,11 @@ export interface WriteOptions {
    * are none.
    */
   notes?: readonly TimelineNote[];
+  /**
+   * The changes give objects another form with the same meaning. They keep `updated_at` and `spec_version`, and do not
+   * wait for the store's write gate.
+   */
+  isMigration?: boolean;
 }
 
 export interface Store {

@@ -37,7 +37,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "LogRetention": () => ({ max_age: 0, max_bytes: 0, off: false }),
   "RaftConfig": () => ({ snapshot_interval: 0, keep_old_snapshots: 0, log_entries_for_slow_followers: 0, heartbeat_tick: 0, election_tick: 0 }),
   "EncryptionConfig": () => ({ auto_lock_managers: false }),
-  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], private_copy_nodes: [], id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", last_outage: null, tests_paths: false }),
+  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], private_copy_nodes: [], id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", migrations: 0, last_outage: null, tests_paths: false }),
   "LogPurge": () => ({ service_name: "", until: "" }),
   "Downtime": () => ({ from: "", to: "", is_told: false }),
   "Encryption": () => ({  }),
@@ -610,6 +610,6 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "RaftForwardReply": () => ({ answers: [], session: 0 }),
   "RaftForwardReply.Answer": () => ({ number: 0, index: 0, code: "", message: "" }),
   "Change": () => ({ action: "create", expected_version: 0 }),
-  "Transaction": () => ({ changes: [], notes: [], origin: null }),
+  "Transaction": () => ({ changes: [], notes: [], origin: null, keeps_spec_versions: false }),
   "StoreSnapshot": () => ({ clusters: [], nodes: [], services: [], tasks: [], secrets: [], configs: [], networks: [], volumes: [], backup_targets: [], service_revisions: [], stack_revisions: [], incidents: [], notices: [], silences: [], alert_channels: [], grants: [], certificates: [], issuers: [], dns_zones: [], stack_backups: [], variable_sets: [], removed_objects: [], stack_definitions: [], stack_follows: [], index: 0 }),
 };

@@ -30,7 +30,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
   loops: [],
   rules: ['objects', 'directories', 'tasks', 'networks', 'volumes', 'disruption', 'placement', 'validate', 'specs'],
   access: ['ca', 'tunnels', 'roles'],
-  cluster: ['features', 'members', 'sessions', 'dispatcher', 'recovery'],
+  cluster: ['features', 'migrations', 'members', 'sessions', 'dispatcher', 'recovery'],
   data: ['volumes', 'host-paths', 'filesets', 'backups', 'standby'],
   monitoring: ['logs', 'timeline', 'usage', 'channels', 'alerts'],
   routes: ['allocator', 'networks', 'outbound', 'dns', 'certificates'],

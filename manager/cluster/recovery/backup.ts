@@ -11,6 +11,8 @@ import { decodeBackup, encodeBackup, readBackupObjects, type ClusterBackupFile }
 import type { Cluster } from '../../../proto/types.js';
 import { checkStateReadable } from '../../rules/objects/levels.js';
 import { MemoryStore } from '../../store/memory-store.js';
+import { MIGRATIONS } from '../migrations/list.js';
+import { checkMigrationsKnown } from '../migrations/run.js';
 
 /**
  * Returns the backup file as a list of chunks, with the state at the time of the call. It is encrypted with the unlock
@@ -46,8 +48,8 @@ export interface OpenedBackup extends ClusterBackupFile {
 }
 
 /**
- * Throws the errors of decodeBackup and readBackupObjects, STATE_TOO_NEW, and BACKUP_FOREIGN for a file without a
- * cluster.
+ * Throws the errors of decodeBackup and readBackupObjects, STATE_TOO_NEW, STATE_MIGRATED_FURTHER, and BACKUP_FOREIGN
+ * for a file without a cluster.
  */
 export async function openBackup(
   file: Uint8Array,
@@ -64,6 +66,7 @@ export async function openBackup(
   const cluster = store.view.cluster();
   if (!cluster) throw swarmError('BACKUP_FOREIGN', { path, detail: 'there is no cluster in it' });
   checkStateReadable(cluster);
+  checkMigrationsKnown(cluster, MIGRATIONS);
   return { ...backup, store, cluster, unlockKey: getUnlockKey(cluster) };
 }
 

@@ -9,6 +9,7 @@ import { limits } from '../../../../lib/limits.js';
 import { hideTargetAddresses } from '../../../../model/access/hidden-targets.js';
 import type { TimelineEntry } from '../../../../model/timeline/types.js';
 import type { TimelineEntryInput } from '../../../../proto/gen/swarm/v1/TimelineEntry.js';
+import { MIGRATION_ORIGIN } from '../../../store/origin.js';
 import type { Commit, StoreEvent, StoreView } from '../../../store/types.js';
 import { makeTimelineEntry } from '../entry.js';
 import { buildEntryKey, type TimelinePosition } from '../keys.js';
@@ -40,6 +41,7 @@ export function deriveCommitEntries(
   { events, origin, notes = [] }: Commit,
   { view, position, now }: CommitPosition,
 ): TimelineEntry[] {
+  if (origin?.loop === MIGRATION_ORIGIN) return [];
   const context = { events, view };
   const inputs = [
     ...events.flatMap((event) => withDockerEvent(event, deriveEventEntries(event, context)).map(toEntryInput)),

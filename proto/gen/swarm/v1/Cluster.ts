@@ -25,6 +25,7 @@ export interface ClusterInput {
   'feature_level'?: (number);
   'recovered_at'?: (string);
   'unsurveyed_nodes'?: (string)[];
+  'migrations'?: (number);
   'last_outage'?: (_swarm_v1_DowntimeInput | null);
   'log_purges'?: (_swarm_v1_LogPurgeInput)[];
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
@@ -50,6 +51,7 @@ export interface Cluster {
   'feature_level': (number);
   'recovered_at': (string);
   'unsurveyed_nodes': (string)[];
+  'migrations': (number);
   'last_outage': (_swarm_v1_Downtime | null);
   'log_purges': (_swarm_v1_LogPurge)[];
   'maintenance': (_swarm_v1_Maintenance)[];

@@ -8,10 +8,12 @@ export interface TransactionInput {
   'changes'?: (_swarm_v1_ChangeInput)[];
   'origin'?: (_swarm_v1_OriginInput | null);
   'notes'?: (_swarm_v1_TimelineEntryInput)[];
+  'keeps_spec_versions'?: (boolean);
 }
 
 export interface Transaction {
   'changes': (_swarm_v1_Change)[];
   'origin': (_swarm_v1_Origin | null);
   'notes': (_swarm_v1_TimelineEntry)[];
+  'keeps_spec_versions': (boolean);
 }

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { makeCluster } from '../../../../proto/objects.js';
+import { migrateObjects } from '../testing/migrate.js';
+
+test('migrations: the defaults of a cluster change only at level 24, and a chosen on_loss stays', async () => {
+  for (const [feature_level, on_loss, expected] of [
+    [23, 'inherit', ['0.17', 'inherit']],
+    [24, 'inherit', ['0.24', 'wait']],
+    [24, 'empty', ['0.24', 'empty']],
+  ] as const) {
+    const object = makeCluster({ id: 'c', feature_level, spec: { defaults: '0.17', on_loss } });
+    const spec = (await migrateObjects([{ action: 'create', kind: 'cluster', object }])).cluster()?.spec;
+    assert.deepEqual([spec?.defaults, spec?.on_loss], expected);
+  }
+});
