@@ -29,7 +29,6 @@ import { DnsRecordLoop } from './routes/dns/record-loop.js';
 import { AutoUpdater, type AutoUpdaterOptions } from './services/auto-update/auto-update.js';
 import { fetchHubDigest } from './services/images/docker-hub.js';
 import { Autoscaler } from './services/autoscale/autoscaler.js';
-import { CpuUsageReader } from './services/autoscale/cpu-usage.js';
 import { BackupSetLoop } from './services/backup-sets/set-loop.js';
 import { createProxyQuery } from './services/deploys/proxies.js';
 import { FollowLoop } from './services/follows/follow-loop.js';
@@ -84,7 +83,6 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, logReader } = agents;
   const { nodeId } = transport.identity.current;
-  const cpuUse = new CpuUsageReader({ recent: recentUse, view: store.view, dial, clock, log });
   const engines = createImageEngines(images.cache, (load) => agents.auditEvents.recordImageLoad(load));
   const { sources } = pulls;
   const pullOrCopy = sources.pullOrCopy.bind(sources);
@@ -102,7 +100,7 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
       previewQuestions: dependencies.previewQuestions,
       peekDigest: (tag, signal) => fetchHubDigest(tag, { log, signal }),
     }),
-    new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.measure(tasks, signal) }),
+    new Autoscaler({ ...asLeader, findCpuUsage: (task) => recentUse.findTaskUsage(task)?.cpu }),
     new ImageDistributor({ ...asLeader, engines }),
     new RevisionImageCopier({ ...asLeader, engines, samples: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),

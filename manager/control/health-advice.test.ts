@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../lib/clock.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { ClusterCall } from '../../model/cluster-api.js';
-import { VOLUMES_LEVEL } from '../../model/features/levels.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isTaskUp } from '../../model/service/canary.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
@@ -127,8 +125,7 @@ test('advice: an update whose new task has had no place for a minute is a proble
 });
 
 test('advice: an update that waits for a failed member is a problem, and no move is recommended', async () => {
-  const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
-  await c.setNodeLevels(FEATURE_LEVEL);
+  const c = await VolumeCluster.start();
   const member = (name: string, more: SpecOverrides = {}) =>
     c.deploy(name, { mounts: [name], labels: { [STACK_LABEL]: 's' }, quorum: { group: 'store' }, ...more });
   for (const name of ['a', 'b', 'c']) await member(name);
@@ -155,7 +152,6 @@ const askCluster = ({ store, clock, options: { random } }: VolumeCluster) =>
 
 test('advice: status recommends the move of a drained volume only if a node can take it', async () => {
   const c = await VolumeCluster.start();
-  await c.setNodeLevels(VOLUMES_LEVEL);
   await c.deploy('db', { cpus: 2 });
   await c.setSpec('h1', { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
   await c.settle(MINUTE);

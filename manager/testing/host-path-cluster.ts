@@ -1,9 +1,7 @@
 /** For tests: the nodes of a VolumeCluster, with paths on their hosts that the real surveyor asks about. */
 import { swarmError } from '../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { HostPathState } from '../../model/host-paths/calls.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
-import { makeNode } from '../../proto/objects.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
 import { HostPathSurveyor } from '../data/host-paths/surveyor.js';
 import { VolumeCluster, type SpecOverrides } from './volume-cluster.js';
@@ -36,8 +34,8 @@ export class Hosts {
   /** By "NODE:PATH". */
   readonly #paths = new Map<string, HostPathState>();
 
-  static async start(level = FEATURE_LEVEL): Promise<Hosts> {
-    const hosts = new Hosts(await VolumeCluster.start('empty', level));
+  static async start(): Promise<Hosts> {
+    const hosts = new Hosts(await VolumeCluster.start('empty'));
     new HostPathSurveyor(hosts.options).start();
     return hosts;
   }
@@ -51,11 +49,6 @@ export class Hosts {
   /** `places`: as "NODE:PATH". */
   put(content: HostPathState['content'], places: string[], { shared = false, real_path = '' } = {}): void {
     for (const place of places) this.#paths.set(place, { content, shared, real_path });
-  }
-  setLevel(id: string, feature_level: number): Promise<void> {
-    const node = this.cluster.view.nodes.get(id)!;
-    const object = makeNode({ ...node, description: { ...node.description, feature_level } });
-    return this.cluster.change({ action: 'update', kind: 'node', object });
   }
 
   readonly #call = async (node: string, _: string, { paths }: { paths: string[] }): Promise<object> => {

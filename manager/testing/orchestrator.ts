@@ -60,7 +60,7 @@ export class World {
   async write(...changes: StoreChange[]): Promise<void> {
     await this.store.update(() => changes);
   }
-  /** From now on, services have revisions, as in a cluster whose managers all have this version. */
+  /** Creates the cluster's object. */
   async keepRevisions(): Promise<void> {
     const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL });
     await this.write({ action: 'create', kind: 'cluster', object });

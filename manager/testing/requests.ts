@@ -1,11 +1,8 @@
 /** For tests of requests: what proxies report. */
-import { ROUTES_LEVEL } from '../../model/features/levels.js';
-import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 
-export const WITH_PROXY = { description: { feature_level: ROUTES_LEVEL } } as const satisfies NodeInput;
 export const ROUTED: ServiceSpecInput = { routes: [{ host: 'shop.example.com', port: 8080, tls: 'none' }] };
 
 /** Each part is about the stable tasks of "web" in ten seconds, unless it says otherwise. */

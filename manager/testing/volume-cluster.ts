@@ -77,9 +77,9 @@ export class VolumeCluster extends VolumeStore {
   mostAtOnce = 0;
   #created = 0;
 
-  static async start(on_loss: OnLoss = 'wait', level?: number): Promise<VolumeCluster> {
+  static async start(on_loss: OnLoss = 'wait'): Promise<VolumeCluster> {
     const made = new VolumeCluster();
-    await made.fill(level);
+    await made.fill();
     await made.setOnLoss(on_loss);
     for (const node of [...made.view.nodes.values()]) {
       const description = { ...node.description, resources: { nano_cpus: 2e9 } };
@@ -144,12 +144,6 @@ export class VolumeCluster extends VolumeStore {
   }
   setSpec(id: string, spec: NodeSpecInput): Promise<void> {
     return this.change({ action: 'update', kind: 'node', object: makeNode({ ...this.view.nodes.get(id), spec }) });
-  }
-  setNodeLevels(feature_level: number): Promise<void> {
-    const nodes = [...this.view.nodes.values()].map((node) =>
-      makeNode({ ...node, description: { ...node.description, feature_level } }),
-    );
-    return this.change(...nodes.map((object): StoreChange => ({ action: 'update', kind: 'node', object })));
   }
   setDown(id: string): Promise<void> {
     const status = { state: 'down', down_since: formatRfc3339(this.clock.now()) } as const;

@@ -27,13 +27,13 @@ export class VolumeStore {
   };
   #tasks = 0;
 
-  static async open(level?: number): Promise<VolumeStore> {
+  static async open(): Promise<VolumeStore> {
     const made = new VolumeStore();
-    await made.fill(level);
+    await made.fill();
     return made;
   }
-  protected async fill(feature_level = FEATURE_LEVEL): Promise<void> {
-    await this.write({ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) });
+  protected async fill(): Promise<void> {
+    await this.write({ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }) });
     for (const id of ['h1', 'h2', 'h3']) {
       const description = { hostname: id, tunnels: true, feature_level: FEATURE_LEVEL };
       const object = makeNode({ id, status: { state: 'ready' }, description });

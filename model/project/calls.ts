@@ -22,7 +22,7 @@ export interface MovedSeed {
   isSettled: boolean;
   /**
    * `taskPaths` are the files that the project has too, but that a task wrote first. `pending` are the merge steps that
-   * are not done yet, such as conflicts. Older nodes send neither field.
+   * are not done yet, such as conflicts.
    */
   taskPaths?: string[];
   pending?: MergeStep[];

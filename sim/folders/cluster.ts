@@ -6,7 +6,6 @@ import { exportSeed, importSeed } from '../../agent/project/seed-record.js';
 import { must } from '../../lib/assert.js';
 import { sleep, SystemClock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { CallNode, NodeCallOptions } from '../../manager/access/tunnels/node-calls.js';
 import { createRestoreProcedure } from '../../manager/data/backups/restore.js';
 import { createSetBackupProcedure } from '../../manager/data/backups/set-backup.js';
@@ -95,13 +94,12 @@ export class FolderCluster extends VolumeStore {
   }
 
   async start(): Promise<void> {
-    await this.fill(FEATURE_LEVEL);
+    await this.fill();
     for (const node of [...this.view.nodes.values()]) {
-      const description = { ...node.description, feature_level: FEATURE_LEVEL };
       await this.write({
         action: 'update',
         kind: 'node',
-        object: makeNode({ ...node, description, spec: { role: 'manager' } }),
+        object: makeNode({ ...node, spec: { role: 'manager' } }),
       });
     }
     const cluster = must(this.view.cluster(), 'the cluster');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeService } from '../../../proto/objects.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
@@ -11,7 +10,7 @@ const NAME = 'shop_db_data';
 
 /** A holder of "shop" has deployed a service with a policy for the volume. Only h2 knows that "shop_db" has created it. */
 async function setUp() {
-  const world = await VolumeStore.open(FEATURE_LEVEL);
+  const world = await VolumeStore.open();
   const disks = new VolumeDisks(world);
   disks.make(`h2:${NAME}`, { stack: 'shop_db' });
   const labels = { [STACK_LABEL]: 'shop' };

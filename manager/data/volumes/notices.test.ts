@@ -10,7 +10,6 @@ import { Scheduler } from '../../services/scheduler/scheduler.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 
 const { signal } = new AbortController();
 const MINUTE = 60_000;
@@ -18,7 +17,7 @@ const ON_H1 = { node_id: 'h1', services: ['db'], in_use: true, has_data: true, g
 
 /** The service db needs the volume "data". Without `volume`, the swarm knows nothing about that. */
 async function setUp(volume?: VolumeInput, onLoss: 'wait' | 'empty' = 'wait') {
-  const world = await VolumeStore.open(FEATURE_LEVEL);
+  const world = await VolumeStore.open();
   const disks = new VolumeDisks(world);
   const pass = () => world.clock.advance(MINUTE);
   await pass();

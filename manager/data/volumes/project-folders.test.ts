@@ -5,7 +5,7 @@ import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { VolumeCluster } from '../../testing/volume-cluster.js';
 
 async function start(): Promise<VolumeCluster> {
-  const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const c = await VolumeCluster.start();
   for (const node of [...c.view.nodes.values()]) {
     const description = { ...node.description!, feature_level: FEATURE_LEVEL };
     await c.change({ action: 'update', kind: 'node', object: { ...node, description } });

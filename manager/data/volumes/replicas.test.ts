@@ -22,7 +22,7 @@ const READS = { mounts: ['data:ro'] };
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
 async function start(byService: Record<string, SpecOverrides> = {}): Promise<VolumeCluster> {
-  const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const c = await VolumeCluster.start();
   for (const node of [...c.view.nodes.values()]) {
     const object = makeNode({ ...node, description: { ...node.description, feature_level: FEATURE_LEVEL } });
     await c.change({ action: 'update', kind: 'node', object });

@@ -3,14 +3,14 @@ import test from 'node:test';
 import { combineVersions, computeMeanLatency, sumByVersion } from '../../../model/usage/requests.js';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import { World } from '../../testing/orchestrator.js';
-import { requestSample, ROUTED, WITH_PROXY } from '../../testing/requests.js';
+import { requestSample, ROUTED } from '../../testing/requests.js';
 import type { MinuteUsage } from './minute.js';
 import { RecentUsage } from './recent-usage.js';
 
 async function setUp() {
   const w = new World();
   await w.keepRevisions();
-  for (const id of ['n1', 'n2']) await w.addNode(id, WITH_PROXY);
+  for (const id of ['n1', 'n2']) await w.addNode(id);
   await w.addNode('old');
   await w.addNetwork('ingress');
   await w.addService('web', ROUTED);

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { findBackupRemedy } from '../../../model/disruption/backups.js';
 import { describeDowntimes } from '../../../model/disruption/format.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
@@ -25,7 +24,7 @@ const PUBLISHED: SpecOverrides = { endpoint_spec: { ports: [{ target_port: 80 }]
 const SLOTS: SpecOverrides = { mounts: ['data-{{.Task.Slot}}'], ...replicas(3) };
 
 async function deploy(overrides: SpecOverrides): Promise<VolumeCluster> {
-  const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const cluster = await VolumeCluster.start();
   const ingress = makeNetwork({ id: 'ingress', spec: { name: 'ingress', ingress: true } });
   await cluster.write({ action: 'create', kind: 'network', object: ingress });
   await cluster.deploy('app', overrides);

@@ -7,7 +7,7 @@ import { SeededRandom } from '../../../lib/random.js';
 import type { AutoscaleInput } from '../../../proto/gen/swarm/v1/Autoscale.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
-import type { Service, Task } from '../../../proto/types.js';
+import type { Service } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
 import { ServiceApi } from '../requests/services.js';
 import { Autoscaler } from './autoscaler.js';
@@ -48,15 +48,15 @@ async function setUp(replicas: number, autoscale: AutoscaleInput, nano_cpus = 0)
     });
   };
   await follow();
-  const cpuUse = (tasks: readonly Task[]) => {
+  const findCpuUsage = (): number | undefined => {
     world.looks++;
-    const each = world.load / store.view.tasks.size;
-    return Promise.resolve(new Map(world.isSilent ? [] : tasks.map(({ id }) => [id, each])));
+    return world.isSilent ? undefined : world.load / store.view.tasks.size;
   };
   const onFatal = (error: unknown): void => {
     throw error;
   };
-  const loop = () => new Autoscaler({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, cpuUse });
+  const loop = () =>
+    new Autoscaler({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, findCpuUsage });
   const scaler = loop();
   scaler.start();
   const run = async (minutes: number): Promise<void> => {
@@ -162,15 +162,6 @@ test('autoscaler: a new leader removes no task before it has measured for five m
   await run(3);
   assert.equal(count(), 1);
   await next.stop();
-});
-
-test('autoscaler: all services are measured together, so that a silent node delays them only once', async () => {
-  const { clock, service, world, store, scaler } = await setUp(2, { min: 1, max: 8, cpu_percent: 50 });
-  const others = ['s2', 's3', 's4'].map((id) => makeService({ id, spec: { ...service().spec, name: id } }));
-  await store.update(() => others.map((object) => ({ action: 'create', kind: 'service', object })));
-  await clock.advance(MINUTE);
-  assert.equal(world.looks, 5);
-  await scaler.stop();
 });
 
 test('autoscaler: users see that no node reports the tasks’ usage, until one does', async () => {

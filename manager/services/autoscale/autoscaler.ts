@@ -22,12 +22,9 @@ import { isOnLostNode } from '../../rules/tasks/task.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
-import type { CpuUsageByTask } from './cpu-usage.js';
 import { ReplicaStabilizer, computeReplicas, type ServiceCpuLoad } from './decide.js';
 
 const MEASURE_INTERVAL: Millis = 15_000;
-/** Engines that have not responded within this time are omitted, so that they do not delay the other results. */
-const MEASURE_TIMEOUT: Millis = 5_000;
 /**
  * New tasks are not measured for this long: many programs use a whole CPU in their first 30 s, and the latest sample
  * may cover the last two sampling periods.
@@ -43,15 +40,12 @@ const NANO_CPUS_PER_CPU = 1e9;
 const FAILED_MEASUREMENTS_MAX = 8;
 const NOT_MEASURED_MESSAGE = 'no node reports the CPU usage of the tasks, so their number is unchanged';
 
-/**
- * The queue key for measuring all services together, which contacts each node only once. The other keys are service
- * ids.
- */
+/** The queue key for measuring all services together. The other keys are service ids. */
 const MEASURE_KEY = '';
 
 export interface AutoscalerOptions extends LoopOptions {
-  /** Returns the CPU usage of the tasks. Omits tasks that cannot be measured before `signal` is aborted. */
-  cpuUse: (tasks: readonly Task[], signal: AbortSignal) => Promise<CpuUsageByTask>;
+  /** Returns how many CPUs the task keeps busy, or undefined if its node has sent no recent sample. */
+  findCpuUsage: (task: Task) => number | undefined;
 }
 
 export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
@@ -116,8 +110,8 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     if (desired !== replicas) await this.#scale(service, desired, Math.max(1, Math.round(load.used / load.measured)));
   }
 
-  async #measure(): Promise<void> {
-    const { store, clock, cpuUse } = this.options;
+  #measure(): void {
+    const { store, clock, findCpuUsage } = this.options;
     const now = clock.monotonic();
     const delay = this.#measuredAt + MEASURE_INTERVAL - now;
     if (delay > 0) return this.enqueueAfter(MEASURE_KEY, delay);
@@ -127,15 +121,9 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     if (services.length === 0) return; // the next autoscaled service enqueues this key
     this.#measuredAt = now;
     this.enqueueAfter(MEASURE_KEY, MEASURE_INTERVAL);
-    const tasksByService = services.map(({ id }) =>
-      [...store.view.tasks.byService(id)].filter((task) => shouldMeasure(task, store.view, clock.now())),
-    );
-    const cpuByTask = await this.jobs.runWithTimeout(MEASURE_TIMEOUT, (signal) =>
-      cpuUse(tasksByService.flat(), signal),
-    );
-    for (const [i, { id }] of services.entries()) {
-      const tasks = tasksByService[i] ?? [];
-      const load = computeLoad(tasks, cpuByTask);
+    for (const { id } of services) {
+      const tasks = [...store.view.tasks.byService(id)].filter((task) => shouldMeasure(task, store.view, clock.now()));
+      const load = computeLoad(tasks, findCpuUsage);
       if (load.measured > 0) this.#failedMeasurements.delete(id);
       else if (tasks.length > 0) this.#failedMeasurements.set(id, (this.#failedMeasurements.get(id) ?? 0) + 1);
       this.#loads.set(id, load);
@@ -196,12 +184,12 @@ function shouldMeasure(task: Task, view: StoreView, now: Millis): boolean {
  * Returns the number of measured tasks, and the sum of their CPU usage (`used`), each in percent of the task's CPU
  * limit.
  */
-function computeLoad(tasks: readonly Task[], cpuByTask: CpuUsageByTask): ServiceCpuLoad {
+function computeLoad(tasks: readonly Task[], findCpuUsage: AutoscalerOptions['findCpuUsage']): ServiceCpuLoad {
   const load = { used: 0, measured: 0 };
-  for (const { id, spec } of tasks) {
-    const cpus = cpuByTask.get(id);
+  for (const task of tasks) {
+    const cpus = findCpuUsage(task);
     if (cpus === undefined) continue;
-    load.used += (100 * cpus * NANO_CPUS_PER_CPU) / (spec.resources?.limits?.nano_cpus || NANO_CPUS_PER_CPU);
+    load.used += (100 * cpus * NANO_CPUS_PER_CPU) / (task.spec.resources?.limits?.nano_cpus || NANO_CPUS_PER_CPU);
     load.measured++;
   }
   return load;

@@ -6,7 +6,7 @@ import type { CanaryInput } from '../../../proto/gen/swarm/v1/Canary.js';
 import type { UpdateConfig } from '../../../proto/types.js';
 import { RecentUsage } from '../../monitoring/usage/recent-usage.js';
 import { canaryWorld, pass, phaseOf, picture, rest } from '../../testing/canary.js';
-import { requestSample, ROUTED, WITH_PROXY } from '../../testing/requests.js';
+import { requestSample, ROUTED } from '../../testing/requests.js';
 import { setImage, state } from '../../testing/update.js';
 
 const FIGURES = /answered worse than the stable tasks: 20 of 20 requests failed, against 0 of 180$/;
@@ -16,7 +16,6 @@ const timed = (time: Millis): CanaryInput => ({ promote_after: time * 1e6 });
 async function holding(canary: CanaryInput = {}, failure_action: UpdateConfig['failure_action'] = 'pause') {
   const more = { ...ROUTED, update_config: { parallelism: 1, failure_action } };
   const w = await canaryWorld(2, { tasks: 1, traffic: 10, ...canary }, more);
-  await w.setNode('n1', WITH_PROXY);
   const recent = new RecentUsage({ view: w.store.view, clock: w.clock });
   w.requestStats = recent.requests;
   recent.start();

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { formatRfc3339, MINUTE } from '../../../lib/clock.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isDraining } from '../../../model/route/drain.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
@@ -15,7 +14,7 @@ const WEB: SpecOverrides = { ...START_FIRST, mounts: [], constraints: ['node.hos
 
 /** Runs `web`, whose first task has requests that last until `finish`. */
 async function serving(spec: SpecOverrides = {}) {
-  const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const c = await VolumeCluster.start();
   new DrainingLimiter(c.options).start();
   let version = 0;
   const pass = async (seconds: number): Promise<void> => {

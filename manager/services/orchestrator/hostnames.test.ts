@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { JOB, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 async function start() {
-  const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const c = await VolumeCluster.start();
   const cluster = must(c.view.cluster(), 'the cluster');
   const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit: 0 } };
   await c.change({ action: 'update', kind: 'cluster', object });

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
-import { makeNode } from '../../../proto/objects.js';
-import type { OnLoss, TaskSpec, TaskState } from '../../../proto/types.js';
+import type { TaskSpec, TaskState } from '../../../proto/types.js';
 import { listCompanionVolumes, chooseRestoreTargetNode } from '../../data/backups/nodes.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { checkNetworkOwner, checkPod } from '../../rules/validate/pods.js';
@@ -16,14 +14,6 @@ const [MINUTE, DAY] = [60_000, 24 * 3600_000];
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-async function start(onLoss: OnLoss = 'wait'): Promise<VolumeCluster> {
-  const c = await VolumeCluster.start(onLoss, FEATURE_LEVEL);
-  for (const node of [...c.view.nodes.values()]) {
-    const description = { ...node.description, feature_level: FEATURE_LEVEL };
-    await c.change({ action: 'update', kind: 'node', object: makeNode({ ...node, description }) });
-  }
-  return c;
-}
 
 const owner = (overrides: SpecOverrides = {}): SpecOverrides => ({ mounts: [], ...overrides });
 function member(overrides: SpecOverrides = {}, more: Partial<TaskSpec> = {}): SpecOverrides {
@@ -53,7 +43,7 @@ function report(c: VolumeCluster, name: string, state: TaskState): Promise<void>
 }
 
 test('pods: the owner goes where the constraints and the reservations of all fit', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deploy('other', { mounts: [], cpus: 1, ...on('h2') });
   await c.deploy('idle', { mounts: [], ...replicas(3), ...on('h3') });
   await c.deployAll({ vpn: owner({ cpus: 1 }), app: member({ cpus: 1, constraints: ['node.hostname!=h1'] }) });
@@ -64,7 +54,7 @@ test('pods: the owner goes where the constraints and the reservations of all fit
 });
 
 test('pods: a member is replaced with its owner, whatever its restart policy, and alone after its own crash', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   const never = { restart_policy: { condition: 'none', max_attempts: 0 } } as Partial<TaskSpec>;
   await c.deployAll({ vpn: owner(), app: member(), once: member({}, never) });
   await report(c, 'vpn', 'failed');
@@ -79,7 +69,7 @@ test('pods: a member is replaced with its owner, whatever its restart policy, an
 });
 
 test('pods: no two tasks of a slot run at once, although the services ask for start-first', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner({ ...START_FIRST, ...on('h1') }), app: member(START_FIRST) });
   await c.deploy('app', member({ ...START_FIRST, image: 'app:2' }));
   await c.settle(MINUTE);
@@ -89,7 +79,7 @@ test('pods: no two tasks of a slot run at once, although the services ask for st
 });
 
 test('pods: the owner follows a member to its constraints, but not into a wrong one', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner(), app: member() });
   const before = c.task('vpn').id;
   await c.deploy('app', member(on('h9')));
@@ -103,7 +93,7 @@ test('pods: the owner follows a member to its constraints, but not into a wrong 
 
 for (const onLoss of ['wait', 'empty'] as const) {
   test(`pods: a member's data takes the owner to its node, or the member waits (${onLoss})`, async () => {
-    const c = await start(onLoss);
+    const c = await VolumeCluster.start(onLoss);
     await c.deployAll({ app: on('h2'), vpn: owner(on('h1')) });
     await c.deploy('app', member({ mounts: ['data'] }));
     await c.settle(MINUTE);
@@ -115,7 +105,7 @@ for (const onLoss of ['wait', 'empty'] as const) {
 }
 
 test('pods: a drain moves both, as its preview says', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner(), app: member({ constraints: ['node.hostname!=h2'] }) });
   const { tasks } = runToCompletion(previewDrain(c.view, c.view.nodes.get('h1')!, c.clock.now()));
   assert.deepEqual(tasks.map(({ name, to_node }) => `${name} ${to_node}`).sort(), ['app.1 h3', 'vpn.1 h3']);
@@ -126,7 +116,7 @@ test('pods: a drain moves both, as its preview says', async () => {
 
 test('pods: on a lost node, all tasks stay if one has its data there, and else all move', async () => {
   for (const mounts of [[], ['data']]) {
-    const c = await start();
+    const c = await VolumeCluster.start();
     await c.deployAll({ vpn: owner(), app: member({ mounts }) });
     const before = [c.task('vpn').id, c.task('app').id];
     await c.setDown('h1');
@@ -138,7 +128,7 @@ test('pods: on a lost node, all tasks stay if one has its data there, and else a
 });
 
 test("pods: the move of a member's volume takes the owner along, and a backup stops only the member", async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner(), app: member({ mounts: ['data'] }) });
   const before = c.task('vpn').id;
   for (const [kind, to] of [
@@ -156,7 +146,7 @@ test("pods: the move of a member's volume takes the owner along, and a backup st
 });
 
 test('pods: moves and restores keep the volumes of all services together, on a node that suits all', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   const vpn = owner({ mounts: ['state'], constraints: ['node.hostname!=h2'] });
   await c.deployAll({ vpn, app: member({ mounts: ['data'] }) });
   const { nodeId, volumes } = planMove(c.view, c.volume('data'), '');
@@ -168,7 +158,7 @@ test('pods: moves and restores keep the volumes of all services together, on a n
 });
 
 test('pods: replicas pair by slot, also after scaling down, and one without an owner says so', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner(replicas(3)), app: member(replicas(4)) });
   await c.settle(MINUTE);
   assert.deepEqual(podsOf(c), ['h1', 'h2', 'h3']);
@@ -183,7 +173,7 @@ test('pods: replicas pair by slot, also after scaling down, and one without an o
 });
 
 test('pods: global services pair by node, and a job joins any task of the owner', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   const global = { mode: { global: {} } };
   await c.deployAll({ vpn: owner(global), app: member(global), job: member(JOB) });
   await c.settle(MINUTE);
@@ -193,7 +183,7 @@ test('pods: global services pair by node, and a job joins any task of the owner'
 });
 
 test('pods: the preview finds a pod that fits no node', async () => {
-  const c = await start();
+  const c = await VolumeCluster.start();
   const reasons = (byService: Record<string, SpecOverrides>): string => {
     const specs = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
     const { services } = runToCompletion(simulateChanges(c.view, { specs, remove_services: [] }, c.clock.now()));
@@ -211,7 +201,7 @@ test('pods: managers refuse what belongs to the namespace, and canaries on eithe
   const ports = { endpoint_spec: { ports: [{ target_port: 80 }] } };
   assert.throws(() => checkNetworkOwner(specOf('app', member(ports))), /has no published ports of its own: change vpn/);
   assert.throws(() => checkNetworkOwner(specOf('vpn', member())), /cannot share its own network/);
-  const c = await start();
+  const c = await VolumeCluster.start();
   await c.deployAll({ vpn: owner(), app: member() });
   const { id } = c.view.services.byName('vpn')!;
   const spec = specOf('vpn', owner({ canary: { tasks: 1 } }));

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
@@ -12,7 +11,7 @@ const idsOf = (c: VolumeCluster, name: string, node: string): string[] =>
   c.tasks(name).flatMap((task) => (isDesiredToRun(task) && task.node_id === node ? task.id : []));
 
 /** In an upgraded swarm, other volumes do not wait for their data. */
-const start = (): Promise<VolumeCluster> => VolumeCluster.start('empty', FEATURE_LEVEL);
+const start = (): Promise<VolumeCluster> => VolumeCluster.start('empty');
 
 async function withSite(overrides: SpecOverrides = {}): Promise<VolumeCluster> {
   const c = await start();

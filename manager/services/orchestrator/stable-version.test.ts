@@ -15,9 +15,9 @@ const running = (w: World): string[] =>
   w.wanted('web').map(({ spec, status }) => `${spec.container_spec.image} ${status.state}`);
 
 /** Version 1 of a shop runs. Migrations named "bad" fail. */
-async function shop(web: ServiceSpecInput = replicas(2), { revisions = true } = {}): Promise<World> {
+async function shop(web: ServiceSpecInput = replicas(2)): Promise<World> {
   const w = new World();
-  if (revisions) await w.keepRevisions();
+  await w.keepRevisions();
   await w.addNode('n1');
   w.fails = ({ spec }) => spec.container_spec.image.startsWith('bad');
   await w.addService('migrate', migration('m1'));
@@ -209,7 +209,7 @@ test('after both have gone back, a rollback to the new code still waits for its 
 });
 
 test('a slot that has had several earlier versions settles on one of them', async () => {
-  const w = await shop(replicas(1), { revisions: false });
+  const w = await shop(replicas(1));
   await w.setService('web', image('v1b'));
   await w.settle();
   await failToMigrate(w);

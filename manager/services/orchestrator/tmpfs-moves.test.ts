@@ -2,14 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
-import type { OnLoss } from '../../../proto/types.js';
 import { specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { listTmpfsWarnings } from '../requests/tmpfs-warnings.js';
 
 const [MINUTE, HOUR] = [60_000, 3600_000];
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-const start = (onLoss: OnLoss = 'wait'): Promise<VolumeCluster> => VolumeCluster.start(onLoss);
 
 /** A service with these tmpfs volumes, and the local volumes in `mounts`. */
 function withTmpfs(overrides: SpecOverrides = {}, names = ['socket']): SpecOverrides {
@@ -36,7 +34,7 @@ const listNodes = (cluster: VolumeCluster, names = ['app', 'web']): string =>
 const countTasks = (cluster: VolumeCluster): number => [...cluster.view.tasks.values()].length;
 
 test('tmpfs: a chain of users starts where the constraints and reservations of all fit, without a move', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('other', { mounts: [], cpus: 1, ...on('h2') });
   await cluster.deployAll({
     app: withTmpfs({ cpus: 1 }),
@@ -48,7 +46,7 @@ test('tmpfs: a chain of users starts where the constraints and reservations of a
 });
 
 test('tmpfs: the users stay together through an update, a drain and the loss of their node', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deployAll({ app: withTmpfs(START_FIRST), web: withTmpfs() });
   await cluster.deploy('app', withTmpfs({ ...START_FIRST, image: 'app:2' }));
   await cluster.settle(MINUTE);
@@ -61,7 +59,7 @@ test('tmpfs: the users stay together through an update, a drain and the loss of 
 });
 
 test('tmpfs: a running task follows new constraints of another user, and one that is added later', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('app', withTmpfs());
   await cluster.settle(MINUTE);
   await cluster.deploy('web', withTmpfs(on('h2')));
@@ -74,7 +72,7 @@ test('tmpfs: a running task follows new constraints of another user, and one tha
 
 for (const onLoss of ['wait', 'empty'] as const) {
   test(`tmpfs: no task leaves its data for the group, and the plan warns (${onLoss})`, async () => {
-    const cluster = await start(onLoss);
+    const cluster = await VolumeCluster.start(onLoss);
     await cluster.deploy('app', withTmpfs({ mounts: ['data'] }));
     const warn = (web: SpecOverrides): string[] =>
       listTmpfsWarnings(cluster.view, { specs: [specOf('web', web)], remove_services: [] }).map(({ text }) => text);
@@ -90,7 +88,7 @@ for (const onLoss of ['wait', 'empty'] as const) {
 }
 
 test('tmpfs: a task that has left a lost node returns to the user that has waited there', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deployAll({ app: withTmpfs({ mounts: ['data'] }), web: withTmpfs() });
   await cluster.setDown('h1');
   assert.equal(listNodes(cluster, ['web']), 'h2');
@@ -100,7 +98,7 @@ test('tmpfs: a task that has left a lost node returns to the user that has waite
 });
 
 test('tmpfs: a move that fails is not repeated', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deploy('app', withTmpfs(START_FIRST));
   cluster.ends = ({ service_name }) => (service_name === 'app' ? 'failed' : undefined);
   await cluster.deploy('web', withTmpfs(on('h2')));
@@ -111,7 +109,7 @@ test('tmpfs: a move that fails is not repeated', async () => {
 });
 
 test('tmpfs: two Redis servers run apart, and are not moved onto one directory', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   const server = withTmpfs({ image: 'redis:7' }, ['data']);
   await cluster.deploy('app', server);
   await cluster.deploy('web', server);
@@ -120,14 +118,14 @@ test('tmpfs: two Redis servers run apart, and are not moved onto one directory',
 });
 
 test('tmpfs: replicas still spread', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   await cluster.deployAll({ app: withTmpfs(), web: withTmpfs({ mode: { replicated: { replicas: 3 } } }) });
   await cluster.settle(MINUTE);
   assert.equal(new Set(listNodes(cluster, ['web']).split(' ')).size, 3);
 });
 
 test('tmpfs: tasks without the mark stay apart, and the next update brings them together', async () => {
-  const cluster = await start();
+  const cluster = await VolumeCluster.start();
   const placeApart = async (name: string, node_id: string): Promise<void> => {
     const object = { ...cluster.task(name), node_id, shares_tmpfs: false };
     await cluster.change({ action: 'update', kind: 'task', object });

@@ -3,7 +3,6 @@ import test from 'node:test';
 import { MINUTE, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { formatDrainProgress } from '../../../model/convergence/drain.js';
 import { findDrainObstacle } from '../../../model/convergence/drain-obstacles.js';
 import { ConvergenceChecker } from '../../../model/convergence/checker.js';
@@ -37,7 +36,7 @@ const group = (image: string, more: SpecOverrides = {}) =>
   Object.fromEntries(NAMES.map((name) => [name, member(name, image, more)]));
 
 async function setUp(services: Record<string, SpecOverrides>) {
-  const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const cluster = await VolumeCluster.start();
   const { view } = cluster;
   const pass = async (ms: Millis = MINUTE): Promise<void> => {
     for (let passed = 0; passed < ms; passed += 1_000) await cluster.settle(1_000);

@@ -1,7 +1,6 @@
 /** The questions about data, asked of a store whose loops have placed the tasks and recorded their volumes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
@@ -10,7 +9,7 @@ import { ask } from '../../testing/questions.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 async function start(byService: Record<string, SpecOverrides> = {}): Promise<VolumeCluster> {
-  const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+  const cluster = await VolumeCluster.start();
   await cluster.deployAll(byService);
   await cluster.settle(60_000);
   return cluster;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { millisToNanos, MINUTE } from '../../../lib/clock.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { NodeDescriptionInput } from '../../../proto/gen/swarm/v1/NodeDescription.js';
@@ -19,7 +18,7 @@ const web = (replicas: number, more: SpecOverrides = {}): SpecOverrides => ({
 });
 
 async function setUp(onLoss: OnLoss = 'wait') {
-  const cluster = await VolumeCluster.start(onLoss, FEATURE_LEVEL);
+  const cluster = await VolumeCluster.start(onLoss);
   const describe = (id: string, more: NodeDescriptionInput): Promise<void> => {
     const node = cluster.view.nodes.get(id);
     const object = makeNode({ ...node, description: { ...node?.description, ...more } });

@@ -53,7 +53,7 @@ export class BackupWorld {
   }
 
   static async open(): Promise<BackupWorld> {
-    const cluster = await VolumeStore.open(FEATURE_LEVEL);
+    const cluster = await VolumeStore.open();
     for (const node of [...cluster.view.nodes.values()]) {
       const description = { ...node.description, feature_level: FEATURE_LEVEL };
       const object = makeNode({ ...node, description, manager_status: node.id === 'h3' ? { addr: 'h3:2377' } : null });

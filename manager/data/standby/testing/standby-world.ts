@@ -90,7 +90,7 @@ export class StandbyWorld {
   }
 
   static async inSync(policy: VolumePolicyInput = {}): Promise<StandbyWorld> {
-    const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+    const cluster = await VolumeCluster.start();
     const world = new StandbyWorld(cluster);
     for (const { id } of [...cluster.view.nodes.values()]) await world.boot(id);
     await cluster.change({
