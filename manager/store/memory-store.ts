@@ -17,7 +17,6 @@ import type { StateMachine } from '../../raft/state-machine.js';
 import { toFrozenCopy } from './frozen.js';
 import { createEmptyTables, type StoreKind } from './kinds.js';
 import type { ObjectTable } from './object-table.js';
-import { supportsOrigins } from './origin.js';
 import { findTransactionConflict } from './refusal.js';
 import { createSnapshot, decodeSnapshot } from './snapshot.js';
 import {
@@ -114,15 +113,11 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       if (gate) await gate;
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
-      /**
-       * The author and the notes for the cluster's event history. They are left out unless all managers support them.
-       */
-      const timelineInfo = supportsOrigins(this.#tables) ? options : undefined;
-      if (changes.length === 0 && !timelineInfo?.notes?.length) return;
+      if (changes.length === 0 && !options.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
       const encode = options.isMigration ? encodeMigration : encodeTransaction;
       const result = await proposer.propose(
-        encode(changes, formatRfc3339(this.#clock.now()), this.#tables, timelineInfo),
+        encode(changes, formatRfc3339(this.#clock.now()), this.#tables, options),
         role,
       );
       if (result.applied) return;

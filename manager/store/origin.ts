@@ -3,15 +3,10 @@
  * wrote it), and notes (facts that no stored object shows, such as an exec).
  */
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
-import { MONITORING_LEVEL } from '../../model/features/levels.js';
 import type { TimelineNote } from '../../model/timeline/types.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
-/**
- * Whether all managers support origins and notes. `feature_level` is a version number that all managers have reached.
- */
-export const supportsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
 /** Stands in the place of a loop's name in the origin of a migration's transactions. */
 export const MIGRATION_ORIGIN = 'migration';
@@ -28,7 +23,7 @@ export function withOrigin(store: Store, getOrigin: () => Pick<WriteOptions, 'au
   };
 }
 
-/** Adds facts to the timeline of every manager. Does nothing unless `supportsOrigins`. Rejects as `update` does. */
+/** Adds facts to the timeline of every manager. Rejects as `update` does. */
 export const writeNotes = (store: Pick<Store, 'update'>, ...notes: TimelineNote[]): Promise<void> =>
   store.update(() => [], { notes });
 
@@ -42,7 +37,7 @@ export const getTimelineEpoch = (cluster: Cluster | undefined): Millis =>
 /** Returns the change that begins a new epoch at a recovery. The epoch rises even if the clock is wrong. */
 export function planNewEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
   const cluster = view.cluster();
-  if (!cluster || !supportsOrigins(view)) return [];
+  if (!cluster) return [];
   const recovered_at = formatRfc3339(Math.max(now, getTimelineEpoch(cluster) + 1));
   return [{ action: 'update', kind: 'cluster', object: { ...cluster, recovered_at } }];
 }

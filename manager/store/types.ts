@@ -46,15 +46,12 @@ export interface Commit {
   index: number;
   events: readonly StoreEvent[];
   reset?: boolean;
-  /** Who wrote the transaction, and when. Like `notes`, it is missing while some managers are too old to support it. */
+  /** Who wrote the transaction, and when. */
   origin?: Origin;
   notes?: readonly TimelineEntry[];
 }
 
-/**
- * What a transaction records for the timeline. It is dropped while some managers are too old to support it, and the
- * store does not keep it.
- */
+/** What a transaction records for the timeline. The store does not keep it. */
 export interface WriteOptions {
   /** The user who requested the write. */
   author?: string;

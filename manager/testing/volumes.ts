@@ -33,7 +33,11 @@ export class VolumeStore {
     return made;
   }
   protected async fill(): Promise<void> {
-    await this.write({ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }) });
+    await this.write({
+      action: 'create',
+      kind: 'cluster',
+      object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }),
+    });
     for (const id of ['h1', 'h2', 'h3']) {
       const description = { hostname: id, tunnels: true, feature_level: FEATURE_LEVEL };
       const object = makeNode({ id, status: { state: 'ready' }, description });

@@ -16,7 +16,7 @@ import { createGroupFromState, forceSingleMember } from '../../../raft/recover.j
 import { LevelStorage } from '../../../raft/storage-level.js';
 import type { RaftStorage } from '../../../raft/storage.js';
 import { MemoryStore } from '../../store/memory-store.js';
-import { supportsOrigins, planNewEpoch } from '../../store/origin.js';
+import { planNewEpoch } from '../../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import type { ManagerKeys } from '../members/keys.js';
@@ -135,7 +135,7 @@ function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock
     changes,
     formatRfc3339(clock.now()),
     undefined,
-    supportsOrigins(store.view) ? {} : undefined,
+    {},
   );
   assert(store.apply(store.view.index + 1, command).applied, 'what was decided on this state applies to it');
   return command;

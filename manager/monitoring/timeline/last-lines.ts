@@ -14,7 +14,7 @@ import { areLastLinesOff } from '../../../model/labels.js';
 import { findPurgeCutoff } from '../../../model/logs/filter.js';
 import type { Task } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { supportsOrigins, writeNotes } from '../../store/origin.js';
+import { writeNotes } from '../../store/origin.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import type { TaskLogReader } from '../logs/task-lines.js';
 import { getTaskSubjectFields } from './derive/entry-draft.js';
@@ -69,14 +69,11 @@ export class LastLinesLoop extends KeyedLoop<LoopOptions & { logReader: TaskLogR
     }
   }
 
-  /**
-   * Whether the last lines of this service's tasks are recorded. All managers must be new enough to support notes
-   * (`supportsOrigins` checks that too), and no label of the service or the cluster may turn the feature off.
-   */
+  /** Whether the last lines of this service's tasks are recorded: a label of it or of the cluster turns that off. */
   #isEnabled(serviceId: string): boolean {
     const { view } = this.options.store;
     const serviceAndCluster = [view.services.get(serviceId), view.cluster()];
-    return supportsOrigins(view) && serviceAndCluster.every((object) => object && !areLastLinesOff(object.spec.labels));
+    return serviceAndCluster.every((object) => object && !areLastLinesOff(object.spec.labels));
   }
 
   async #read(task: Task, signal: AbortSignal): Promise<Line[]> {

@@ -14,7 +14,6 @@ const [MINUTE, DAY] = [60_000, 24 * 3600_000];
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-
 const owner = (overrides: SpecOverrides = {}): SpecOverrides => ({ mounts: [], ...overrides });
 function member(overrides: SpecOverrides = {}, more: Partial<TaskSpec> = {}): SpecOverrides {
   const { task_template } = specOf('', { mounts: [], ...overrides });

@@ -32,10 +32,8 @@ async function failToMigrate(w: World): Promise<void> {
   await w.settle();
 }
 
-for (const revisions of [true, false]) {
-  const where = revisions ? 'with revisions' : 'without revisions';
-  test(`after a failed migration, the old version heals and scales, ${where}`, async () => {
-    const w = await shop(replicas(2), { revisions });
+test('after a failed migration, the old version heals and scales', async () => {
+  const w = await shop();
     await failToMigrate(w);
     assert.match(w.service('web').update_status?.message ?? '', /migrate to be completed \(it has failed\)$/);
     for (const task of w.wanted('web')) await w.report(task, 'failed');
@@ -48,8 +46,7 @@ for (const revisions of [true, false]) {
     await w.settle();
     assert.deepEqual(running(w), ['v2 running', 'v2 running', 'v2 running']);
     assert.equal(w.service('web').update_status?.state, 'completed');
-  });
-}
+});
 
 test('a task that fails before the leader has seen the new version returns as the old one', async () => {
   const w = await shop(replicas(1));

@@ -8,7 +8,6 @@ import { listTmpfsWarnings } from '../requests/tmpfs-warnings.js';
 const [MINUTE, HOUR] = [60_000, 3600_000];
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-
 /** A service with these tmpfs volumes, and the local volumes in `mounts`. */
 function withTmpfs(overrides: SpecOverrides = {}, names = ['socket']): SpecOverrides {
   const { task_template } = specOf('', { mounts: [], ...overrides });

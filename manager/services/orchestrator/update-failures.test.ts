@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeService } from '../../../proto/objects.js';
 import { fitsOnNode } from '../../rules/placement/node-fit.js';
@@ -40,7 +41,7 @@ test('once a task has passed its trial, the others follow at the update’s own 
   const before = w.clock.now();
   await setImage(w, 'v2');
   await w.settle();
-  assert.equal(w.clock.now() - before, 10_000, 'one trial, and the last ones are watched');
+  assert.equal(w.clock.now() - before, 10_000 + 3 * limits.prepared_batch_margin_ms, 'one trial, and the last ones are watched');
 });
 
 test('a paused update that is continued begins with the failed slots, and judges the version again', async () => {

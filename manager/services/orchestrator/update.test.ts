@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { millisToNanos } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { makeTask } from '../../../proto/objects.js';
@@ -112,7 +113,7 @@ test('the delay applies between batches, and the monitoring period before the en
   const before = w.clock.now();
   await setImage(w, 'v2');
   await w.settle();
-  assert.equal(w.clock.now() - before, 27_000);
+  assert.equal(w.clock.now() - before, 27_000 + 2 * limits.prepared_batch_margin_ms);
 });
 
 test('a global service is updated node by node', async () => {
