@@ -7,7 +7,6 @@ import type { TimelineNote } from '../../model/timeline/types.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
-
 /** Stands in the place of a loop's name in the origin of a migration's transactions. */
 export const MIGRATION_ORIGIN = 'migration';
 

@@ -18,9 +18,9 @@ test('a drain names the folders of tasks that really go to another node', async 
     await drain({ before: db([folder], several) }),
     /^db\.1 moves away from h1, .*"rsync -a \/srv\/db h2:\/srv\/"/,
   );
-  assert.equal(await drain({ before: db([folder], { on: 'node.hostname==h1' }) }), '');
+  assert.equal(await drain({ before: db([folder], { ...several, on: 'node.hostname==h1' }) }), '');
   assert.equal(await drain({ before: db([folder], { mode: { global: {} } }) }), '');
-  const tied = { before: db([folder, named('data')]), volumes: [record('data')] };
+  const tied = { before: db([folder, named('data')], several), volumes: [record('data')] };
   assert.match(await drain(tied), /^these tasks cannot move[^\n]*$/);
   assert.equal(await drain(tied, ['data']), '', 'the move has the warning');
   assert.match(await drain({ ...tied, volumes: [record('data', { policy: { on_loss: 'empty' } })] }), /\ndb\.1 moves/);

@@ -58,8 +58,12 @@ test('a required dependency must be stored and stay, or be part of the change', 
 test('a refused preview is left to the update, but a cluster that does not answer is an error', async () => {
   const mounts = [{ type: 'volume', source: 'data', target: '/data' } as const];
   const services = [updated({ name: 'db', task_template: { container_spec: { mounts } } })];
+  const records = {
+    listVolumes: () => Promise.resolve({ volumes: [] }),
+    listNodes: () => Promise.resolve({ nodes: [] }),
+  };
   const refuse = () => Promise.reject(swarmError('NAME_CONFLICT', { kind: 'service', name: 'db' }));
-  assert.deepEqual(await texts({ services }, { preview: refuse }), []);
+  assert.deepEqual(await texts({ services }, { ...records, preview: refuse }), []);
   const silent = () => Promise.reject(swarmError('UNREACHABLE', { addr: 'x', detail: 'y' }));
-  await assert.rejects(texts({ services }, { preview: silent }), { code: 'UNREACHABLE' });
+  await assert.rejects(texts({ services }, { ...records, preview: silent }), { code: 'UNREACHABLE' });
 });

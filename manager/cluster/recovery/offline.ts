@@ -131,12 +131,7 @@ function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager
  * origins.
  */
 function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
-  const command = encodeTransaction(
-    changes,
-    formatRfc3339(clock.now()),
-    undefined,
-    {},
-  );
+  const command = encodeTransaction(changes, formatRfc3339(clock.now()), undefined, {});
   assert(store.apply(store.view.index + 1, command).applied, 'what was decided on this state applies to it');
   return command;
 }

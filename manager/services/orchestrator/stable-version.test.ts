@@ -34,18 +34,18 @@ async function failToMigrate(w: World): Promise<void> {
 
 test('after a failed migration, the old version heals and scales', async () => {
   const w = await shop();
-    await failToMigrate(w);
-    assert.match(w.service('web').update_status?.message ?? '', /migrate to be completed \(it has failed\)$/);
-    for (const task of w.wanted('web')) await w.report(task, 'failed');
-    await w.settle();
-    assert.deepEqual(running(w), ['v1 running', 'v1 running']);
-    await w.setService('web', replicas(3));
-    await w.settle();
-    assert.deepEqual(running(w), ['v1 running', 'v1 running', 'v1 running']);
-    await w.setService('migrate', migration('m3'));
-    await w.settle();
-    assert.deepEqual(running(w), ['v2 running', 'v2 running', 'v2 running']);
-    assert.equal(w.service('web').update_status?.state, 'completed');
+  await failToMigrate(w);
+  assert.match(w.service('web').update_status?.message ?? '', /migrate to be completed \(it has failed\)$/);
+  for (const task of w.wanted('web')) await w.report(task, 'failed');
+  await w.settle();
+  assert.deepEqual(running(w), ['v1 running', 'v1 running']);
+  await w.setService('web', replicas(3));
+  await w.settle();
+  assert.deepEqual(running(w), ['v1 running', 'v1 running', 'v1 running']);
+  await w.setService('migrate', migration('m3'));
+  await w.settle();
+  assert.deepEqual(running(w), ['v2 running', 'v2 running', 'v2 running']);
+  assert.equal(w.service('web').update_status?.state, 'completed');
 });
 
 test('a task that fails before the leader has seen the new version returns as the old one', async () => {

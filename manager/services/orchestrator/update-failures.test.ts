@@ -41,7 +41,11 @@ test('once a task has passed its trial, the others follow at the update’s own 
   const before = w.clock.now();
   await setImage(w, 'v2');
   await w.settle();
-  assert.equal(w.clock.now() - before, 10_000 + 3 * limits.prepared_batch_margin_ms, 'one trial, and the last ones are watched');
+  assert.equal(
+    w.clock.now() - before,
+    10_000 + 3 * limits.prepared_batch_margin_ms,
+    'one trial, and the last ones are watched',
+  );
 });
 
 test('a paused update that is continued begins with the failed slots, and judges the version again', async () => {
