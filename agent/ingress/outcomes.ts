@@ -70,12 +70,12 @@ export const TRACK_UNANSWERED = [
 ];
 
 /** The counts, by backend name. */
-export type BackendOutcomes = ReadonlyMap<string, Required<DisruptionCounts>>;
+export type BackendOutcomes = ReadonlyMap<string, DisruptionCounts>;
 
 /** Parses the output of SHOW_OUTCOMES. Returns undefined if the HAProxy worker process has no such tables. */
 export function parseOutcomes(text: string): BackendOutcomes | undefined {
   if (!text.includes(`# table: ${TOTALS_TABLE},`)) return undefined;
-  const outcomes = new Map<string, Required<DisruptionCounts>>();
+  const outcomes = new Map<string, DisruptionCounts>();
   for (const [, key = '', fields = ''] of text.matchAll(/ key=(\S+) (.*)/g)) {
     const readField = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
     const [name = '', seconds] = key.split(WAITED_INFIX);

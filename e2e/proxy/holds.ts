@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
-import { NO_DISRUPTIONS, subtractDisruptions } from '../../model/route/disruption-counts.js';
+import { subtractDisruptions } from '../../model/route/disruption-counts.js';
 import { until } from '../lab/run.js';
 import { pemOf } from './certificate.js';
 import type { ProxyStage } from './stage.js';
@@ -133,7 +133,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await held(0);
     const after = await it.countDisrupted('held');
     assert.deepEqual([after.held - before.held, after.lost - before.lost], [5, 6]);
-    const { errors, waits } = subtractDisruptions({ ...NO_DISRUPTIONS, ...after }, { ...NO_DISRUPTIONS, ...before });
+    const { errors, waits } = subtractDisruptions(after, before);
     assert.deepEqual([errors, Object.values(waits).reduce((sum, count) => sum + count, 0)], [5, 11]);
     assert.ok(Math.max(...Object.keys(waits).map(Number)) <= Math.ceil((Date.now() - sentAt) / 1000));
   });

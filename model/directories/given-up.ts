@@ -6,7 +6,7 @@ import type { DataLocation } from './write-records.js';
 
 export type GivenUpDirectory = DataSwitch['given_up'][number];
 
-/** The key under which 0.23.0 stores and looks up a location. It is a stored format, so it must never change. */
+/** The key of an entry without `location`. It is a stored format, so it must never change. */
 function encodeLegacyKey({ volume, path, device, data_folder: folder }: DataLocation): string {
   const name = volume === '' ? `folder ${path}` : `volume ${volume}${path === '/' ? '' : path}`;
   const details = [device && `device ${device}`, folder.length > 1 && `data folder ${folder.slice(1)}`].filter(Boolean);

@@ -72,7 +72,7 @@ export interface ServiceWrites {
   own: readonly NodeWriteRecord[];
   /** The records of other services that have used one of the task's directories. */
   others?: readonly NodeWriteRecord[];
-  /** Whether the service has used a directory of which there is no record. Nodes keep records only since 0.19.0. */
+  /** Whether the service has used a directory of which there is no record. */
   hasUsed?: (mount: TrackedMount, newer: NodeWriteRecord) => boolean;
   /** The data epoch of the stored service. Later writes show a switch that the store has lost. */
   dataEpoch?: number | undefined;
@@ -243,7 +243,7 @@ function listOuterSuccessors(
 /** Compares two records of a service by their epochs, which do not depend on the nodes' clocks. */
 function judgeReturn(older: NodeWriteRecord, newer: NodeWriteRecord): Finding[] {
   const leftAt = getStartEpoch(older);
-  // A node before 0.23.0 cannot say whether a task that has failed beside the old one has written anything.
+  // A record without `start_epoch` does not say whether a task that has failed beside the old one has written.
   const isFailedAttempt = newer.start_epoch === 0 && older.in_use && !newer.in_use;
   const hasOutlasted = newer.service === older.service ? isFailedAttempt : compareByTime(older, newer) > 0;
   if (getStartEpoch(newer) <= leftAt || hasOutlasted) return [];
@@ -320,8 +320,8 @@ export const isEnoughToStop = (actor: SwitchActor, finding: Pick<OlderDataMount,
   rankEvidence(finding) >= rankEvidence({ evidence: EVIDENCE_NEEDED[actor] });
 
 /**
- * Whether the writes are from before the service's last switch, and that switch has named their directory. A switch
- * from before 0.23.0 names none, and neither does one to a directory without a record.
+ * Whether the writes are from before the service's last switch, and that switch has named their directory. A stored
+ * service may lack `data_switch`, and a switch to a directory without a record names none.
  */
 export function isGivenUp(
   { older, newer, evidence }: OlderDataMount,

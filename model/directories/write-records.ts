@@ -59,7 +59,7 @@ function findDataFolder(container: ContainerSpec, target: string): string {
   return chosen.startsWith('/') && isWithin(cleanPath(chosen), target) ? cleanPath(posix.relative(target, chosen)) : '';
 }
 
-/** Whether `outer` has the data of `inner`. Records from before 0.23.0 name no device, so they match by name. */
+/** Whether `outer` has the data of `inner`. A stored record may name no device, and then matches by name. */
 export function containsLocation(outer: DataLocation, inner: DataLocation): boolean {
   const isDeviceUnknown = !isHostFolder(outer) && (outer.device === '' || inner.device === '');
   const isWithinOuter =
@@ -108,11 +108,11 @@ export const buildWriteRecord = (task: MountingTask, mount: TrackedMount): Write
   in_use: false,
 });
 
-/** Nodes before 0.23.0 set only `epoch`, which then stands for all three. */
+/** A stored record may have only `epoch`, which then stands for all three. */
 export const getStartEpoch = ({ start_epoch, epoch }: WriteRecord): number => Math.max(start_epoch, epoch);
 export const getChangeEpoch = ({ change_epoch, epoch }: WriteRecord): number => Math.max(change_epoch, epoch);
 
-/** A service from before 0.19.0 has the epoch 0, in which its records cannot show a change. */
+/** A stored service may have the epoch 0, in which its records cannot show a change. */
 export const isWritten = (record: WriteRecord): boolean => getChangeEpoch(record) > 0 || record.start_epoch === 0;
 
 const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>

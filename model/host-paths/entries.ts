@@ -2,16 +2,8 @@
  * Interprets `Node.host_paths`: the stored records of what each node has at the sources of bind mounts. The scheduler
  * uses them to place a task where its files are.
  */
-import type { Cluster, HostPath, Node } from '../../proto/types.js';
-import { HOST_PATHS_LEVEL } from '../features/levels.js';
+import type { HostPath, Node } from '../../proto/types.js';
 import { UNKNOWN_PATH_STATE, type HostPathState } from './calls.js';
-
-/**
- * Whether the cluster store has records of host paths. Until all managers support them (the cluster's feature level
- * says so), tasks may go to any node.
- */
-export const tracksHostPaths = (cluster: Cluster | undefined): boolean =>
-  (cluster?.feature_level ?? 0) >= HOST_PATHS_LEVEL;
 
 /** Normalizes a path for comparison and storage. Engines normalize the source of a mount in the same way. */
 export function cleanPath(path: string): string {

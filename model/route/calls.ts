@@ -5,7 +5,7 @@
 import type { RequestTally } from '../usage/requests.js';
 
 export interface RequestTotals extends Pick<RequestTally, 'requests' | 'errors'> {
-  /** Counted since swarmd started. Nodes older than version 0.17.0 omit it. */
+  /** Counted since swarmd started. */
   disrupted?: DisruptionCounts;
   /** Requests that ran out of time at a task that had to stop, counted since swarmd started. Omitted if 0. */
   cut?: number;
@@ -16,12 +16,12 @@ export interface DisruptionCounts {
   held: number;
   /** Requests that the proxy answered with 502, 503 or 504. */
   lost: number;
-  /** Held requests that have no answer yet. Nodes older than version 0.21.0 omit it. */
-  waiting?: number;
-  /** Responses of tasks with a 5xx status. Nodes older than version 0.23.0 omit it, and `waits`. */
-  errors?: number;
+  /** Held requests that have no answer yet. */
+  waiting: number;
+  /** Responses of tasks with a 5xx status. */
+  errors: number;
   /** By whole seconds: how many held requests got their response after that time. */
-  waits?: Record<string, number>;
+  waits: Record<string, number>;
 }
 
 export interface ProxyNodeCalls {

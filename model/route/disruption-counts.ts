@@ -1,11 +1,9 @@
 /** Arithmetic on the proxies' counts of disrupted requests. */
 import type { DisruptionCounts } from './calls.js';
 
-type Counts = Required<DisruptionCounts>;
+export const NO_DISRUPTIONS: DisruptionCounts = { held: 0, lost: 0, waiting: 0, errors: 0, waits: {} };
 
-export const NO_DISRUPTIONS: Counts = { held: 0, lost: 0, waiting: 0, errors: 0, waits: {} };
-
-export function addDisruptions(a: Counts, b: Counts): Counts {
+export function addDisruptions(a: DisruptionCounts, b: DisruptionCounts): DisruptionCounts {
   const waits = { ...a.waits };
   for (const [seconds, count] of Object.entries(b.waits)) waits[seconds] = (waits[seconds] ?? 0) + count;
   return {
@@ -18,7 +16,7 @@ export function addDisruptions(a: Counts, b: Counts): Counts {
 }
 
 /** `waiting` is no running total, so the result has the later value. */
-export function subtractDisruptions(later: Counts, earlier: Counts): Counts {
+export function subtractDisruptions(later: DisruptionCounts, earlier: DisruptionCounts): DisruptionCounts {
   const waits = Object.entries(later.waits).map(
     ([seconds, count]) => [seconds, count - (earlier.waits[seconds] ?? 0)] as const,
   );

@@ -36,7 +36,7 @@ export async function countDisruptions(
     serviceIds.flatMap((service_id, index) => {
       const counted = counts[index]?.disrupted;
       if (!counted) return [];
-      const { held, lost, waiting = 0, errors = 0, waits = {} } = counted;
+      const { held, lost, waiting, errors, waits } = counted;
       const service_name = services.get(service_id)?.spec.name ?? '';
       return {
         node_id: node.id,

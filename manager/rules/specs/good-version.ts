@@ -1,9 +1,8 @@
 /**
  * Finds the version of a service that a rollback returns to: the last one that ran stably. A version's outcome
  * (`TrackRecord`) is `well` if it ran stably, and otherwise `failed` or `untried`. The service's revision history
- * records the outcome even after the tasks are deleted. Where the history has no answer, as in a cluster of an older
- * release, the stored tasks decide. A `StoreMoment` is a view of the cluster store together with the current time.
- * Pure.
+ * records the outcome even after the tasks are deleted. Where the history has no answer, the stored tasks decide. A
+ * `StoreMoment` is a view of the cluster store together with the current time. Pure.
  */
 import { SwarmError } from '../../../lib/errors.js';
 import {

@@ -1,8 +1,7 @@
 /**
  * Rejects changes after which the password of one backup target would protect both the backups of the managers' state
  * and the volumes of workers. Workers get the password of their volumes' target, and must not be able to read the
- * managers' backups. A target's `password_known_to` is 'managers', 'workers', or 'unrecorded' in a cluster of an older
- * version.
+ * managers' backups. A target's `password_known_to` is 'managers', 'workers', or 'unrecorded' if that is unknown.
  */
 import { swarmError } from '../../../lib/errors.js';
 import {

@@ -90,10 +90,7 @@ export function applyVariableSettings(
       values.set(name, createValueSecret(generateId(random), value, storedValues));
   }
   checkCount('stored variables', [...values], limits.stack_variables_max);
-  /**
-   * The variables of imported files that users have removed since the import. They are stored only if the cluster's
-   * feature level supports that.
-   */
+  /** The variables of imported files that users have removed since the import. */
   const removedImportedNames = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
     const { file } = splitVariableName(name);
     return file !== imported_file && before.importedFiles.includes(file);

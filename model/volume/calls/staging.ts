@@ -14,7 +14,7 @@ export interface StagingCalls {
    * another volume, whose name is returned in `setAside` ("" if there was no data). Throws IN_USE while a running
    * container mounts the volume.
    *
-   * The node then stores `mark` beside the files. The result repeats it, unless the node is too old to store one.
+   * The node then stores `mark` beside the files. The result repeats it, if the node has stored it.
    * `seed` is the record of which of the files came from a deploy's upload.
    */
   'staging-adopt': {

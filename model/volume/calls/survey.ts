@@ -10,7 +10,7 @@ export interface VolumeFinding {
    * file's key `x-shared`, which lets several tasks use one local volume.
    */
   shared: boolean;
-  /** Set if the volume is a tmpfs, which also counts as `shared`. Nodes of older versions never set it. */
+  /** Set if the volume is a tmpfs, which also counts as `shared`. */
   tmpfs?: boolean;
   empty: boolean;
   /** The last write to the volume's files, in milliseconds since 1970 by the node's clock. 0 if unknown. */
@@ -21,7 +21,7 @@ export interface VolumeFinding {
   mark?: string;
   /** Set if the volume says that another copy has replaced it. */
   notice?: CopySuccessor;
-  /** The stack in the volume's label. Undefined if there is no such label, or the node has an older version. */
+  /** The stack in the volume's label. Undefined if there is no such label. */
   stack?: string;
 }
 
