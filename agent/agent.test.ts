@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Task } from '../proto/types.js';
 import { Agent } from './agent.js';
@@ -65,6 +66,7 @@ const welcome: ManagerMessage = {
     takes_samples: true,
     connect_patience: 0,
     return_within: 0,
+    feature_level: FEATURE_LEVEL,
   },
 };
 const full = (tasks: Task[]): ManagerMessage => ({

@@ -98,6 +98,14 @@ export class Agent {
   get disconnectReason(): string {
     return this.#tasks ? this.#session.client.getDisconnectReason(this.#options.ownPort() !== undefined) : '';
   }
+  /** Set while this node's manager is too old for it. */
+  get versionError(): Error | undefined {
+    return this.#session.client.versionError;
+  }
+  /** Resolves when the version of a manager is known for the first time. */
+  get versionChecked(): Promise<void> {
+    return this.#session.client.versionChecked;
+  }
   /** Whether this node has no session because it cannot reach the managers. */
   get isCutOff(): boolean {
     return this.#session.client.isCutOff;

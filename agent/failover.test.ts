@@ -6,6 +6,7 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { makeNodeDescription } from '../proto/objects.js';
@@ -25,6 +26,7 @@ const WELCOME = {
   takes_samples: true,
   connect_patience: 0,
   return_within: 0,
+  feature_level: FEATURE_LEVEL,
 };
 
 /** Several managers. Each answers a hello as the test has set it. */

@@ -5,6 +5,7 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../lib/version.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import { createEmptyNetworkChanges } from '../proto/network-changes.js';
 import { makeNodeDescription } from '../proto/objects.js';
@@ -60,6 +61,7 @@ const welcome = {
     takes_samples: true,
     connect_patience: 0,
     return_within: 0,
+    feature_level: FEATURE_LEVEL,
   },
 };
 const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => ({
@@ -133,9 +135,11 @@ test('session: accepts assignments in sequence; a gap, or a start without a full
   await clock.advance(1000);
   assert.deepEqual(events, ['full 1', 'increment 2', 'ended']);
   assert.equal(transport.opened.length, 2);
+  transport.receive(welcome);
   transport.receive(assignments('increment', 1));
   await clock.advance(1000);
   assert.equal(transport.opened.length, 3);
+  transport.receive(welcome);
   transport.receive(assignments('full', 1));
   assert.equal(events.at(-1), 'full 1');
   await end();
@@ -263,5 +267,35 @@ test('session: offers the position of its networks to the next manager, unless a
   const full = { network_position: position };
   assert.deepEqual(await offeredAfter(full, later, { networks: null }), { ...position, index: 9 });
   assert.equal(await offeredAfter(full, {}, later), null);
+  await end();
+});
+
+const unstated = { welcome: { ...welcome.welcome, feature_level: 0 } };
+const fromBuild = (build: string) => ({
+  assignments: {
+    ...makeAssignments('full', 1),
+    network_position: { source: `group ${build}`, index: 1, groups: [], network_ids: [] },
+  },
+});
+
+test('session: a manager that is too old gets heartbeats, and changes nothing', async () => {
+  for (const first of [assignments('full', 1), fromBuild('0.9.1+abc')]) {
+    const { clock, transport, events, sessions, end } = setUp(['a']);
+    await clock.advance(0);
+    for (const message of [unstated, { log_cancel: { subscription_id: 'x' } }, first, assignments('increment', 2)])
+      transport.receive(message);
+    await clock.advance(PERIOD);
+    assert.deepEqual([events, transport.sent().at(-1)], [[], { heartbeat: {} }]);
+    assert.match(sessions.versionError?.message ?? '', /^swarmd on the manager at a is older/);
+    await end();
+  }
+});
+
+test('session: a manager of the last release is followed, although it states no level', async () => {
+  const { clock, transport, events, sessions, end } = setUp(['a']);
+  await clock.advance(0);
+  for (const message of [unstated, { log_cancel: { subscription_id: 'x' } }, fromBuild(`${LAST_RELEASE.version}+abc`)])
+    transport.receive(message);
+  assert.deepEqual([events, sessions.versionError], [['cancel x', 'full 1'], undefined]);
   await end();
 });

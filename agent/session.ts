@@ -19,6 +19,7 @@ import type { Random } from '../lib/random.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { FarewellInput } from '../proto/gen/swarm/v1/Farewell.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
+import { createDaemonTooOldError } from '../proto/rpc/feature-level.js';
 import type { NodeDescription } from '../proto/types.js';
 import { ManagerConnection, type ConnectionPhase } from './manager-connection.js';
 import { waitForManagerToReturn } from './reconnect-probe.js';
@@ -26,6 +27,7 @@ import type { StatusReporter } from './reporter.js';
 import { ManagerPicker, type ConnectionAttempt, type ConnectionOutcome } from './manager-picker.js';
 import { SessionReceiver, type SessionHandlers } from './session-receiver.js';
 import type { AgentTransport } from './transport.js';
+import { guardAgainstOldManager } from './version-guard.js';
 
 export interface SessionClientOptions {
   transport: AgentTransport;
@@ -68,6 +70,10 @@ export class SessionClient {
   #isFailureLogged = false;
   #disconnectReason = '';
   #isCutOff = false;
+  #versionError: SwarmError | undefined;
+  readonly #firstVerdict = Promise.withResolvers<void>();
+  /** Resolves when `versionError` first tells of a manager. */
+  readonly versionChecked = this.#firstVerdict.promise;
 
   constructor(options: SessionClientOptions) {
     this.#options = options;
@@ -141,6 +147,11 @@ export class SessionClient {
   getDisconnectReason(hasLocalManager: boolean): string {
     if (!this.#description) return ENGINE_DOWN_REASON;
     return hasLocalManager ? '' : this.#disconnectReason;
+  }
+
+  /** Set while the session is with a manager that is too old, whose messages the agent ignores. */
+  get versionError(): SwarmError | undefined {
+    return this.#session && this.#versionError;
   }
 
   /** Whether this node has no session because it cannot reach the managers. */
@@ -222,7 +233,11 @@ export class SessionClient {
       },
       onEnd: (outcome) => void (this.#forget(connection) && this.#handleFailure(outcome, 'session ended')),
     });
-    const receive = this.#receiver.listen(connection);
+    const receive = guardAgainstOldManager(this.#receiver.listen(connection), (isTooOld) => {
+      this.#versionError = isTooOld ? createDaemonTooOldError(`the manager at ${attempt.addr}`) : undefined;
+      if (this.#versionError) this.#options.log.warn({ manager: attempt.addr }, this.#versionError.message);
+      this.#firstVerdict.resolve();
+    });
     this.#attempts.add(connection);
     connection.send({
       hello: { description, network_position: this.#receiver.networkPosition, unpacks_records: true },

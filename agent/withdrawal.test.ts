@@ -8,6 +8,7 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import { Agent } from './agent.js';
 import { buildAgentOptions } from './testing/builders.js';
 import { FakeEngine } from './testing/fake-engine.js';
@@ -69,6 +70,7 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
         takes_samples: true,
         connect_patience: 0,
         return_within: 0,
+        feature_level: FEATURE_LEVEL,
       },
     });
   welcome();

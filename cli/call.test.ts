@@ -87,7 +87,8 @@ test('a daemon restarts during a command: the command finds out whether its chan
 
 test('a command that has ended repeats no request', async () => {
   const control = connectControl(endpointAt(fake.host), fake.io());
-  fake.onRequest = () => {
+  fake.onRequest = (method) => {
+    if (method === 'GetStatus') return undefined;
     control.close();
     return new Promise(() => undefined);
   };
@@ -159,8 +160,8 @@ test('a change that cannot be looked up is reported as unknown, with the command
 });
 
 test('a daemon that runs but does not answer is not reported as stopped', async () => {
-  fake.onRequest = () => new Promise(() => undefined);
-  const timeouts = { noticeMs: 1, responseMs: 100 };
+  fake.onRequest = (method) => (method === 'GetStatus' ? undefined : new Promise(() => undefined));
+  const timeouts = { noticeMs: 1, responseMs: 1_000 };
   const list = await fake.swarm(['service', 'ls'], { timeouts });
   assert.equal(list.code, 1);
   assert.equal(

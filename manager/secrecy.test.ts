@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { must } from '../lib/assert.js';
 import { createLog } from '../lib/log.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher } from '../proto/load.js';
 import { makeNodeDescription, makeServiceSpec } from '../proto/objects.js';
@@ -62,7 +63,7 @@ test('a secret and credentials reach only the node that runs the task', { timeou
   const got: ManagerMessage[] = [];
   session.on('data', (message: ManagerMessage) => got.push(message));
   session.on('error', () => undefined); // the stream ends with the manager
-  session.write({ hello: { description: makeNodeDescription({ hostname: 'a' }) } });
+  session.write({ hello: { description: makeNodeDescription({ hostname: 'a', feature_level: FEATURE_LEVEL }) } });
   const delivered = () => got.flatMap(({ assignments }) => assignments?.update_secrets ?? []);
   await until('the agent has the secret', () => delivered().length > 0);
   assert.equal(delivered()[0]?.spec?.data.toString(), DATA);

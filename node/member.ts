@@ -210,6 +210,7 @@ export class SwarmMember {
    */
   get error(): Error | undefined {
     if (this.isCopy) return this.#cloneGuard.reason;
+    if (this.#agentHost.agent.versionError) return this.#agentHost.agent.versionError;
     const wrongClock = this.#clockCheck.error ?? findNotYetValidError(this.identity.current, this.#clock.now());
     if (wrongClock) return wrongClock;
     if (this.#roleReconciler.error || this.state.role === 'manager') return this.#roleReconciler.error; // managers renew locally
@@ -262,6 +263,11 @@ export class SwarmMember {
     );
   }
 
+  /** Resolves to DAEMON_TOO_OLD if the first manager that answers within `timeout` is too old for this node. */
+  async findVersionError(timeout: Millis): Promise<Error | undefined> {
+    await resolvesWithin(this.#clock, timeout, this.#agentHost.agent.versionChecked);
+    return this.#agentHost.agent.versionError;
+  }
   /** Resolves to whether a manager has accepted this node's agent within `timeout`. */
   waitUntilConnected(timeout: Millis): Promise<boolean> {
     return resolvesWithin(this.#clock, timeout, this.#agentHost.accepted);

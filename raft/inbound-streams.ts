@@ -14,6 +14,7 @@ import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftHello } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftStreamEndInput } from '../proto/gen/swarm/v1/RaftStreamEnd.js';
 import { getAuthorizedCall, getCaller } from '../proto/rpc/authorize.js';
+import { stateOwnLevel } from '../proto/rpc/feature-level.js';
 import { toCallStatus } from '../proto/rpc/handlers.js';
 import type { Caller } from '../proto/rpc/caller.js';
 import { findMessageProblem } from './message-check.js';
@@ -92,7 +93,7 @@ export class InboundStreams {
       this.#verifyHello(hello, getCaller(call));
       this.#senders.set(call, { from: hello.from, life: hello.life });
       this.#closeStreams(hello.from, (incarnation) => incarnation !== hello.life);
-      call.sendMetadata(new Metadata());
+      call.sendMetadata(stateOwnLevel(new Metadata()));
       onHello(hello.from, hello.addr);
     }
     const from = this.#senders.get(call)?.from;

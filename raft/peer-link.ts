@@ -1,5 +1,5 @@
 /** One gRPC stream of raft messages to one member, on its own connection, from the connection attempt to its end. */
-import type { ClientWritableStream, ServiceError } from '@grpc/grpc-js';
+import type { ClientWritableStream, Metadata, ServiceError } from '@grpc/grpc-js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { hasCode, type ErrorCode, type SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
@@ -8,6 +8,7 @@ import type { RaftHelloInput } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftClient } from '../proto/gen/swarm/v1/Raft.js';
 import { Raft } from '../proto/load.js';
 import { toCallError } from '../proto/rpc/client.js';
+import { createDaemonTooOldError, isPeerTooOld } from '../proto/rpc/feature-level.js';
 import type { Identity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
 import type { ManagerDialer } from '../proto/rpc/transport.js';
@@ -41,7 +42,7 @@ export type PeerLinkEnd =
   | { readonly kind: 'closed' }
   /** No reply in time. */
   | { readonly kind: 'timeout' }
-  /** The other member rejects this one. */
+  /** The other member rejects this one, or is too old. */
   | { readonly kind: 'refused'; readonly error: SwarmError }
   /** No process listens there, or the connection broke. */
   | { readonly kind: 'broken'; readonly error: SwarmError };
@@ -50,6 +51,8 @@ export interface PeerLinkOptions {
   readonly addr: string;
   /** The first message of the stream, which names the sender, the receiver and their raft group. */
   readonly hello: RaftHelloInput & { readonly to: string };
+  /** The feature level that the other member has last reported to the cluster. */
+  readonly storedLevel: number | undefined;
   readonly dialer: ManagerDialer;
   readonly clock: Clock;
   /** The other side accepted the stream. */
@@ -92,8 +95,11 @@ export class PeerLink {
     });
     this.#cancelTimeout = clock.after(ACCEPT_TIMEOUT_MS, () => void this.#handleAcceptTimeout(ACCEPT_EXTENSIONS_MAX));
     this.#call = this.#client.Stream((error) => this.#finish(error ? this.#classifyError(error) : { kind: 'closed' }));
-    this.#call.on('metadata', () => {
+    this.#call.on('metadata', (metadata: Metadata) => {
       if (this.#ended) return;
+      // Such a member would drop the fields that it does not know from its copy of the state.
+      if (isPeerTooOld(metadata, options.storedLevel))
+        return this.#finish({ kind: 'refused', error: createDaemonTooOldError(addr) });
       this.#accepted = true;
       this.#cancelTimeout();
       options.onAccepted();

@@ -19,7 +19,7 @@ export interface SwarmPackage {
   bytes: number;
   /**
    * The package's exact version (`build`), and its feature level (`level`): a number that says which options it
-   * supports. Undefined for a version before 0.7.0.
+   * supports. Undefined if the package does not state them.
    */
   release: Release | undefined;
 }

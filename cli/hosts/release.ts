@@ -4,13 +4,13 @@
  */
 
 export interface Release {
-  /** The exact version, as `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
+  /** The exact version, as `swarmd --version` prints it: "1.2.3+1a2b3c4d". */
   build: string;
   /** The release's feature level: a number that says which options it supports. */
   level: number;
 }
 
-/** Contains the `Release` of a package as JSON, from 0.7.0 on. */
+/** Contains the `Release` of a package as JSON. */
 export const RELEASE_FILE = 'dist/bundle/release.json';
 /** The installer program, which the CLI uploads to a host in order to install or upgrade swarm-ts there. */
 export const INSTALLER_FILE = 'dist/bundle/installer.cjs';

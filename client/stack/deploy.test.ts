@@ -5,6 +5,7 @@ import { must } from '../../lib/assert.js';
 import { SystemClock } from '../../lib/clock.js';
 import { collectItems } from '../../lib/listing.js';
 import { SeededRandom } from '../../lib/random.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import { startCluster, until, type TestHost } from '../../manager/testing/managers.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher } from '../../proto/load.js';
@@ -41,7 +42,7 @@ function runTasks(t: TestContext, { addr, identity }: TestHost): void {
     const updates = tasks.map(({ id }) => ({ task_id: id, status: { state: 'running' as const } }));
     session.write({ status_report: { sequence, updates } });
   });
-  session.write({ hello: { description: makeNodeDescription({ hostname: 'a' }) } });
+  session.write({ hello: { description: makeNodeDescription({ hostname: 'a', feature_level: FEATURE_LEVEL }) } });
   let cancel = (): void => undefined;
   const beat = (): void => {
     session.write({ heartbeat: {} });

@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import type { ServiceError } from '@grpc/grpc-js';
 import { SystemClock } from '../../lib/clock.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import { forgedMessages } from '../../manager/testing/forged-messages.js';
 import { requestInitialIdentity } from '../../node/identity/join.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -27,7 +28,7 @@ for (const [i, [field, lie]] of forgedMessages({ attachable, closed }).entries()
       if (told.some(({ id, range }) => id === attachable && range !== '')) resolve();
     });
   });
-  session.write({ hello: { description: { hostname: `liar-${i}` } } });
+  session.write({ hello: { description: { hostname: `liar-${i}`, feature_level: FEATURE_LEVEL } } });
   await Promise.race([settled, ended]);
   session.write(lie);
   const [error] = await ended;

@@ -12,5 +12,13 @@ export const generalErrors = {
     '{addr} does not support {method}: it probably runs another version of swarmd',
     'UNIMPLEMENTED',
   ),
+  COMMAND_TOO_OLD: defineError(
+    'this swarm command is older than {last}, and cannot work with swarmd {version}. Install swarm-ts {version} where the command runs',
+    'FAILED_PRECONDITION',
+  ),
+  DAEMON_TOO_OLD: defineError(
+    'swarmd on {where} is older than {last}, and cannot work with {version}. Install swarm-ts {version} on each such host, the managers first, and run "swarm restart-daemon" there. Containers keep running. See "From an older version" in docs/guides/upgrades.md',
+    'FAILED_PRECONDITION',
+  ),
   INVALID_TEMPLATE: defineError('expanding {what} failed: template:{place}: {detail}', 'INVALID_ARGUMENT'),
 };

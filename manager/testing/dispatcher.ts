@@ -3,6 +3,7 @@ import { must } from '../../lib/assert.js';
 import { SimClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { getCodec } from '../../proto/messages.js';
@@ -35,7 +36,11 @@ export const web: StoreChange = {
 };
 
 export const hello = (hostname = 'h'): AgentMessage => ({
-  hello: { description: makeNodeDescription({ hostname }), network_position: null, unpacks_records: false },
+  hello: {
+    description: makeNodeDescription({ hostname, feature_level: FEATURE_LEVEL }),
+    network_position: null,
+    unpacks_records: false,
+  },
 });
 export const report = (sequence: number, ...updates: [taskId: string, state: TaskState][]): AgentMessage => ({
   status_report: {

@@ -4,6 +4,7 @@ import { SimClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import { makeNode, makeNodeDescription } from '../../proto/objects.js';
 import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
@@ -124,7 +125,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       workers.filter((id) => member(must(leader, 'a leader')).store.view.nodes.get(id)?.status.state === 'down'),
     join: async (id: string, at: string, network_position: NetworkPosition | null = null): Promise<Agent> => {
       const agent = new Agent(member(at).sessions, id);
-      const description = makeNodeDescription({ hostname: id, tunnels: true });
+      const description = makeNodeDescription({ hostname: id, feature_level: FEATURE_LEVEL, tunnels: true });
       agent.session.receive({ hello: { description, network_position, unpacks_records: false } });
       agents.add(agent);
       await clock.advance(0);

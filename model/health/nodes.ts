@@ -12,6 +12,8 @@ import { indexAddressOwners, runsFormerContainers } from '../node/address-owner.
 import { resolveDownAfter } from '../node/down-after.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import { isMajoritySilent, isSuspect } from '../node/suspicion.js';
+import { VERSION } from '../../lib/version.js';
+import { isNodeTooOld } from '../features/too-old.js';
 import { getNodeReason } from '../reasons.js';
 import { NEARLY_FULL_RATIO } from '../usage/disks.js';
 import { adviseOnStaleDnsRecords } from './stale-dns-records.js';
@@ -151,9 +153,18 @@ function countSilent(context: HealthContext): SilentNodes {
 }
 
 export function findUnreachableNode(node: Node, context: HealthContext): HealthFinding | undefined {
-  if (getNodeReason(node.status) !== 'unreachable' || isOutOfService(node) || findSilentMajority(node, context))
-    return undefined;
+  if (getNodeReason(node.status) !== 'unreachable' || isOutOfService(node)) return undefined;
   const name = getNodeName(node);
+  if (isNodeTooOld(node)) {
+    const title = `node ${name} is not upgraded`;
+    return {
+      title,
+      text: `${title}. Its version is too old for the managers. It keeps its tasks, and gets no changes`,
+      since: parseTime(node.updated_at),
+      advice: `Install swarm-ts ${VERSION} there, and run "swarm restart-daemon". If its host is lost, drain it`,
+    };
+  }
+  if (findSilentMajority(node, context)) return undefined;
   const title = `node ${name} is unreachable`;
   const downAfter = resolveDownAfter(node, context.view.cluster());
   /** With 0, the swarm's setting would apply. */

@@ -28,10 +28,12 @@ import { createNodeState } from './new-state.js';
 
 /** How long a join waits until this node is ready for the next command. Docker's join waits as long. */
 const JOIN_WAIT_MS = 20_000;
+/** The manager has just issued the certificate, so it normally accepts the agent at once. */
+const VERSION_WAIT_MS = 5_000;
 
 /**
  * Throws ALREADY_IN_SWARM, errors of the request, the manager's rejection of the token, JOIN_PENDING or MANAGER_PENDING
- * if the join continues in the background, and TUNNEL_MISSING.
+ * if the join continues in the background, DAEMON_TOO_OLD and TUNNEL_MISSING.
  */
 export async function joinSwarm(membership: HostMembership, request: JoinRequest): Promise<JoinResponseInput> {
   membership.assertNotBlocked();
@@ -73,6 +75,11 @@ async function joinCluster(dependencies: MemberDependencies, request: JoinReques
   });
   await saveIdentity(stateDir, identity);
   const member = await SwarmMember.start(dependencies, state, identity);
+  const versionError = await member.findVersionError(VERSION_WAIT_MS);
+  if (versionError) {
+    await member.leave();
+    throw versionError;
+  }
   await member.commitMembership();
   return member;
 }

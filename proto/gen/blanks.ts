@@ -407,7 +407,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "StatusReport": () => ({ updates: [], sequence: 0 }),
   "TaskStatusUpdate": () => ({ task_id: "", status: null }),
   "ManagerMessage": () => ({  }),
-  "Welcome": () => ({ session_id: "", heartbeat_period: 0, answers_heartbeats: false, confirms_withdrawals: false, takes_samples: false, connect_patience: 0, return_within: 0 }),
+  "Welcome": () => ({ session_id: "", heartbeat_period: 0, answers_heartbeats: false, confirms_withdrawals: false, takes_samples: false, connect_patience: 0, return_within: 0, feature_level: 0 }),
   "Assignments": () => ({ update_tasks: [], remove_task_ids: [], update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [], kind: "full", sequence: 0, networks: null, network_position: null, resumes_networks: false, packed_records: Buffer.alloc(0), needs_no_ack: false, project_versions: null }),
   "NetworkPosition": () => ({ groups: [], network_ids: [], source: "", index: 0 }),
   "NetworkChanges": () => ({ update_networks: [], remove_networks: [], update_endpoints: [], remove_endpoints: [], update_services: [], remove_services: [], update_ports: [], remove_ports: [], update_peers: [], remove_peers: [], update_proxies: [], remove_proxies: [], update_routes: [], remove_routes: [], update_targets: [], remove_targets: [], update_certificates: [], remove_certificates: [], update_lost: [], remove_lost: [], update_stopping: [], remove_stopping: [] }),

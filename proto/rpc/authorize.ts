@@ -1,9 +1,10 @@
-/** Authorizes every gRPC call: its handler only runs if the caller is known and allowed to make it. */
+/** Authorizes every gRPC call: its handler only runs if the caller is known, allowed to make it, and not too old. */
 import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type ServerInterceptor } from '@grpc/grpc-js';
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Caller, GrantHolder } from './caller.js';
+import { createCallerRefusal, isPeerTooOld } from './feature-level.js';
 import { toMethodName, findPolicyError } from './policy.js';
 import type { RateLimitedLog } from './anonymous-limits.js';
 import type { TcpConnection } from './tcp-connection.js';
@@ -44,6 +45,8 @@ export interface AuthorizationOptions {
   wasDemoted?: () => boolean;
   /** Whether this worker may read the cluster's state. Checked with each call. */
   isReader: (nodeId: string) => boolean;
+  /** Returns the feature level that the node has last reported. */
+  findStoredLevel?: ((nodeId: string) => number | undefined) | undefined;
   /**
    * Returns why the role of an authenticated user (`holder`, the owner of a certificate or sign-in) forbids a method,
    * such as "LocalNode.Leave". If omitted, users may call no method.
@@ -77,9 +80,15 @@ export function authorizeCall(path: string, metadata: Metadata, options: Authori
   const { peer, log, connection } = options;
   const caller = getEffectiveCaller(options);
   const error = findAuthError(path, caller, options);
-  if (error) options.rejectionLog.info({ method: path, peer, code: error.code }, error.message);
-  else authorizedCalls.set(metadata, { caller, method: toMethodName(path), peer, connection, log });
-  return error;
+  if (error) {
+    options.rejectionLog.info({ method: path, peer, code: error.code }, error.message);
+    return error;
+  }
+  // This refusal is not logged, since daemons repeat their calls until they are upgraded.
+  if (isPeerTooOld(metadata, caller.kind === 'node' ? options.findStoredLevel?.(caller.nodeId) : 0))
+    return createCallerRefusal(caller.kind === 'local' || caller.kind === 'user' ? 'command' : 'daemon');
+  authorizedCalls.set(metadata, { caller, method: toMethodName(path), peer, connection, log });
+  return undefined;
 }
 
 const createUnavailableError = (_: GrantHolder, method: string): SwarmError =>

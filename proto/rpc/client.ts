@@ -6,6 +6,7 @@ import {
   type CallOptions,
   type ChannelOptions,
   type Client,
+  type ClientOptions,
   type ClientReadableStream,
   type ClientUnaryCall,
   type requestCallback,
@@ -17,11 +18,10 @@ import { X509Certificate } from 'node:crypto';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import { getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { toTrustAnchors } from './anchors.js';
 import { AUTHOR_KEY, encodeAuthorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
-import { FEATURE_LEVEL_HEADER } from './feature-level.js';
+import { stateOwnLevel } from './feature-level.js';
 import { buildTlsOptions, type Identity, type LiveIdentity } from './identity.js';
 import { closeWhenHostIsGone, PEER_SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
 import { withSocketHook } from './tcp-hook.js';
@@ -91,12 +91,12 @@ const BASE_CHANNEL_OPTIONS: ChannelOptions = {
 export type ClientConstructor<C extends Client> = new (
   address: string,
   credentials: ChannelCredentials,
-  options?: ChannelOptions,
+  options?: ClientOptions,
 ) => C;
 
 /**
- * Returns a client of one service at `target`. It connects with its first call, and again when needed.
- * Callers must `close()` it after use.
+ * Returns a client of one service at `target`. It connects with its first call, and again when needed. Each call states
+ * this version's feature level. Callers must `close()` it after use.
  */
 export function connect<C extends Client>(
   Service: ClientConstructor<C>,
@@ -113,6 +113,7 @@ export function connect<C extends Client>(
     'unix' in target ? createCredentials(target) : withSocketHook(createCredentials(target), onSocket);
   return new Service(address, credentials, {
     ...BASE_CHANNEL_OPTIONS,
+    callInvocationTransformer: (call) => ({ ...call, metadata: stateOwnLevel(call.metadata) }),
     ...(options.keepalive && KEEPALIVE_PRESETS[options.keepalive]),
     ...(options.unbuffered && { 'grpc.per_rpc_retry_buffer_size': 0 }),
   });
@@ -141,9 +142,8 @@ const TIMEOUT_MS = 10_000;
 const systemClock = new SystemClock(); // grpc-js expects a deadline in the system's time
 
 /**
- * Calls `client.method(request)`, and sends this version's feature level: a number that tells the server which options
- * the client knows. Throws the error of the other side with its code, UNREACHABLE with the address on a timeout, and
- * CANCELLED if `signal` was aborted.
+ * Calls `client.method(request)`. Throws the error of the other side with its code, UNREACHABLE with the address on a
+ * timeout, and CANCELLED if `signal` was aborted.
  */
 export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
@@ -163,7 +163,6 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
     if (signal?.aborted) return reject(createCancelledError());
     const callOptions = { deadline: systemClock.now() + timeoutMs, timeoutMs };
     const metadata = new Metadata();
-    metadata.set(FEATURE_LEVEL_HEADER, String(FEATURE_LEVEL));
     if (author) metadata.set(AUTHOR_KEY, encodeAuthorHeader(author));
     const call = (client[method] as Untyped).call(client, request, metadata, callOptions, (error, response) => {
       signal?.removeEventListener('abort', abort);

@@ -1,21 +1,42 @@
-/** The header in which a caller reports its feature level: a number that says which options its version knows. */
-import { SwarmError, type ErrorCode } from '../../lib/errors.js';
+/**
+ * The header in which callers and raft members state their feature level, and the refusal of programs that are older
+ * than the last release.
+ */
+import { SwarmError, swarmError } from '../../lib/errors.js';
+import { FEATURE_LEVEL, LAST_RELEASE, VERSION } from '../../lib/version.js';
 
 export const FEATURE_LEVEL_HEADER = 'swarm-feature-level';
 
-/** Returns 0 for a caller that reports no level. */
-export function readFeatureLevel(metadata: { get(key: string): unknown[] }): number {
-  const [level] = metadata.get(FEATURE_LEVEL_HEADER);
-  return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : 0;
+export function stateOwnLevel<T extends { set(key: string, value: string): void }>(metadata: T): T {
+  metadata.set(FEATURE_LEVEL_HEADER, String(FEATURE_LEVEL));
+  return metadata;
 }
 
-const FEATURE_LEVEL_ERRORS: readonly ErrorCode[] = ['FEATURE_UNAVAILABLE', 'MANAGER_TOO_OLD', 'CALLER_TOO_OLD'];
+/** `unstated` is the level of a peer that sends none. */
+export function readFeatureLevel(metadata: { get(key: string): unknown[] }, unstated = 0): number {
+  const [level] = metadata.get(FEATURE_LEVEL_HEADER);
+  return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : unstated;
+}
 
 /**
- * Returns the error with a code that the caller knows. Callers of level 0 mistake an unknown code for a failed
- * connection, and would retry.
+ * Whether another node is older than the last release. The streams of 0.24.0 state no level, so the one that is stored
+ * for the node counts, if there is one.
  */
-export function adaptErrorToLevel(level: number, error: SwarmError): SwarmError {
-  if (level > 0 || !FEATURE_LEVEL_ERRORS.includes(error.code)) return error;
-  return new SwarmError('INVALID_SPEC', error.message, { cause: error });
+export const isPeerTooOld = (metadata: { get(key: string): unknown[] }, storedLevel: number | undefined): boolean =>
+  readFeatureLevel(metadata, storedLevel ?? LAST_RELEASE.level) < LAST_RELEASE.level;
+
+const VERSIONS = { last: LAST_RELEASE.version, version: VERSION };
+
+/** `where` completes "swarmd on". */
+export const createDaemonTooOldError = (where: string): SwarmError =>
+  swarmError('DAEMON_TOO_OLD', { where, ...VERSIONS });
+
+/**
+ * Returns the refusal for a caller that is older than the last release. It has a code that every version knows, since
+ * programs take an unknown one for a broken connection.
+ */
+export function createCallerRefusal(caller: 'command' | 'daemon'): SwarmError {
+  const { message } =
+    caller === 'command' ? swarmError('COMMAND_TOO_OLD', VERSIONS) : createDaemonTooOldError('this host');
+  return new SwarmError('METHOD_REFUSED', message);
 }

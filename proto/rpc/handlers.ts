@@ -5,7 +5,7 @@ import { SwarmError, swarmError } from '../../lib/errors.js';
 import { readAuthorHeader, resolveAuthor } from './author.js';
 import { getAuthorizedCall, type AuthorizedCall } from './authorize.js';
 import type { Caller } from './caller.js';
-import { adaptErrorToLevel, readFeatureLevel } from './feature-level.js';
+import { readFeatureLevel } from './feature-level.js';
 import { HIDE_TARGETS_HEADER } from './hidden-targets.js';
 import { asSwarmError, toStatus } from './to-status.js';
 
@@ -15,10 +15,7 @@ export interface RpcCallContext {
   signal: AbortSignal;
   /** address:port of the caller, for logs. */
   peer: string;
-  /**
-   * The caller's feature level: a number that says which options its version knows. Errors are converted to codes that
-   * it knows.
-   */
+  /** The caller's feature level: a number that says which options its version knows. */
   featureLevel: number;
   hidesTargetAddresses: boolean;
   /** Who requests the change, for the revision history and the audit log. "" if the caller names nobody. */
@@ -70,7 +67,7 @@ export function endWithError(
 
 /** Returns what a client-streaming handler passes to its callback when it fails. */
 export function toCallStatus(call: { readonly metadata: Metadata }, error: unknown): StatusObject {
-  return toStatus(adaptErrorToLevel(readFeatureLevel(call.metadata), toCallerError(error, getAuthorizedCall(call))));
+  return toStatus(toCallerError(error, getAuthorizedCall(call)));
 }
 
 function createCancelSignal(call: AnyCall): AbortSignal {

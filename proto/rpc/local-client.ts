@@ -10,8 +10,11 @@ import { Duplex } from 'node:stream';
 import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
 import { isErrorCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { isBuildTooOld } from '../../lib/version.js';
+import type { LocalStatus } from '../gen/swarm/v1/LocalStatus.js';
 import { getCodec, formatMethodPath, getServiceMethods, type Codec } from '../messages.js';
 import type { RpcRequest, RpcResponse, UnaryMethod } from './client.js';
+import { createDaemonTooOldError } from './feature-level.js';
 import { isListMethod, LISTS, type ListMethod, type ListSlice } from './lists.js';
 import { DaemonConnection, type DaemonDialer } from './local-connection.js';
 import { GRPC_STATUS, type CallStatus } from './status.js';
@@ -44,9 +47,11 @@ interface Method {
   response: Codec<object, object>;
 }
 
+type CallConnection = Pick<DaemonConnection, 'ready' | 'headers' | 'handleErrorCode'>;
+
 /** One call, as a stream of its requests and responses. */
 class ClientCall extends Duplex {
-  readonly #connection: DaemonConnection;
+  readonly #connection: CallConnection;
   readonly #method: Method;
   readonly #deadline: Millis | undefined;
   #cancelTimeout: Cancel = () => undefined;
@@ -60,7 +65,7 @@ class ClientCall extends Duplex {
   #pendingBytes = 0;
   #neededBytes = FRAME_HEADER_BYTES;
 
-  constructor(connection: DaemonConnection, method: Method, deadline?: Millis) {
+  constructor(connection: CallConnection, method: Method, deadline?: Millis) {
     super({ objectMode: true });
     this.#connection = connection;
     this.#method = method;
@@ -216,6 +221,8 @@ export function createLocalClient<C extends Client>(
   const dialer =
     typeof endpoint === 'string' ? { addr: () => endpoint, dial: () => Promise.resolve(connect(endpoint)) } : endpoint;
   const connection = new DaemonConnection(dialer, author, headers);
+  // The calls of LocalNode tell the version, and let a user leave or unlock, so they go to any daemon.
+  if (service === 'Control') connection.checkDaemon = (session) => checkDaemonVersion(connection, session);
   const methods = Object.entries(getServiceMethods(service)).map(
     ([name, { requestStream, requestType, responseType }]) => {
       const path = formatMethodPath(service, name);
@@ -233,6 +240,24 @@ export function createLocalClient<C extends Client>(
   const client = { ...Object.fromEntries(methods), close: () => connection.close() };
   connections.set(client, connection);
   return client as unknown as C;
+}
+
+/** Throws DAEMON_TOO_OLD, since such a daemon would silently drop the fields that it does not know. */
+async function checkDaemonVersion({ headers, dialer }: DaemonConnection, session: ClientHttp2Session): Promise<void> {
+  const call = new ClientCall(
+    { headers, ready: () => Promise.resolve(session), handleErrorCode: () => 'stay' },
+    {
+      path: formatMethodPath('LocalNode', 'GetStatus'),
+      request: getCodec('GetStatusRequest'),
+      response: getCodec('LocalStatus'),
+    },
+  );
+  // If this call fails, the caller's own call will report why.
+  const status = await new Promise<Partial<LocalStatus> | undefined>((resolve) =>
+    forwardToCallback(call.end({}), (_, response) => resolve(response)),
+  );
+  if (status?.version && isBuildTooOld(status.version))
+    throw createDaemonTooOldError(/^(?:unix:|\/)/.test(dialer.addr()) ? 'this host' : dialer.addr());
 }
 
 function forwardToCallback(call: ClientCall, callback: ResponseCallback): void {

@@ -40,6 +40,8 @@ export class DaemonConnection {
   /** The session of `#ready`, once the daemon has responded. */
   #session: ClientHttp2Session | undefined;
   #wasClosedGracefully = false;
+  /** Runs before the first call on each session. If it rejects, the calls fail with that cause, and are not sent. */
+  checkDaemon: ((session: ClientHttp2Session) => Promise<void>) | undefined;
 
   constructor(dialer: DaemonDialer, author: string, headers: Readonly<Record<string, string>>) {
     this.headers = {
@@ -106,6 +108,7 @@ export class DaemonConnection {
       session.on('error', reject);
       session.once('close', () => reject(new Error('the connection broke')));
     });
+    await this.checkDaemon?.(session);
     return (this.#session = session);
   }
 }

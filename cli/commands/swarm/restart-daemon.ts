@@ -2,6 +2,9 @@
  * `swarm restart-daemon`: restarts swarmd, the daemon of a node, on this machine or over SSH. The flags change on which
  * address the daemon serves its API from then on.
  */
+import { SwarmError } from '../../../lib/errors.js';
+import { isBuildTooOld } from '../../../lib/version.js';
+import type { App } from '../../app.js';
 import { callUnary } from '../../call.js';
 import { restartDaemon } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
@@ -12,6 +15,21 @@ import { checkApiName } from '../../../proto/rpc/address.js';
 import { validateApiAddress, validateApiName } from './options.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 import { printWarning } from '../../render/warning.js';
+
+/** Short, since users also restart a daemon that hangs. */
+const STATUS_TIMEOUT_MS = 2_000;
+
+async function fetchRunningVersion(local: App['local']): Promise<string | undefined> {
+  try {
+    return (await callUnary(local, 'GetStatus', {}, { timeoutMs: STATUS_TIMEOUT_MS })).version;
+  } catch (error) {
+    if (error instanceof SwarmError) return undefined;
+    throw error;
+  }
+}
+
+const describeNextStep = (before: string): string =>
+  `It cannot work with nodes that still run ${before}. Upgrade those in the same way, the managers first. Containers keep running meanwhile.\n`;
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -31,9 +49,11 @@ export const addCommand: AddCommand = (command, app) => {
         );
         const { socket, ssh } = await resolveTargetMachine(app, 'restart-daemon');
         if (ssh) return runRemoteSwarm(io, ssh, socket, ['restart-daemon', ...changed.flat()]);
+        const before = await fetchRunningVersion(local);
         await restartDaemon(io, socket, { changed });
         const { version, state, error } = await callUnary(local, 'GetStatus', {});
         io.out(`swarmd ${version} runs.\n`);
+        if (before !== undefined && isBuildTooOld(before)) io.err(describeNextStep(before));
         if (state === 'locked')
           printWarning(io, createWarning('manager_locked', 'its manager is locked: run "swarm unlock".'));
         if (state === 'error') printWarning(io, createWarning('daemon_error', error));

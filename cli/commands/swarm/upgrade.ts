@@ -4,7 +4,6 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { nanosToMillis, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
-import { IMAGE_RENEWALS_LEVEL } from '../../../model/features/levels.js';
 import { RENEW_COMMAND } from '../../../model/image/system-images.js';
 import { checkAnswered, type ConsentOptions } from '../../../model/questions/consent.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
@@ -19,7 +18,7 @@ import { readOwnPackage, readPackage } from '../../hosts/packages.js';
 import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
 import { getExpectedErrorMessage } from '../../hosts/rolling/run-rolling.js';
 import { runUpgrade } from '../../hosts/upgrade/run-upgrade.js';
-import { findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
+import { checkManagerVersions, findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
 import {
   fetchUpgradeQuestions,
   listNodesGainingRules,
@@ -55,13 +54,15 @@ It reaches each host by ssh: as root, or as a user who may use sudo without a pa
 label swarm-ts.ssh, which "swarm node add" sets. Without one, it is the node's IP address, with the user and port of
 --host, or else root.
 
+The swarm must run the last release. For an older one, see "From an older version" in docs/guides/upgrades.md.
+
 Examples:
   swarm upgrade --dry-run
   swarm -H ssh://root@10.0.0.1 upgrade
   swarm upgrade --yes --backup /backups/before-upgrade swarm-ts.tgz`;
 
 const UNLISTED_CERTIFICATE =
-  'The certificate of this command is from before 0.7.0, and upgraded managers refuse it. Get a new one with "swarm access add NAME --role admin".';
+  'The certificate of this command is not one that "swarm access ls" lists, and upgraded managers refuse it. Get a new one with "swarm access add NAME --role admin".';
 
 export const addCommand: AddCommand = (command, app) => {
   addAcceptOption(command)
@@ -81,15 +82,11 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   const {
     archive,
     bytes,
-    /**
-     * The package's release. Its `build` is the exact version, such as "0.7.0+1a2b3c4d". Undefined for packages before
-     * 0.7.0.
-     */
     release: targetRelease,
   } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
-  if (!targetRelease)
-    throw createRefusedError([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
+  if (!targetRelease) throw createRefusedError([`${file ?? ''} is a version that is too old for this command.`]);
   const initialClusterState = await fetchInitialView(app, options);
+  checkManagerVersions(initialClusterState);
   const downgradeProblem = findDowngradeProblem(targetRelease, initialClusterState);
   if (downgradeProblem !== undefined) throw createRefusedError([downgradeProblem]);
   const skipped = await resolveNodeIds(app, options.skip);
@@ -138,8 +135,7 @@ const hasPinnedImages = ({ system_images }: Cluster): boolean => system_images.l
 /** A renewal that fails, as without access to the registry, is reported, but does not fail the upgrade. */
 async function renewPinnedImages(app: App): Promise<ExitCode> {
   try {
-    const cluster = await app.cluster.getCluster({});
-    if (cluster.feature_level < IMAGE_RENEWALS_LEVEL || !hasPinnedImages(cluster)) return exitCodes.done;
+    if (!hasPinnedImages(await app.cluster.getCluster({}))) return exitCodes.done;
     const exitCode = await renewSystemImages(app, (text) => app.io.err(text));
     return exitCode === exitCodes.interrupted ? exitCode : exitCodes.done;
   } catch (error) {

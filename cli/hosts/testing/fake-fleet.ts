@@ -2,6 +2,7 @@
 import { must } from '../../../lib/assert.js';
 import { SimClock, type Cancel, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { FEATURE_LEVEL, LAST_RELEASE, VERSION } from '../../../lib/version.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
@@ -11,8 +12,8 @@ import { runUpgrade } from '../upgrade/run-upgrade.js';
 import { planUpgrade, type UpgradePlan, type UpgradeInspection } from '../upgrade/plan.js';
 import type { SwarmView } from '../view.js';
 
-export const OLD: Release = { build: '0.1.0', level: 0 };
-export const NEW: Release = { build: '0.7.0+abc', level: 6 };
+export const OLD: Release = { build: LAST_RELEASE.version, level: LAST_RELEASE.level };
+export const NEW: Release = { build: `${VERSION}+abc`, level: FEATURE_LEVEL };
 
 /** What the new version does on a host. `mute`: it never reports. `sick`: it reports that its networks fail. */
 export type Fault = 'no-unpack' | 'no-start' | 'mute' | 'sick';

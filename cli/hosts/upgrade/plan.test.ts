@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { getSshAddress } from '../address.js';
-import { FakeFleet, NEW } from '../testing/fake-fleet.js';
-import { findDowngradeProblem, planUpgrade, type UpgradeInspection } from './plan.js';
+import { FakeFleet, NEW, OLD } from '../testing/fake-fleet.js';
+import { checkManagerVersions, findDowngradeProblem, planUpgrade, type UpgradeInspection } from './plan.js';
 import { renderUpgradePlan } from './render.js';
 
 async function obstaclesOf(visit: (fleet: FakeFleet) => Promise<UpgradeInspection>): Promise<string> {
@@ -17,17 +17,17 @@ test('the plan names the nodes in their order, the backup, and the level that ri
   const plan = await new FakeFleet('w10 w2 m1 m2 m3').plan();
   assert.equal(
     renderUpgradePlan(plan, (id) => `ssh://${id}`, '/b'),
-    `Upgrade to 0.7.0+abc, one node after the other:
+    `Upgrade to ${NEW.build}, one node after the other:
 
 NODE      ROLE      FROM      HOST
-m2        manager   0.1.0     ssh://m2
-m3        manager   0.1.0     ssh://m3
-m1        leader    0.1.0     ssh://m1
-w2        worker    0.1.0     ssh://w2
-w10       worker    0.1.0     ssh://w10
+m2        manager   ${OLD.build.padEnd(9)} ssh://m2
+m3        manager   ${OLD.build.padEnd(9)} ssh://m3
+m1        leader    ${OLD.build.padEnd(9)} ssh://m1
+w2        worker    ${OLD.build.padEnd(9)} ssh://w2
+w10       worker    ${OLD.build.padEnd(9)} ssh://w10
 
 First, a backup is written to /b.
-With the last manager, the feature level rises from 0 to 6. From then on, a downgrade requires the backup.
+With the last manager, the feature level rises from ${OLD.level} to ${NEW.level}. From then on, a downgrade requires the backup.
 `,
   );
 });
@@ -87,16 +87,17 @@ test('a host that cannot be reached, is another node, or has a service of its ow
 test('the plan says which node has no way back, and takes no files from a worker', async () => {
   const fleet = new FakeFleet('m1 w1');
   fleet.host('m1').builds.clear();
-  assert.match((await fleet.plan()).warnings.join(), /m1 cannot be rolled back to 0.1.0/);
+  assert.match((await fleet.plan()).warnings.join(), /m1 cannot be rolled back to \d/);
 });
 
 test('an older version is refused, and another commit of the same version is not', async () => {
   const fleet = new FakeFleet('m1');
   await fleet.upgrade();
   const view = await fleet.view();
-  assert.match(findDowngradeProblem({ build: '0.6.10', level: 6 }, view) ?? '', /older version: m1 runs 0.7.0\+abc/);
-  assert.match(findDowngradeProblem({ build: '0.7.0+000', level: 5 }, view) ?? '', /feature level 6/);
-  for (const build of ['0.7.0+000', '0.10.0']) assert.equal(findDowngradeProblem({ build, level: 6 }, view), undefined);
+  assert.match(findDowngradeProblem(OLD, view) ?? '', /older version: m1 runs .*\+abc/);
+  assert.match(findDowngradeProblem({ ...NEW, level: OLD.level }, view) ?? '', /the swarm has feature level/);
+  for (const build of [NEW.build.replace('abc', '000'), '0.1000.0'])
+    assert.equal(findDowngradeProblem({ ...NEW, build }, view), undefined);
 });
 
 test('a node is reached by its label, or else like the manager', () => {
@@ -106,4 +107,15 @@ test('a node is reached by its label, or else like the manager', () => {
   assert.equal(getSshAddress(node, { user: 'ana', port: 2222 }), 'ssh://ana@[fd00::1]:2222');
   node.spec.labels['swarm-ts.ssh'] = 'ssh://w1';
   assert.equal(getSshAddress(node, { user: 'ana' }), 'ssh://w1');
+});
+
+test('a worker or a swarm that is older than the last release is refused, with the step', async () => {
+  const fleet = new FakeFleet('m1 m2 w1');
+  const older = { build: '0.1.0', level: 0 };
+  fleet.host('w1').reported = older;
+  assert.match((await fleet.plan()).obstacles.join(), /^w1: its version is older than .* "swarm restart-daemon"/);
+  checkManagerVersions(await fleet.view());
+  fleet.host('m2').reported = older;
+  const view = { ...(await fleet.view()), level: 0 };
+  assert.throws(() => checkManagerVersions(view), { code: 'DAEMON_TOO_OLD', message: /^swarmd on m2 is older/ });
 });

@@ -5,7 +5,10 @@
  */
 import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
+import { LAST_RELEASE } from '../../../lib/version.js';
+import { isNodeTooOld } from '../../../model/features/too-old.js';
 import { getNodeName } from '../../../model/node/name.js';
+import { createDaemonTooOldError } from '../../../proto/rpc/feature-level.js';
 import type { Node } from '../../../proto/types.js';
 import type { InstallationSurvey } from '../installer/requests.js';
 import { isOlderVersion, type Release } from '../release.js';
@@ -63,6 +66,12 @@ export function planUpgrade(input: UpgradePlanInput): UpgradePlan {
   return { target, steps, obstacles, warnings: listUpgradeWarnings(steps, input) };
 }
 
+/** Throws DAEMON_TOO_OLD if the swarm is older than the last release, and so cannot be upgraded while it works. */
+export function checkManagerVersions(view: SwarmView): void {
+  if (view.level >= LAST_RELEASE.level) return;
+  throw createDaemonTooOldError(listManagers(view).filter(isNodeTooOld).map(getNodeName).join(', ') || 'a manager');
+}
+
 /** Returns a message if the target would be a downgrade, or else undefined. */
 export function findDowngradeProblem(target: Release, { nodes, level }: SwarmView): string | undefined {
   const newer = nodes.find((node) => isOlderVersion(target.build, node.description?.swarm_version ?? ''));
@@ -81,6 +90,8 @@ function planNodeStep(
   inspection: UpgradeInspection,
   { view, target, packageBytes, inspections }: UpgradePlanInput,
 ): UpgradeStep | string | undefined {
+  if (isNodeTooOld(node))
+    return `its version is older than ${LAST_RELEASE.version}. Install ${target.build} there, and run "swarm restart-daemon".`;
   const inspected = validateInspection(node, inspection);
   if (typeof inspected === 'string') return inspected;
   const { survey: installation, status } = inspected;

@@ -1,6 +1,5 @@
 /** The first step of `swarm upgrade`: asks the managers of the earlier release what the new rules would affect. */
 import { X509Certificate } from 'node:crypto';
-import { hasCode } from '../../../lib/errors.js';
 import { getEncryptionState } from '../../../model/network/encryption.js';
 import { listIngressPorts } from '../../../model/network/listeners.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -19,7 +18,7 @@ export const listNodesGainingRules = (nodes: readonly Node[], target: Release): 
     ? []
     : nodes.filter(({ description }) => (description?.feature_level ?? 0) < SAFE_DEFAULTS_LEVEL);
 
-/** Whether the command would lock itself out halfway. Only releases before 0.7.0 signed with the API's root itself. */
+/** Whether the command would lock itself out halfway. The API's root has signed an unlisted certificate itself. */
 export function usesUnlistedCertificate({ target }: App): boolean {
   if (!target.addresses.some(({ kind }) => kind === 'tls')) return false;
   const { ca, cert } = target.getCredentials();
@@ -49,12 +48,7 @@ async function findListeners(app: App, services: readonly Service[], nodes: read
   const ports = services.flatMap(({ spec }) => listIngressPorts(spec)).filter((port) => port.startsWith('tcp/'));
   if (ports.length === 0) return [];
   const names = new Set(nodes.map(getNodeName));
-  try {
-    return (await app.cluster.findListeners({ ports })).listeners.filter(({ hostname }) => names.has(hostname));
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return [];
-    throw error;
-  }
+  return (await app.cluster.findListeners({ ports })).listeners.filter(({ hostname }) => names.has(hostname));
 }
 
 /** Returns the pairs that fall back to plain VXLAN, among those of nodes which have no network now. */
@@ -68,10 +62,5 @@ async function testIdleNodes(app: App, cluster: Cluster, nodes: readonly Node[])
     const plain = paths.filter(({ encrypted, carried }) => !encrypted && carried > 0);
     return ready.filter(({ id }) => plain.some(({ node_id }) => node_id === id)).map((peer) => [node, peer]);
   };
-  try {
-    return (await Promise.all(idle.map(testNode))).flat();
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return [];
-    throw error;
-  }
+  return (await Promise.all(idle.map(testNode))).flat();
 }

@@ -1,5 +1,5 @@
 /**
- * Finds what works in a swarm of an earlier release, but would wait or lose its path under the rules of this one. Each
+ * Finds what works in a swarm of the last release, but would wait or lose its path under the rules of this one. Each
  * question names the fix. Pure.
  */
 import { formatShortList } from '../../../lib/short-list.js';
@@ -175,10 +175,10 @@ const askAboutSshPorts = ({ services, listeners }: UpgradeFacts): Question[] =>
     });
   });
 
-/** No swarm has a record of the certificates from before 0.7.0, so its settings have to show that it may be that old. */
+/** Only a very old swarm has issued certificates without a record, so its settings have to show that it may be one. */
 function askAboutCertificates({ cluster: { spec, api_ca } }: UpgradeFacts): Question[] {
   const mayBeOld = spec.on_loss === 'inherit' || spec.network_encryption === 'unset' || spec.defaults === '';
   if (!api_ca || !mayBeOld) return [];
-  const text = `A client whose certificate is from before 0.7.0 would lose its access. If "swarm access ls" lacks one of your clients, give it a new certificate with "swarm access add"`;
+  const text = `A client that "swarm access ls" does not list would lose its access. Give it a new certificate with "swarm access add"`;
   return [createQuestion('UNLISTED_CERTIFICATES', [], text)];
 }

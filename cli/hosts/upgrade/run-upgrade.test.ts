@@ -43,7 +43,7 @@ for (const [fault, why] of [
     fleet.host('m3').fault = fault;
     await assert.rejects(
       fleet.upgrade(),
-      ({ message }: Error) => why.test(message) && /at m3[^]*back on 0.1.0, and healthy/.test(message),
+      ({ message }: Error) => why.test(message) && /at m3[^]*back on [\d.]+, and healthy/.test(message),
     );
     assert.deepEqual(running(fleet), ['m2']);
     assert.equal(fleet.host('m3').runs, OLD);
@@ -63,9 +63,9 @@ test('a host that cannot unpack is not restarted', async () => {
 test('the last manager goes back only if it has not raised the level', async () => {
   const fleet = new FakeFleet(FIVE);
   fleet.host('m1').fault = 'mute';
-  await assert.rejects(fleet.upgrade(), /back on 0.1.0, and healthy/);
+  await assert.rejects(fleet.upgrade(), /back on [\d.]+, and healthy/);
   fleet.host('m1').fault = 'sick';
-  await assert.rejects(fleet.upgrade(), /stays on 0.7.0\+abc, because .* feature level[^]*restore the backup/);
+  await assert.rejects(fleet.upgrade(), /stays on [\d.]+\+abc, because .* feature level[^]*restore the backup/);
   assert.deepEqual([fleet.host('m1').runs, fleet.host('m1').installed], [NEW, NEW.build]);
   fleet.host('m1').fault = undefined;
   await fleet.upgrade();
@@ -75,22 +75,22 @@ test('the last manager goes back only if it has not raised the level', async () 
 test('an only manager that cannot tell the level stays, and one that never started goes back', async () => {
   const fleet = new FakeFleet('m1 w1');
   fleet.host('m1').fault = 'no-start';
-  await assert.rejects(fleet.upgrade(), /back on 0.1.0, and healthy/);
+  await assert.rejects(fleet.upgrade(), /back on [\d.]+, and healthy/);
   fleet.host('m1').fault = 'mute';
-  await assert.rejects(fleet.upgrade(), /stays on 0.7.0/);
+  await assert.rejects(fleet.upgrade(), /stays on [\d.]+\+abc/);
 });
 
 test('the first of two managers goes back, although no manager answers', async () => {
   const fleet = new FakeFleet('m1 m2');
   fleet.host('m2').fault = 'mute';
-  await assert.rejects(fleet.upgrade(), /back on 0.1.0, and healthy/);
+  await assert.rejects(fleet.upgrade(), /back on [\d.]+, and healthy/);
 });
 
 test('a manager returns to the new version if the level rises while it goes back', async () => {
   const fleet = new FakeFleet('m1 m2 m3');
   fleet.host('m1').fault = 'mute';
   fleet.onRestart = ({ runs }) => runs === OLD && (fleet.level = NEW.level);
-  await assert.rejects(fleet.upgrade(), /stays on 0.7.0/);
+  await assert.rejects(fleet.upgrade(), /stays on [\d.]+\+abc/);
   assert.equal(fleet.host('m1').runs, NEW);
 });
 
@@ -98,7 +98,7 @@ test('a worker goes back at any level, with the old files of a manager', async (
   const fleet = new FakeFleet('m1 w1');
   fleet.host('w1').builds.clear();
   fleet.host('w1').fault = 'sick';
-  await assert.rejects(fleet.upgrade(), /at w1[^]*back on 0.1.0, and healthy/);
+  await assert.rejects(fleet.upgrade(), /at w1[^]*back on [\d.]+, and healthy/);
   assert.equal(fleet.level, NEW.level);
 });
 
@@ -123,5 +123,5 @@ test('the next run puts a node back that an interrupted one has left unwell', as
   fleet.onRestart = () => (fleet.callsLeft = -1);
   await assert.rejects(fleet.upgrade(), /Broken pipe/);
   [fleet.callsLeft, fleet.onRestart] = [Infinity, () => undefined];
-  await assert.rejects(fleet.upgrade(), /at m2[^]*back on 0.1.0, and healthy/);
+  await assert.rejects(fleet.upgrade(), /at m2[^]*back on [\d.]+, and healthy/);
 });

@@ -181,12 +181,8 @@ To take the whole swarm back, restore the backup from before the upgrade: see "D
  * Returns the feature level that the swarm has, or is about to get: the lowest level that its managers have reported.
  */
 function predictFeatureLevel(view: SwarmView, target: Release, upgradedNodeId?: string): number {
-  // A manager that reports the new build counts as having the new level. Its reported level may be missing, since a
-  // manager of version 0.1.0 passes on a node's version, but not its level.
   const levels = listManagers(view).map(({ id, description }) =>
-    id === upgradedNodeId || description?.swarm_version === target.build
-      ? target.level
-      : (description?.feature_level ?? 0),
+    id === upgradedNodeId ? target.level : (description?.feature_level ?? 0),
   );
   return Math.max(view.level, Math.min(...levels));
 }

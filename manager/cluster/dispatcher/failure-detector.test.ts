@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../../../lib/clock.js';
-import { makeNode } from '../../../proto/objects.js';
+import { formatRfc3339, SimClock } from '../../../lib/clock.js';
+import { LAST_RELEASE } from '../../../lib/version.js';
+import { makeCluster, makeNode } from '../../../proto/objects.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
 import { createEmptyTables } from '../../store/kinds.js';
 import { computeHeartbeatPeriod } from '../sessions/timing.js';
@@ -43,7 +44,7 @@ function setUp(count: number, { delay = 0, probe = 'silent' }: { delay?: number;
     for (let i = 1; i <= last; i++) detector.reportSilence(`n${i}`, report);
   };
   const times = (): number[] => evictions.map(({ at }) => at);
-  return { clock, detector, hosts, put, silence, suspicions, evictions, times, gone };
+  return { clock, view, detector, hosts, put, silence, suspicions, evictions, times, gone };
 }
 const HUNG: SilenceReport = { cause: 'unexplained', host: 'up', duration: 2_500, isConnected: true };
 const DEAD: SilenceReport = { cause: 'unexplained', host: 'gone', duration: 2_500 };
@@ -162,4 +163,34 @@ test('eviction: a few dead hosts go at once, and many or most at a limited rate'
   assert.deepEqual((await measure(100, 90)).slice(0, 3), [10, 15.25, 20.25]);
   const inFirstSecond = (await measure(1_000, 300)).filter((at, _, [first = 0]) => at < first + 1).length;
   assert.ok(inFirstSecond >= 15 && inFirstSecond <= 20, `${inFirstSecond} of 1,000`);
+});
+
+const TOO_OLD = { description: { feature_level: LAST_RELEASE.level - 1 } };
+
+test('failure detector: a node that is too old keeps its tasks, until it is drained or its host is gone', async () => {
+  for (const probe of ['closed', 'silent'] as const) {
+    const { clock, hosts, put, silence, suspicions, evictions } = setUp(9, { probe });
+    for (const i of [1, 2]) put(i, TOO_OLD);
+    silence(2, { cause: 'reconnecting' });
+    await clock.advance(600_000);
+    assert.deepEqual([suspicions, evictions], [['n1 too_old 0', 'n2 too_old 0'], []]);
+    put(1, { ...TOO_OLD, spec: { availability: 'drain' } });
+    hosts.probe = 'silent';
+    await clock.advance(60_000);
+    assert.deepEqual(
+      evictions.map(({ id }) => id),
+      probe === 'closed' ? ['n1', 'n2'] : ['n1'],
+    );
+  }
+});
+
+test('failure detector: after a restore, a node that is too old keeps its tasks only if its host answers', async () => {
+  for (const probe of ['closed', 'silent'] as const) {
+    const { clock, view, put, silence, evictions } = setUp(5, { probe });
+    view.getWritableTable('cluster').put(makeCluster({ id: 'c', recovered_at: formatRfc3339(clock.now()) }));
+    put(1, TOO_OLD);
+    silence(1, { cause: 'reconnecting' });
+    await clock.advance(60_000);
+    assert.equal(evictions.length, probe === 'silent' ? 1 : 0);
+  }
 });

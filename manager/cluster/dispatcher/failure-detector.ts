@@ -5,7 +5,8 @@
  * overloaded (silence.ts). A failed node is evicted (marked down) once it has been silent for the time in its or
  * the swarm's `down_after`, and the rate limit allows it (eviction-limiter.ts).
  */
-import { type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { HOUR, parseTime, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { isNodeTooOld } from '../../../model/features/too-old.js';
 import { indexAddressOwners, runsFormerContainers } from '../../../model/node/address-owner.js';
 import { resolveDownAfter } from '../../../model/node/down-after.js';
 import type { Node } from '../../../proto/types.js';
@@ -34,9 +35,9 @@ const OUTAGE_MAX: Millis = 15_000;
 
 /**
  * Why a node is suspect. `busy`: its daemon is silent, but its host counts as up. `unreachable`: its host is not known
- * to be up, or the node has failed and waits out `down_after`.
+ * to be up, or the node has failed and waits out `down_after`. `too_old`: it is refused until it is upgraded.
  */
-export type SuspicionReason = 'busy' | 'unreachable';
+export type SuspicionReason = 'busy' | 'unreachable' | 'too_old';
 
 export interface FailureDetectorOptions extends HostProbeOptions {
   view: StoreView;
@@ -187,6 +188,7 @@ export class FailureDetector {
       else if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
       if (silent.isEvicted) this.#checkHost(id, silent, isReplaced ? 0 : OUTAGE_MAX);
       else if (this.#checkFailure(id, silent, timeouts, slowdown)) failed.push([node, silent]);
+      else if (isNodeTooOld(node)) this.#suspect(id, silent, 'too_old');
       else if (silent.duration >= getSuspicionTime(toSilence(silent), timeouts)) this.#suspect(id, silent);
     }
     if (failed.length > 0) this.#evictAll(failed);
@@ -208,6 +210,10 @@ export class FailureDetector {
   #evictAll(failed: readonly [Node, SilentNode][]): void {
     const counts = this.#countSilent();
     for (const [node, silent] of failed) {
+      if (this.#awaitsUpgrade(node, silent)) {
+        this.#suspect(node.id, silent, 'too_old');
+        continue;
+      }
       const isUp = isHostUp(silent.evidence.state);
       const isWithinDownAfter =
         node.status.state === 'ready' && silent.duration < resolveDownAfter(node, this.#options.view.cluster());
@@ -219,6 +225,16 @@ export class FailureDetector {
       if (!isUp) this.#nodes.delete(node.id);
       this.#options.onEvict(node.id, { isHostUp: isUp });
     }
+  }
+  /**
+   * A node that is too old is silent because it is refused, so it keeps its tasks until its host is gone, or a user
+   * drains it. A host that has never answered may be behind a firewall. But after a restore, it is more likely lost.
+   */
+  #awaitsUpgrade(node: Node, { evidence: { state } }: SilentNode): boolean {
+    if (!isNodeTooOld(node) || node.spec.availability === 'drain' || state === 'gone') return false;
+    const { view, clock } = this.#options;
+    const recoveredAt = view.cluster()?.recovered_at;
+    return isHostUp(state) || !recoveredAt || clock.now() - parseTime(recoveredAt) > HOUR;
   }
   /**
    * Whether the rate limit allows the eviction. A drained node is exempt: a drain is the user's decision that the

@@ -26,6 +26,7 @@ const RESTARTING_MESSAGE: NodeMessage = { message: 'its daemon restarts', reason
 const SUSPECT_MESSAGES = {
   busy: { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' },
   unreachable: { message: 'unreachable, but it keeps its tasks', reason_code: 'unreachable' },
+  too_old: { message: 'refused until it is upgraded, but it keeps its tasks', reason_code: 'unreachable' },
 } as const satisfies Record<string, NodeMessage>;
 const NO_HEARTBEAT_MESSAGE: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
 const toShutdownMessage = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });

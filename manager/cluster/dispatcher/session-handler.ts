@@ -6,6 +6,7 @@
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError, SwarmError } from '../../../lib/errors.js';
+import { isNodeTooOld } from '../../../model/features/too-old.js';
 import { isLoopback, isValidHostAddress } from '../../../model/network/reach.js';
 import { NO_MESSAGE } from '../../../model/reasons.js';
 import type { FieldViolation } from '../../../proto/check.js';
@@ -17,6 +18,7 @@ import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDepart
 import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
 import { makeNodeDescription } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
+import { createCallerRefusal } from '../../../proto/rpc/feature-level.js';
 import type { Node } from '../../../proto/types.js';
 import { isTransient, type LoopOptions } from '../../loops/keyed-loop.js';
 import { createNotLeaderError } from '../../loops/not-leader.js';
@@ -163,6 +165,8 @@ export class SessionHandler {
     );
     if (!continues) await barrier();
     if (!registry.isCurrent(session)) return;
+    // The call has passed with the level that was stored before the node's downgrade. The next one will not.
+    if (isNodeTooOld({ description })) return this.end(nodeId, createCallerRefusal('daemon'));
     sendToSession(session, { admitted: { index: store.view.index } });
     if (!continues) log.info({ node: nodeId, addr, manager: relay.managerId }, 'session started');
   }

@@ -5,14 +5,15 @@ import { must } from '../../../lib/assert.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
 import { FeatureDetector } from '../../../model/features/features.js';
 import { NO_SAMPLES } from '../../../model/health/problem.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { Control, NodeCa } from '../../../proto/load.js';
 import { getServiceMethods } from '../../../proto/messages.js';
 import { makeConfig, makeNode } from '../../../proto/objects.js';
-import { toCallError, connect, unary } from '../../../proto/rpc/client.js';
+import { connect, unary } from '../../../proto/rpc/client.js';
+import { FEATURE_LEVEL_HEADER } from '../../../proto/rpc/feature-level.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
 import { createTlsDialer } from '../../../proto/rpc/transport.js';
@@ -28,12 +29,13 @@ import { MemoryStore } from '../../store/memory-store.js';
 import { createManagerBackup, openBackup } from '../recovery/backup.js';
 import { REPLACED_SPECS, createWriteCheck } from './guards.js';
 
+const LAST = LAST_RELEASE.level;
 const clock = new SystemClock();
 const random = new SystemRandom();
 const features = new FeatureDetector([
-  { name: 'x-sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
-  { name: 'configs', level: 1, indicators: ['Change.config'] },
-  { name: '--plan', level: 1, indicators: ['RebalanceRequest.plan_only'] },
+  { name: 'x-sticky', level: FEATURE_LEVEL, indicators: ['ServiceSpec.sticky'] },
+  { name: 'configs', level: FEATURE_LEVEL, indicators: ['Change.config'] },
+  { name: '--plan', level: FEATURE_LEVEL, indicators: ['RebalanceRequest.plan_only'] },
 ]);
 const plain = { name: 'web', task_template: { container_spec: { image: 'nginx' } } };
 const sticky = { ...plain, sticky: true };
@@ -53,7 +55,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
   let commit = 0;
   store.attach({ propose: (data) => Promise.resolve(store.apply(++commit, data)) });
   await store.update(() => [{ action: 'create', kind: 'cluster', object: cluster }]);
-  for (const each of [node('a', 'manager', 1), ...others])
+  for (const each of [node('a', 'manager', FEATURE_LEVEL), ...others])
     await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(each) }]);
   const barrier = (): Promise<void> => Promise.resolve();
   const parts = { store, clock, random, log: silentLog, identity, barrier };
@@ -80,7 +82,8 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     filesets: unused,
     networkDiagnostics: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
   });
-  const server = new RpcServer(parts);
+  const findStoredLevel = (id: string) => store.view.nodes.get(id)?.description?.feature_level;
+  const server = new RpcServer({ ...parts, findStoredLevel });
   server.addService(Control.service, createControlHandlers(api));
   server.addService(NodeCa.service, createNodeCaHandlers(parts));
   const target = { addr: await server.listenTls('127.0.0.1:0', identity), identity };
@@ -89,16 +92,34 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     for (const client of [control, ca]) client.close();
     return server.close({ graceMs: 0 });
   });
-  return { store, cluster, control, ca };
+  /** Returns a client that states this level, or none. */
+  const connectAt = (level: number | undefined) => {
+    const client = connect(
+      class extends Control {
+        constructor(...[address, credentials, options]: ConstructorParameters<typeof Control>) {
+          super(address, credentials, {
+            ...options,
+            callInvocationTransformer: (call) => {
+              if (level !== undefined) call.metadata.set(FEATURE_LEVEL_HEADER, String(level));
+              return call;
+            },
+          });
+        }
+      },
+      target,
+    );
+    t.after(() => client.close());
+    return client;
+  };
+  return { store, cluster, control, ca, connectAt };
 }
 
 test('levels: options, kinds and requests above the level are refused by name, with the managers to upgrade', async (t) => {
-  const others = [node('b', 'manager', 0), node('c', 'manager', 1, 'down'), node('w', 'worker', 0)];
-  const { control, store } = await managerAt(t, 0, others);
+  const others = [node('b', 'manager', LAST), node('c', 'manager', FEATURE_LEVEL, 'down'), node('w', 'worker', LAST)];
+  const { control, store } = await managerAt(t, LAST, others);
   await assert.rejects(unary(control, 'CreateService', { spec: sticky }), {
     code: 'FEATURE_UNAVAILABLE',
-    message:
-      'cannot use x-sticky: that needs feature level 1, and the swarm has level 0. Upgrade swarm-ts on these managers: host-b. Bring back or remove these managers, which are down: host-c',
+    message: `cannot use x-sticky: that needs feature level ${FEATURE_LEVEL}, and the swarm has level ${LAST}. Upgrade swarm-ts on these managers: host-b. Bring back or remove these managers, which are down: host-c`,
   });
   const version = (await unary(control, 'CreateService', { spec: plain })).version?.index ?? 0;
   await assert.rejects(unary(control, 'UpdateService', { ref: 'web', version, spec: sticky }), /cannot use x-sticky/);
@@ -111,24 +132,32 @@ test('levels: options, kinds and requests above the level are refused by name, w
   assert.equal(store.view.configs.size, 0);
 });
 
-test('levels: a caller that reports no level cannot strip an option, and one that knows it can remove it', async (t) => {
-  const { control, store } = await managerAt(t, 1);
+test('levels: a caller of the last release cannot strip an option, and one that knows it can remove it', async (t) => {
+  const { control, store, connectAt } = await managerAt(t, FEATURE_LEVEL);
   const stored = () => must(store.view.services.byName('web'), 'web');
   const request = () => ({ ref: 'web', version: stored().version.index, spec: { ...plain, labels: { a: 'b' } } });
-  const asOldCaller = (rollback = false) =>
-    new Promise((resolve, reject) => {
-      control.UpdateService({ ...request(), rollback }, (error, answer) =>
-        error ? reject(toCallError(control, 'UpdateService', error)) : resolve(answer),
-      );
-    });
+  const old = connectAt(LAST);
+  const asOldCaller = (rollback = false) => unary(old, 'UpdateService', { ...request(), rollback });
   await unary(control, 'CreateService', { spec: sticky });
-  await assert.rejects(asOldCaller(), { code: 'INVALID_SPEC', message: /^service web uses x-sticky, .* level 0/ });
+  await assert.rejects(asOldCaller(), { code: 'CALLER_TOO_OLD', message: /^service web uses x-sticky, / });
   assert.equal(stored().spec.sticky, true);
   await unary(control, 'UpdateService', request());
   assert.equal(stored().spec.sticky, false);
   await asOldCaller();
   await asOldCaller(true);
   assert.equal(stored().spec.sticky, true);
+});
+
+test('levels: a node that is older than the last release is refused, by its stated or else its stored level', async (t) => {
+  const { store, connectAt } = await managerAt(t, FEATURE_LEVEL);
+  const listAt = (level: number | undefined) => unary(connectAt(level), 'ListServices', {});
+  const refusal = { code: 'METHOD_REFUSED', message: /^swarmd on this host is older .* "swarm restart-daemon"/ };
+  await assert.rejects(listAt(LAST - 1), refusal);
+  await listAt(undefined);
+  const object = makeNode({ ...store.view.nodes.get('a'), description: { feature_level: LAST - 1 } });
+  await store.update(() => [{ action: 'update', kind: 'node', object }]);
+  await assert.rejects(listAt(undefined), refusal);
+  await listAt(LAST);
 });
 
 test('levels: every method that updates an object says which specification it replaces', () => {
@@ -143,7 +172,7 @@ test('levels: a node below the level cannot be promoted or join as a manager, bu
   const level = FEATURE_LEVEL + 1;
   const { control, ca, cluster, store } = await managerAt(t, level, [
     node('v', 'worker', level),
-    node('w', 'worker', 0),
+    node('w', 'worker', LAST),
   ]);
   const promote = (ref: string) =>
     unary(control, 'UpdateNode', {

@@ -7,7 +7,7 @@ import { must } from '../../../lib/assert.js';
 import { SwarmError } from '../../../lib/errors.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { FeatureDetector } from '../../../model/features/features.js';
-import { EMPTY_DATA_LEVEL, QUESTIONS_LEVEL } from '../../../model/features/levels.js';
+import { QUESTIONS_LEVEL } from '../../../model/features/levels.js';
 import { isQuestionCode, type QuestionCode } from '../../../model/questions/question.js';
 import { getServiceMethods } from '../../../proto/messages.js';
 import {
@@ -108,12 +108,13 @@ export function createRequestCheck(
   };
 }
 
-const FLAG_LEVELS: Partial<Record<QuestionCode, number>> = { OLDER_DATA: 0, EMPTY_DATA: EMPTY_DATA_LEVEL };
+/** The questions that clients of 0.24.0 can answer. */
+const EARLIER_QUESTIONS: readonly QuestionCode[] = ['OLDER_DATA', 'EMPTY_DATA'];
 
 /** An older client takes an error code that it does not know for a broken connection, and lacks the advised flag. */
 export function adaptErrorToCaller(error: unknown, { featureLevel = QUESTIONS_LEVEL }: ClusterCall): unknown {
   if (!(error instanceof SwarmError) || !isQuestionCode(error.code)) return error;
-  if (featureLevel >= (FLAG_LEVELS[error.code] ?? QUESTIONS_LEVEL)) return error;
+  if (featureLevel >= QUESTIONS_LEVEL || EARLIER_QUESTIONS.includes(error.code)) return error;
   const message = `${error.message}. This command is too old for that flag. Upgrade swarm-ts where it runs`;
   return new SwarmError('CALLER_TOO_OLD', message, { cause: error });
 }

@@ -4,29 +4,28 @@ import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
 import { REQUIRED_ENCRYPTION_LEVEL } from '../../../model/features/levels.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
-import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
 import { FeatureLevelLoop } from './level-loop.js';
 
-const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInput => ({
-  description: { feature_level, swarm_version },
-});
+const LAST = LAST_RELEASE.level;
+const at = (feature_level: number): NodeInput => ({ description: { feature_level } });
 
-/** Runs the loop for the managers a and b, and the worker w, all at level 0. */
-async function running(t: TestContext, spec: ClusterSpecInput = {}) {
+/** Runs the loop for the managers a and b, and the worker w, all at this level. */
+async function running(t: TestContext, spec: ClusterSpecInput = {}, level: number = LAST) {
   const clock = new SimClock();
   const node = (id: string, role: 'manager' | 'worker'): StoreChange => {
-    const object = makeNode({ id, spec: { role }, status: { state: 'ready' }, ...at(0) });
+    const object = makeNode({ id, spec: { role }, status: { state: 'ready' }, ...at(level) });
     return { action: 'create', kind: 'node', object };
   };
   const store = await storeWith(clock, [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', spec }) },
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', spec, feature_level: level }) },
     node('a', 'manager'),
     node('b', 'manager'),
     node('w', 'worker'),
@@ -49,46 +48,44 @@ async function running(t: TestContext, spec: ClusterSpecInput = {}) {
     return getClusterLevel(store.view);
   };
   const getCluster = () => must(store.view.cluster(), 'the cluster');
-  return { change, stored, store, getCluster };
+  return { change, store, getCluster };
 }
 
 test('level loop: the level is the lowest of the managers, whatever workers have, and never falls', async (t) => {
   const { change } = await running(t);
-  assert.equal(await change('a', at(2)), 0);
-  assert.equal(await change('b', at(1)), 1);
-  assert.equal(await change('b', at(3)), 2);
-  assert.equal(await change('a', at(0)), 2);
+  assert.equal(await change('a', at(LAST + 2)), LAST);
+  assert.equal(await change('b', at(LAST + 1)), LAST + 1);
+  assert.equal(await change('a', at(LAST)), LAST + 1);
 });
 
 test('level loop: a manager that is down keeps the level where it is, until it returns or is removed', async (t) => {
   const { change } = await running(t);
-  await change('b', { ...at(1), status: { state: 'down' } });
-  assert.equal(await change('a', at(2)), 0);
-  assert.equal(await change('b', { status: { state: 'ready' }, manager_status: { reachability: 'unreachable' } }), 0);
-  assert.equal(await change('b', { manager_status: { reachability: 'reachable' } }), 1);
-  assert.equal(await change('b', { status: { state: 'down' } }), 1);
-  assert.equal(await change('b'), 2);
+  await change('b', { ...at(LAST + 1), status: { state: 'down' } });
+  assert.equal(await change('a', at(LAST + 2)), LAST);
+  assert.equal(
+    await change('b', { status: { state: 'ready' }, manager_status: { reachability: 'unreachable' } }),
+    LAST,
+  );
+  assert.equal(await change('b', { manager_status: { reachability: 'reachable' } }), LAST + 1);
+  assert.equal(await change('b', { status: { state: 'down' } }), LAST + 1);
+  assert.equal(await change('b'), LAST + 2);
 });
 
 test('level loop: a demoted manager counts until it has left the group', async (t) => {
   const { change } = await running(t);
   await change('b', { spec: { role: 'worker' }, manager_status: { reachability: 'reachable' } });
-  assert.equal(await change('a', at(1)), 0);
-  assert.equal(await change('b', { manager_status: null }), 1);
+  assert.equal(await change('a', at(LAST + 1)), LAST);
+  assert.equal(await change('b', { manager_status: null }), LAST + 1);
 });
 
-test('level loop: a level that an older manager has dropped returns, but not after a real downgrade', async (t) => {
-  const { change, stored } = await running(t);
-  await change('w', at(1));
-  await change('w', at(0, 'v1'));
-  assert.equal(getNodeLevel(stored('w')), 1);
-  await change('w', at(0));
-  assert.equal(getNodeLevel(stored('w')), 0);
+test('level loop: a swarm from before the last release waits for no manager', async (t) => {
+  for (const level of [0, LAST - 1]) {
+    const { change } = await running(t, {}, level);
+    assert.equal(await change('b', { status: { state: 'down' } }), FEATURE_LEVEL);
+  }
 });
 
-const UPGRADED: NodeInput = {
-  description: { feature_level: REQUIRED_ENCRYPTION_LEVEL, encryption: { state: 'idle' } },
-};
+const UPGRADED = at(REQUIRED_ENCRYPTION_LEVEL);
 
 test('level loop: encryption becomes required with the last manager, and a later choice stays', async (t) => {
   const { change, store, getCluster } = await running(t, { network_encryption: 'on' });
@@ -102,12 +99,13 @@ test('level loop: encryption becomes required with the last manager, and a later
   assert.equal(getCluster().spec.network_encryption, 'on');
 });
 
-test('level loop: a swarm without a setting requires encryption once its workers know it, and "off" stays', async (t) => {
+test('level loop: an older swarm encrypts where it can once its last node is upgraded, and keeps a setting', async (t) => {
   for (const [stored, afterwards] of [
-    ['unset', 'required'],
+    ['unset', 'on'],
+    ['on', 'on'],
     ['off', 'off'],
   ] as const) {
-    const { change, getCluster } = await running(t, { network_encryption: stored });
+    const { change, getCluster } = await running(t, { network_encryption: stored }, LAST - 1);
     for (const manager of ['a', 'b']) await change(manager, UPGRADED);
     assert.equal(getCluster().spec.network_encryption, stored);
     await change('w', UPGRADED);

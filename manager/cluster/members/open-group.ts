@@ -64,6 +64,7 @@ export async function openRaftGroup(options: Options): Promise<OpenedRaftGroup> 
     dialer,
     advertiseAddr: options.advertiseAddr,
     findStoredAddress: (member) => findManagerAddr(store.view, member) ?? initialPeerAddrs.get(member),
+    findStoredLevel: (member) => store.view.nodes.get(member)?.description?.feature_level,
     clock,
     random,
     log,

@@ -1,6 +1,8 @@
 /** A raft read barrier that diagnoses its own failure, so that users learn why the cluster has no leader. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
+import { isNodeTooOld } from '../../../model/features/too-old.js';
+import { createDaemonTooOldError } from '../../../proto/rpc/feature-level.js';
 import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { isAutolockEnabled } from '../../access/ca/unlock-key.js';
 import type { StoreView } from '../../store/types.js';
@@ -23,6 +25,7 @@ interface BarrierDependencies {
  * Waits until this manager's store has everything that is committed. If there is no leader, throws an error that
  * explains why:
  * - NOT_A_MANAGER: this manager was removed from the raft group. Its own log or the other managers say so.
+ * - DAEMON_TOO_OLD: too few managers have been upgraded from a version that is older than the last release.
  * - QUORUM_LOST: too few managers answer. The error has their number.
  * - RAFT_NO_QUORUM: enough managers answer, so there will soon be a leader.
  */
@@ -34,10 +37,12 @@ export async function readBarrierWithDiagnosis(dependencies: BarrierDependencies
   } catch (error) {
     if (!hasCode(error, 'RAFT_NO_QUORUM')) throw error;
     const { membership } = group.status();
-    const reachable = await Promise.all(membership.members.map((member) => isManagerReachable(dependencies, member)));
-    const missing = membership.members.filter((_, index) => !reachable[index]);
     const total = membership.members.length;
     const needed = computeMajority(total);
+    const tooOld = membership.members.filter((member) => isManagerTooOld(dependencies, member));
+    if (total - tooOld.length < needed) throw createDaemonTooOldError(formatNames(view, tooOld));
+    const reachable = await Promise.all(membership.members.map((member) => isManagerReachable(dependencies, member)));
+    const missing = membership.members.filter((member, index) => !reachable[index] || tooOld.includes(member));
     const cluster = view.cluster();
     const isAutolockOn = cluster !== undefined && isAutolockEnabled(cluster.spec);
     if (total - missing.length >= needed) {
@@ -51,13 +56,18 @@ export async function readBarrierWithDiagnosis(dependencies: BarrierDependencies
         answering: total - missing.length,
         total,
         needed,
-        missing: missing.map((id) => getNameOrId(view, id)).join(', '),
+        missing: formatNames(view, missing),
         // With autolock, a restarted manager does not answer until it is unlocked.
         unlock: isAutolockOn ? ' and run "swarm unlock" on each of them (autolock is on)' : '',
       },
       { cause: error },
     );
   }
+}
+
+function isManagerTooOld({ view, dialer }: BarrierDependencies, nodeId: string): boolean {
+  const node = view.nodes.get(nodeId);
+  return node !== undefined && nodeId !== dialer.identity.current.nodeId && isNodeTooOld(node);
 }
 
 async function isManagerReachable({ view, dialer }: BarrierDependencies, nodeId: string): Promise<boolean> {
@@ -71,6 +81,9 @@ async function isManagerReachable({ view, dialer }: BarrierDependencies, nodeId:
     return false; // the raft transport keeps trying, and logs the reason
   }
 }
+
+const formatNames = (view: StoreView, ids: readonly string[]): string =>
+  ids.map((id) => getNameOrId(view, id)).join(', ');
 
 function getNameOrId(view: StoreView, id: string): string {
   const node = view.nodes.get(id);

@@ -8,6 +8,7 @@ import { must } from '../../../lib/assert.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isReaderNode } from '../../../model/node/readers.js';
 import { getNodeReason } from '../../../model/reasons.js';
 import type { LogRules } from '../../../proto/gen/swarm/v1/LogRules.js';
@@ -246,6 +247,7 @@ const buildWelcomeMessage = (sessionId: string, period: Millis, view: StoreView)
     heartbeat_period: millisToNanos(period),
     connect_patience: computeConnectTimeout(view),
     return_within: computeReconnectWindow(view),
+    feature_level: FEATURE_LEVEL,
     ...CAPABILITIES,
   },
 });

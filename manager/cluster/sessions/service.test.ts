@@ -8,6 +8,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { ManagerMessage } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Dispatcher as DispatcherClient } from '../../../proto/load.js';
@@ -99,7 +100,7 @@ test('dispatcher: over gRPC: a session from hello to the removal of its node', a
   const { store, client } = await served(t);
   const stream = client.Session();
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
-  stream.write({ hello: { description: { hostname: 'h' } } });
+  stream.write({ hello: { description: { hostname: 'h', feature_level: FEATURE_LEVEL } } });
   assert.ok(await next(messages, (m) => m.welcome));
   assert.deepEqual((await next(messages, (m) => m.managers)).addrs, ['10.0.0.9:2377']);
   assert.deepEqual(
@@ -130,7 +131,7 @@ test('dispatcher: over gRPC: a full set that is too large for one message arrive
 
   const stream = client.Session();
   const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
-  stream.write({ hello: { description: { hostname: 'h' } } });
+  stream.write({ hello: { description: { hostname: 'h', feature_level: FEATURE_LEVEL } } });
   const got: string[] = [];
   for (let kind = 'part'; kind === 'part';) {
     const assignments = await next(messages, (m) => m.assignments);

@@ -2,7 +2,7 @@
  * Rules about feature levels. The cluster's level is the lowest of its managers, and no feature above it may be stored.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
 import type { FeatureDetector } from '../../../model/features/features.js';
 import type { Feature } from '../../../model/features/table.js';
 import type { Cluster, Node } from '../../../proto/types.js';
@@ -22,9 +22,11 @@ const isUnavailable = ({ status, manager_status }: Node): boolean =>
   status.state !== 'ready' || manager_status?.reachability === 'unreachable';
 
 /**
- * Returns the level that the cluster should have: the lowest of its managers, but never less than its current level.
+ * Returns the level that the cluster should have: the lowest of its managers, but never less than its current level. A
+ * cluster that is older than the last release waits for no manager, since those of its version are refused.
  */
 export function computeNextClusterLevel(view: StoreView): number {
+  if (getClusterLevel(view) < LAST_RELEASE.level) return FEATURE_LEVEL;
   const managers = listManagers(view);
   if (managers.length === 0 || managers.some(isUnavailable)) return getClusterLevel(view);
   return Math.max(getClusterLevel(view), Math.min(...managers.map(getNodeLevel)));
@@ -90,7 +92,7 @@ export interface StoredSpec {
  * an older client cannot know how its change affects features that it cannot see.
  */
 export function checkCallerLevel(features: FeatureDetector, level: number, { subject, type, spec }: StoredSpec): void {
-  const unknown = features.findUsedAbove(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);
+  const unknown = features.findUsedAbove(level, type, spec);
   const needed = unknown[0]?.level;
   if (needed !== undefined)
     throw swarmError('CALLER_TOO_OLD', { what: subject, features: formatFeatureNames(unknown), level, needed });

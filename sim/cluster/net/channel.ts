@@ -1,5 +1,6 @@
 /** A client of any gRPC service, with as much of grpc-js's client and channel as the product uses. */
 import { connectivityState, Metadata, status, type ServiceError, type StatusObject } from '@grpc/grpc-js';
+import { stateOwnLevel } from '../../../proto/rpc/feature-level.js';
 import type { TimedCallOptions } from '../../../proto/rpc/client.js';
 import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 import type { DialOptions } from '../../../proto/rpc/transport.js';
@@ -63,7 +64,7 @@ export class Channel {
   #call(method: Method, parameters: unknown[]): Stream {
     if (this.#isClosed) throw new Error('Channel has been shut down');
     const request = method.requestStream ? undefined : (parameters.shift() as object);
-    const metadata = parameters.find((each) => each instanceof Metadata)?.clone() ?? new Metadata();
+    const metadata = stateOwnLevel(parameters.find((each) => each instanceof Metadata)?.clone() ?? new Metadata());
     const callback = parameters.find((each) => typeof each === 'function') as Callback | undefined;
     const options = parameters.find((each) => typeof each === 'object' && !(each instanceof Metadata));
     const { timeoutMs } = (options ?? {}) as TimedCallOptions;

@@ -10,6 +10,7 @@ export interface WelcomeInput {
   'takes_samples'?: (boolean);
   'connect_patience'?: (number);
   'return_within'?: (number);
+  'feature_level'?: (number);
 }
 
 export interface Welcome {
@@ -20,4 +21,5 @@ export interface Welcome {
   'takes_samples': (boolean);
   'connect_patience': (number);
   'return_within': (number);
+  'feature_level': (number);
 }
