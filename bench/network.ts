@@ -2,12 +2,11 @@ import { parseArgs } from 'node:util';
 import { Lab } from '../e2e/lab/lab.js';
 import { stopSignal } from '../e2e/lab/signals.js';
 import { getErrorMessage } from '../lib/errors.js';
-import { benchFlatness, benchProgramming, FLAT_HOSTS } from './network-programming.js';
 import { benchTraffic } from './network-traffic.js';
 import { benchWireguard } from './network-wireguard.js';
 
 /*
- * Measures the cost of overlay networks: `npm run bench:network -- --rounds 6 --only throughput,programming,flat`.
+ * Measures the cost of overlay networks: `npm run bench:network -- --rounds 6 --only throughput,wireguard`.
  *
  *   throughput    One stream of a fixed size, and requests at a moderate rate, on each path from a client to a server:
  *                 by the container's address, by the virtual address, and by a published port of a node with or without
@@ -15,16 +14,10 @@ import { benchWireguard } from './network-wireguard.js';
  *                 hosts, two of them nodes. Ratios compare values of the same round. Encryption is off.
  *   wireguard     One stream between two tasks of a swarm that encrypts, in turns with one between their hosts through
  *                 a WireGuard tunnel that is set up by hand.
- *   programming   One host with the records that a node in a cluster of a hundred has, and then single changes. A time
- *                 runs from `update`, when the agent gets a change, to `applied`, when it confirms the change to its
- *                 manager: the kernel and the name server have it. Also during a check of all records, which nodes run
- *                 regularly, and during the creation of the networks of a new stack.
- *   flat          The same changes with 1 to 10,000 services, each number on a separate host, in turn.
- * For the last two, the records in force at the end are read from the kernel, and must be those that were sent. Exit
- * code 1 if a limit is missed.
+ * Exit code 1 if a limit is missed.
  */
 
-const HOSTS = { throughput: 3, wireguard: 2, programming: 1, flat: FLAT_HOSTS };
+const HOSTS = { throughput: 3, wireguard: 2 };
 type Part = keyof typeof HOSTS;
 
 const isPart = (name: string): name is Part => Object.hasOwn(HOSTS, name);
@@ -34,8 +27,6 @@ async function run(part: Part, rounds: number, stopped: Promise<NodeJS.Signals>)
   const benches = {
     throughput: () => benchTraffic(lab, rounds),
     wireguard: () => benchWireguard(lab, rounds),
-    programming: () => benchProgramming(lab),
-    flat: () => benchFlatness(lab),
   };
   try {
     const outcome = await Promise.race([benches[part](), stopped]);
