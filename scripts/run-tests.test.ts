@@ -56,6 +56,15 @@ test('run-tests: where every test must run, a skipped one fails with its reason'
   assert.match(output, /✖ .*old\.mjs: upgrade\n.*was skipped: this clone lacks a commit/);
 });
 
+test('run-tests: a member of a batch that cannot load fails with its name and reason, and the next one runs', (t) => {
+  const { output, tally } = runTestsOn(t, {
+    'batch.mjs': `await test.suite('first.test.ts', () => import('./missing.js'));
+      await test.suite('second.test.ts', () => void test('runs', () => {}));`,
+  });
+  assert.deepEqual(tally, { passed: 1, failed: 1, skipped: 0 });
+  assert.match(output, /✖ .*batch\.mjs: first\.test\.ts\n.*missing\.js/);
+});
+
 test('run-tests: counts passed, failed and skipped tests, and prints only those that did not pass', (t) => {
   const { output, tally } = runTestsOn(t, {
     'good.mjs': "test('fine', () => undefined);",

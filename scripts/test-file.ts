@@ -9,6 +9,7 @@ import type { Times } from './test-record.js';
 import type { TestReport, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
+const COMPILE_CACHE = import.meta.resolve('./test-cache.js');
 /** How many characters of a file's output to keep for its failure. */
 const KEPT = 4000;
 /**
@@ -51,7 +52,7 @@ export class TestFile {
   constructor(path: string, output: boolean, onTold: (told: TestReport) => void, variables: NodeJS.ProcessEnv = {}) {
     this.#onTold = onTold;
     const begin = performance.now();
-    const flags = [`--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
+    const flags = [`--import=${COMPILE_CACHE}`, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
     const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots({ ...process.env, ...NO_DOWNLOADS, ...variables });
     env['GOGC'] ??= '400'; // the engines and their many short processes collect garbage less often
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });

@@ -44,7 +44,7 @@ function toTestReport({ type, data }: TestEvent): TestReport | undefined {
       return { type: 'begun', name: data.name };
     case 'test:fail': {
       const { name, details } = data;
-      if (isSuite(details) || isOfSubtests(details.error)) return undefined;
+      if (isOfSubtests(details.error)) return undefined;
       return { type: 'failed', name, reason: describeFailure(details.error) };
     }
     case 'test:pass': {

@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { CHECKOUT } from '../e2e/lab/programs.js';
@@ -11,8 +12,8 @@ import { TIERS, type Tier } from './tiers.js';
 import { unit, type Selection } from './unit.js';
 
 /*
- * `npm test`: types, lint, unit tests and end-to-end tests, in this order, until one of them fails. The last line says
- * how many tests passed, failed and were skipped. If a part without tests fails, it counts as one failure. `npm run
+ * `npm test`, after scripts/setup.sh has checked the types and built: lint and unit tests, and if they pass, end-to-end
+ * tests. The last line says how many tests passed, failed and were skipped. A failed lint counts as one. `npm run
  * test:promises` runs only the tests of the second tier (tiers.ts), about half of its scenarios on current software
  * (e2e-setups.ts). `npm run test:all` runs all tiers, and end-to-end tests on other engines and tools. With
  * `--continue`, each leaves out the files that have passed since its last start without that flag.
@@ -22,28 +23,38 @@ import { unit, type Selection } from './unit.js';
 type Part = [name: string, run: () => Promise<Tally>];
 
 const NOTHING: Tally = { passed: 0, failed: 0, skipped: 0 };
-const toTally = (status: number | null): Tally => (status === 0 ? NOTHING : { ...NOTHING, failed: 1 });
 
-const shell = (line: string) => (): Promise<Tally> =>
-  Promise.resolve(toTally(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
+async function sum(parts: readonly Promise<Tally>[]): Promise<Tally> {
+  const tallies = await Promise.all(parts);
+  const count = (key: keyof Tally): number => tallies.reduce((all, tally) => all + tally[key], 0);
+  return { passed: count('passed'), failed: count('failed'), skipped: count('skipped') };
+}
+
+/** Most of its programs use one core, so it runs beside the unit tests. */
+async function lint(): Promise<Tally> {
+  const child = spawn('npm', ['run', '--silent', 'lint'], { cwd: CHECKOUT, stdio: 'inherit' });
+  await once(child, 'close');
+  console.log(child.exitCode === 0 ? 'lint has passed' : '✖ lint has failed. To repeat it: npm run lint');
+  return { ...NOTHING, failed: child.exitCode === 0 ? 0 : 1 };
+}
 
 /**
  * An emulated machine uses one core, and the unit tests use the rest. They must not run beside the other scenarios,
  * whose many hosts leave them so little processor time that calls between real managers time out.
  */
-async function together(selection: Selection): Promise<Tally> {
+function together(selection: Selection): Promise<Tally> {
   const unitTests = unit(selection, { always: 0.5, most: 1.5 });
-  const scenarios = e2e({ ...selection, withCurrentSoftware: true, otherWork: unitTests });
-  const [a, b] = await Promise.all([unitTests, scenarios]);
-  return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
+  return sum([unitTests, e2e({ ...selection, withCurrentSoftware: true, otherWork: unitTests })]);
 }
 
 function listParts(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
   const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
   if (command === 'promises') return [['unit tests and end-to-end tests', () => together({ tiers, journal, shard })]];
-  const parts: Part[] = [['types', shell('npm run --silent bundle')]];
-  if (!shard || shard.number === 1) parts.push(['lint', shell('npm run --silent lint')]);
-  parts.push(['unit tests', () => unit({ tiers, journal, shard })]);
+  const unitTests = (): Promise<Tally> => unit({ tiers, journal, shard });
+  const hasLint = !shard || shard.number === 1;
+  const parts: Part[] = [
+    hasLint ? ['lint and unit tests', () => sum([lint(), unitTests()])] : ['unit tests', unitTests],
+  ];
   parts.push(['end-to-end tests', () => e2e({ tiers, journal, shard })]);
   if (command === 'all')
     parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix({ journal, shard })]);
