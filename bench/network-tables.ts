@@ -10,9 +10,6 @@ export const row = (title: string, ...cells: string[]): string =>
 
 export const cell = (value: number, digits: number): string => value.toFixed(digits);
 
-/** Formats whole numbers with commas. */
-export const count = (value: number): string => value.toLocaleString('en-US');
-
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return must(sorted[sorted.length >> 1], 'a median');
