@@ -15,8 +15,8 @@ export async function redisImage(): Promise<Image> {
     config: {
       User: String(UID),
       WorkingDir: '/data',
-      // Protected mode would refuse clients of other hosts that have no password. The network controls access instead.
-      Cmd: ['redis-server', '--appendonly', 'yes', '--protected-mode', 'no'],
+      // The official image has no protected mode either, which would refuse clients of other hosts without a password.
+      Cmd: ['redis-server', '--protected-mode', 'no'],
       ExposedPorts: { '6379/tcp': {} },
       Volumes: { '/data': {} },
     },

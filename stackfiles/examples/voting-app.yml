@@ -95,6 +95,8 @@ services:
 
   redis:
     image: ${REGISTRY:-localhost:5000}/redis:7
+    # Without the append-only file, a crash would lose the votes that wait for the worker.
+    command: redis-server --appendonly yes --protected-mode no
     networks: [back]
     volumes:
       - queue:/data
