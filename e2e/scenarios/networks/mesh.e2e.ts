@@ -1,4 +1,4 @@
-// Tier: main
+// Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';
