@@ -1,9 +1,8 @@
 /** Chooses the update order (start-first or stop-first) of a service whose user has not set one. */
 import { makeUpdateConfig } from '../../proto/blank.js';
-import type { Cluster, ServiceSpec, UpdateConfig } from '../../proto/types.js';
+import type { ServiceSpec, UpdateConfig } from '../../proto/types.js';
 import { recognizeContainerServer } from '../directories/servers.js';
 import { hasState } from '../directories/state.js';
-import { START_AHEAD_LEVEL, UNSET_ORDER_LEVEL } from '../features/levels.js';
 import { withoutDigest } from '../image/reference.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { leadsToTasks } from '../route/ports.js';
@@ -14,12 +13,6 @@ import { findExclusiveResource } from './order.js';
 
 export const ROLLOUT_FIELDS = ['update_config', 'rollback_config'] as const;
 export type RolloutField = (typeof ROLLOUT_FIELDS)[number];
-
-interface DefaultOrderContext {
-  cluster: Pick<Cluster, 'feature_level'>;
-  /** Whether another service of the same stack calls the service. */
-  isCalled?: boolean;
-}
 
 /**
  * Whether the service is stateless, and has clients that wait for its responses. `isCalled`: another service of the
@@ -80,14 +73,11 @@ function isStatefulServer({ task_template: { container_spec: container } }: Serv
 export function computeDefaultOrders(
   spec: ServiceSpec,
   explicit: readonly RolloutField[],
-  context: DefaultOrderContext,
+  isCalled = false,
 ): Partial<Pick<ServiceSpec, RolloutField>> {
   const { update_config: update } = spec;
   const isUpdateOrderExplicit = explicit.includes('update_config');
-  if (
-    shouldDefaultToStartFirst(spec, context.isCalled) &&
-    (!isUpdateOrderExplicit || update?.order === 'start_first')
-  ) {
+  if (shouldDefaultToStartFirst(spec, isCalled) && (!isUpdateOrderExplicit || update?.order === 'start_first')) {
     const unsetFields = ROLLOUT_FIELDS.filter((field) => !explicit.includes(field));
     return Object.fromEntries(
       unsetFields.map((field) => [
@@ -97,14 +87,12 @@ export function computeDefaultOrders(
     );
   }
   // `order_unset` records that the user chose no order. It only matters when tasks are moved to other nodes, as in a
-  // drain, which happens only to replicated services. The cluster's `feature_level` says whether its version can store
-  // the field.
-  const canRecord = context.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
-  return update && !isUpdateOrderExplicit && canRecord ? { update_config: { ...update, order_unset: true } } : {};
+  // drain, which happens only to replicated services.
+  return update && !isUpdateOrderExplicit && spec.mode.replicated
+    ? { update_config: { ...update, order_unset: true } }
+    : {};
 }
 
 /** Whether update settings in which the user has written no `parallelism` record that, as `parallelism_unset`. */
-export const recordsUnsetParallelism = (
-  config: Partial<Pick<UpdateConfig, 'order'>> | null | undefined,
-  cluster: Pick<Cluster, 'feature_level'>,
-): boolean => config?.order === 'start_first' && cluster.feature_level >= START_AHEAD_LEVEL;
+export const recordsUnsetParallelism = (config: Partial<Pick<UpdateConfig, 'order'>> | null | undefined): boolean =>
+  config?.order === 'start_first';

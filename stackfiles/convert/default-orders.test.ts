@@ -39,11 +39,11 @@ test('default orders: a written order wins, and other settings choose none', asy
 const CHECK = 'healthcheck: {test: "wget -qO- http://localhost/"}';
 
 /** Returns the update settings of `api`, beside a service `front`. */
-async function completeApi(api: string, front: string, { level = 20, rest = '' } = {}) {
+async function completeApi(api: string, front: string, { rest = '' } = {}) {
   const image = api.includes('image:') ? '' : 'image: api, ';
   const text = `services:\n  api: {${image}${api}}\n  front: {image: nginx, ${front}}\n${rest}`;
   const wanted = convertProject(loadFiles({ 'a.yml': text }).project, 'shop');
-  const { services } = await withDefaultUpdateOrders(wanted, makeCluster({ feature_level: level }), []);
+  const { services } = await withDefaultUpdateOrders(wanted, makeCluster({}), []);
   return services[0]?.update_config;
 }
 const startsFirst = async (...args: Parameters<typeof completeApi>) =>
@@ -80,22 +80,19 @@ test('default orders: workers, singletons and services without a check stop firs
     assert.ok(!(await startsFirst(api, front)), `${api}; ${front}`);
 });
 
-test('default orders: update settings record that they have no order, once all managers know the field', async () => {
-  const isUnset = async (settings: string, level = 20) =>
-    (await completeApi(`deploy: {update_config: {${settings}}}`, '', { level }))?.order_unset ?? false;
+test('default orders: update settings record that they have no order', async () => {
+  const isUnset = async (settings: string) =>
+    (await completeApi(`deploy: {update_config: {${settings}}}`, ''))?.order_unset ?? false;
   assert.equal(await isUnset('failure_action: rollback'), true);
   assert.equal(await isUnset('order: stop-first'), false);
-  assert.equal(await isUnset('failure_action: rollback', 19), false);
 });
 
 test('default orders: start-first settings record that they have no parallelism', async () => {
-  const isUnset = async (keys: string, level = 23) =>
-    (await completeApi(keys, '', { level }))?.parallelism_unset ?? false;
+  const isUnset = async (keys: string) => (await completeApi(keys, ''))?.parallelism_unset ?? false;
   assert.equal(await isUnset(ROUTE), true);
   assert.equal(await isUnset('deploy: {update_config: {order: start-first}}'), true);
   assert.equal(await isUnset(`${ROUTE}, deploy: {update_config: {parallelism: 1}}`), false);
   assert.equal(await isUnset('deploy: {update_config: {failure_action: rollback}}'), false);
-  assert.equal(await isUnset(ROUTE, 22), false);
 });
 
 test('default orders: Keycloak and databases stop first, even with a route and without a volume', async () => {

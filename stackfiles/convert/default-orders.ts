@@ -35,7 +35,7 @@ interface StackContents {
  */
 export async function withDefaultUpdateOrders(
   stackSpecs: StackSpecs,
-  cluster: Cluster,
+  _cluster: Cluster,
   filesets: readonly LocalFileset[],
 ): Promise<StackSpecs> {
   /**
@@ -56,12 +56,12 @@ export async function withDefaultUpdateOrders(
   for (const [index, spec] of services.entries()) {
     // The search for callers reads files, so it only runs if its result matters.
     const dependsOnCallers = shouldDefaultToStartFirst(spec, true) && !shouldDefaultToStartFirst(spec);
-    const orderContext = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
+    const isCalled = dependsOnCallers && (await isCalledInStack(spec, stack));
     const defaultUpdateOrders = networkOwners.has(spec.name)
       ? {}
-      : computeDefaultOrders(spec, stackSpecs.chosenOrders?.[spec.name] ?? [], orderContext);
+      : computeDefaultOrders(spec, stackSpecs.chosenOrders?.[spec.name] ?? [], isCalled);
     const { update_config: update } = { ...spec, ...defaultUpdateOrders };
-    const isUnset = !stackSpecs.chosenParallelism?.includes(spec.name) && recordsUnsetParallelism(update, cluster);
+    const isUnset = !stackSpecs.chosenParallelism?.includes(spec.name) && recordsUnsetParallelism(update);
     servicesWithUpdateOrders.push({
       ...stackSpecs.services[index],
       ...defaultUpdateOrders,

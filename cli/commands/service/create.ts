@@ -78,7 +78,7 @@ Examples:
       if (isJob(spec) && (spec.update_config ?? spec.rollback_config)) {
         throw swarmError('USAGE', { why: 'update and rollback configuration is not supported for jobs' });
       }
-      await applyDefaultOrder(app, draft, command);
+      applyDefaultOrder(draft, command);
       const context = createClusterContext(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists

@@ -13,7 +13,6 @@ import {
   type RolloutField,
 } from '../../../model/disruption/default-order.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import type { App } from '../../app.js';
 import { ensureRolloutConfig, type ServiceDraft } from '../../flags/draft.js';
 import { createWarning } from '../../../model/warnings/warning.js';
 
@@ -24,18 +23,12 @@ const FLAG_PREFIXES = { update_config: 'update', rollback_config: 'rollback' } a
  * specification before this command. Its orders count as chosen, unless `order_unset` says that they are only a
  * default.
  */
-export async function applyDefaultOrder(
-  app: App,
-  draft: ServiceDraft,
-  command: Command,
-  previous?: ServiceSpec,
-): Promise<void> {
+export function applyDefaultOrder(draft: ServiceDraft, command: Command, previous?: ServiceSpec): void {
   const { spec } = draft;
-  const cluster = await app.cluster.getCluster({});
   const isGiven = (field: RolloutField): boolean =>
     command.getOptionValueSource(`${FLAG_PREFIXES[field]}Order`) === 'cli';
   const explicitFields = ROLLOUT_FIELDS.filter((field) => isGiven(field) || previous?.[field]?.order_unset === false);
-  const specWithDefaults = computeDefaultOrders(spec, explicitFields, { cluster });
+  const specWithDefaults = computeDefaultOrders(spec, explicitFields);
   for (const field of ROLLOUT_FIELDS) {
     const config = specWithDefaults[field];
     if (config)
@@ -46,7 +39,7 @@ export async function applyDefaultOrder(
   }
   // A stored parallelism may have been written, so only settings that this command creates are marked.
   const isParallelismUnset = !previous?.update_config && command.getOptionValueSource('updateParallelism') !== 'cli';
-  if (isParallelismUnset && recordsUnsetParallelism(spec.update_config, cluster))
+  if (isParallelismUnset && recordsUnsetParallelism(spec.update_config))
     ensureRolloutConfig(draft, 'update').parallelism_unset = true;
 
   // The rest applies only to an update of a service whose default was start-first. Start-first no longer fits if the

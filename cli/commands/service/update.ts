@@ -131,7 +131,7 @@ async function updateService(app: App, command: Command, ref: string, options: O
   applyCapabilityFlags(draft);
   pruneVolumePolicies(draft.spec);
   applyAutoUpdateFailureAction(draft, command, service.spec);
-  await applyDefaultOrder(app, draft, command, service.spec);
+  applyDefaultOrder(draft, command, service.spec);
   const send = (spec: ServiceSpec, consent: ConsentOptions): Promise<Service> =>
     updateServiceWithRetry(createClusterContext(app), service, spec, { ...consent, skipBackup: options.skipBackup });
   const resolveImage = options.resolveImage && isFlagGiven(command, imageFlag);
