@@ -4,7 +4,9 @@
  */
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { TASK_TYPE, type ApiEvent } from './events.js';
-import { SWARM_TYPES } from './watch-event-source.js';
+
+/** The types of objects for which the cluster, not the engine, emits events. */
+const SWARM_TYPES: ReadonlySet<string> = new Set(['service', 'node', 'secret', 'config', 'network']);
 
 export type EventFilters = ListRequest['filters'];
 

@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { silentLog } from '../lib/log.js';
-import { watchStore } from '../manager/control/watch.js';
 import { TimelineWorld } from '../manager/testing/timeline.js';
 import type { ClusterReads } from '../model/cluster-api.js';
 import { makeNode, makeSecret, makeService } from '../proto/objects.js';
 import { EventFeed, type ApiEvent } from './events.js';
-import { ask, noTimeline, stage } from './testing/api.js';
+import { ask, stage } from './testing/api.js';
 
 async function worldOf(t: TestContext): Promise<TimelineWorld> {
   const world = await TimelineWorld.create();
@@ -29,14 +28,11 @@ const createSecrets = ({ store }: TimelineWorld, ...names: string[]): Promise<vo
   );
 const nameIn = (line: string): string | undefined => (JSON.parse(line) as ApiEvent).Actor.Attributes['name'];
 
-test('events: the timeline and a watch give the same text', async (t) => {
+test('events: changes of the cluster become events with the changed attributes', async (t) => {
   const world = await worldOf(t);
   const { store, clock } = world;
   const copy = await world.start('a');
-  const watch: ClusterReads['watch'] = (request, _, sink) =>
-    new Promise((_, fail) => void watchStore(store, request, { ...sink, fail }));
-  const today = feedOf(t, world, () => ({ timeline: copy.stream }));
-  const earlier = feedOf(t, world, () => ({ timeline: noTimeline, watch }));
+  const { lines } = feedOf(t, world, () => ({ timeline: copy.stream }));
   await clock.advance(0);
   const spec = (image: string, replicas: number) => ({
     name: 'web',
@@ -55,8 +51,17 @@ test('events: the timeline and a watch give the same text', async (t) => {
   ]);
   await store.update(() => [{ action: 'remove', kind: 'service', object: must(store.view.services.get('s'), 's') }]);
   await clock.advance(0);
-  assert.equal(today.lines.length, 5);
-  assert.deepEqual(today.lines, earlier.lines);
+  const events = lines.map((line) => JSON.parse(line) as ApiEvent);
+  assert.deepEqual(
+    events.map(({ Type, Action, Actor }) => `${Type} ${Action} ${JSON.stringify(Actor.Attributes)}`),
+    [
+      'service create {"name":"web"}',
+      'node create {"name":"h1"}',
+      'service update {"name":"web","image.old":"a","image.new":"b","replicas.old":"1","replicas.new":"2"}',
+      'node update {"name":"h1","availability.old":"active","availability.new":"drain"}',
+      'service remove {"name":"web"}',
+    ],
+  );
 });
 
 test('events: a new stream continues where the last one ended', async (t) => {

@@ -9,18 +9,19 @@ import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
 import { assertEvery } from '../lib/testing/every.js';
 import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
-import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
-import { makeNode, makeSecret, makeService } from '../proto/objects.js';
 import type { ClusterReads, StreamSink, TaskContainerAccess } from '../model/cluster-api.js';
 import { matchesEventFilters, type EventFilters } from './event-filters.js';
 import { EventFeed, type ApiEvent } from './events.js';
 import { readLines } from '../engine/streams/lines.js';
-import { ask, noTimeline, stage } from './testing/api.js';
+import { ask, stage } from './testing/api.js';
+import type { TimelineEntryInput } from '../proto/gen/swarm/v1/TimelineEntry.js';
+import type { TimelineResponse } from '../proto/gen/swarm/v1/TimelineResponse.js';
+import { getCodec } from '../proto/messages.js';
 
-/** A manager without a timeline. It sends events to all watchers. */
+/** A manager whose timeline has the changes that the test tells it. */
 class Watched {
-  readonly timeline = noTimeline;
-  readonly sinks = new Set<StreamSink<WatchEventInput>>();
+  readonly sinks = new Set<StreamSink<TimelineResponse>>();
+  readonly entries: TimelineEntryInput[] = [];
   readonly announced: VisitInput[] = [];
   visit: (visit: Visit) => void = () => undefined;
   readonly containers: TaskContainerAccess = {
@@ -36,49 +37,29 @@ class Watched {
       return () => (this.visit = () => undefined);
     },
   };
-  present: WatchEventInput[] = [];
-  ended: () => void = () => undefined;
-  readonly watch = (
-    _: object,
-    { signal }: { signal: AbortSignal },
-    sink: StreamSink<WatchEventInput>,
-  ): Promise<void> => {
-    for (const event of [...this.present, { synced: { index: 1 } }]) sink.write(event);
+  readonly timeline: ClusterReads['timeline'] = async ({ follow, only_new, after = '' }, { signal }, sink) => {
+    sink.write(toResponse(only_new ? [] : this.entries.filter(({ key = '' }) => key > after)));
+    if (!follow) return;
     this.sinks.add(sink);
-    return new Promise((resolve) => {
-      this.ended = () => {
-        this.sinks.delete(sink);
-        resolve();
-      };
-      signal.addEventListener('abort', this.ended);
-    });
+    await once(signal, 'abort');
+    this.sinks.delete(sink);
   };
-  tell(...events: WatchEventInput[]): void {
-    for (const sink of this.sinks) for (const event of events) sink.write(event);
+  tell(...entries: TimelineEntryInput[]): void {
+    this.entries.push(...entries);
+    for (const sink of this.sinks) sink.write(toResponse(entries));
   }
 }
 
+const toResponse = (entries: TimelineEntryInput[]): TimelineResponse =>
+  getCodec<object, TimelineResponse>('TimelineResponse').canonical({ entries });
+
 const at = (second: number): string => new Date(second * 1000).toISOString();
 const SINCE = 1_700_000_000;
-const service = (index: number, replicas: number, state?: 'updating' | 'completed') =>
-  makeService({
-    id: 'web-id',
-    version: { index },
-    created_at: at(SINCE),
-    updated_at: at(SINCE + index),
-    spec: { name: 'web', mode: { replicated: { replicas } }, task_template: { container_spec: { image: 'nginx' } } },
-    update_status: state ? { state } : null,
-  });
-const secret = makeSecret({ id: 'key-id', version: { index: 9 }, created_at: at(SINCE + 9), spec: { name: 'key' } });
-const node = (index: number, availability: 'active' | 'drain', leader?: boolean) =>
-  makeNode({
-    id: 'n1',
-    version: { index },
-    updated_at: at(SINCE + index),
-    spec: { availability },
-    description: { hostname: 'h1' },
-    manager_status: leader === undefined ? null : { leader, reachability: 'reachable' },
-  });
+const created = (type: string, name: string, second: number): TimelineEntryInput => ({
+  key: String(second),
+  time: at(SINCE + second),
+  event: { type, action: 'create', id: `${type}-${second}`, attributes: { name } },
+});
 
 const ofEngine = (Type: string, Action: string, ID: string, second: number, Attributes = {}) => ({
   ...{ Type, Action, Actor: { ID, Attributes }, scope: 'local' },
@@ -113,36 +94,11 @@ async function listen(socketPath: string, path: string, headers = {}): Promise<H
 
 const words = ({ Type, Action, Actor }: ApiEvent): string => `${Type} ${Action} ${JSON.stringify(Actor.Attributes)}`;
 
-test('changes of the cluster become events with the changed attributes', async (t) => {
-  const cluster = new Watched();
-  cluster.present = [{ service: service(1, 1) }, { node: node(2, 'active') }];
-  const { socket } = await stage(t, { cluster });
-  const { until } = await listen(socket, '/events?filters={"scope":["swarm"]}');
-  cluster.tell(
-    { action: 'update', service: service(3, 4, 'updating') },
-    { action: 'update', service: service(4, 4, 'completed') },
-    { action: 'update', node: node(5, 'drain', true) },
-    { action: 'update', node: node(6, 'drain', false) },
-    { action: 'create', secret },
-    { action: 'remove', secret },
-  );
-  const events = await until(6);
-  assert.deepEqual(events.map(words), [
-    'service update {"name":"web","replicas.old":"1","replicas.new":"4","updatestate.new":"updating"}',
-    'service update {"name":"web","updatestate.old":"updating","updatestate.new":"completed"}',
-    'node update {"name":"h1","availability.old":"active","availability.new":"drain"}',
-    'node update {"name":"h1","leader.old":"true","leader.new":"false"}',
-    'secret create {"name":"key"}',
-    'secret remove {"name":"key"}',
-  ]);
-  assert.deepEqual([events[0]?.time, events[0]?.timeNano, events[0]?.scope], [SINCE + 3, (SINCE + 3) * 1e9, 'swarm']);
-});
-
 test('work in a container through another manager is an event here, and is not announced again', async (t) => {
   const cluster = new Watched();
   const { socket } = await stage(t, { cluster });
   const { until } = await listen(socket, '/events?filters={"type":["task"]}');
-  cluster.visit({ container_id: 'c1', action: 'exec', attributes: { user: 'ann', task: 'web.1' }, time: '' });
+  cluster.visit({ container_id: 'c1', action: 'exec', attributes: { user: 'ann', task: 'web.1' }, time: at(SINCE) });
   const events = await until(1);
   assert.deepEqual(events.map(words), ['task exec {"user":"ann","task":"web.1"}']);
   assert.deepEqual(cluster.announced, []);
@@ -165,7 +121,7 @@ test('both sources form one stream: past events in order and without duplicates,
     },
   });
   const early = await listen(socket, '/events');
-  cluster.tell({ action: 'create', service: service(6, 1) }, { action: 'create', secret });
+  cluster.tell(created('service', 'web', 6), created('secret', 'key', 9));
   await early.until(2);
   const { until, events } = await listen(socket, `/events?since=${SINCE}`);
   const inOrder = [
@@ -196,23 +152,10 @@ test('both sources form one stream: past events in order and without duplicates,
   assertEvery(seen, ({ url }) => url.startsWith('/v1.41/') || url === '/networks');
 });
 
-test('changes during an interrupted watch become events when the watch resumes', async (t) => {
-  const cluster = new Watched();
-  cluster.present = [{ service: service(1, 1) }, { secret }];
-  const { socket } = await stage(t, { cluster });
-  const { until } = await listen(socket, '/events?filters={"type":["service","secret"],"scope":["swarm"]}');
-  cluster.present = [{ service: service(7, 2) }];
-  cluster.ended();
-  assert.deepEqual((await until(2)).map(words), [
-    'secret remove {"name":"key"}',
-    'service update {"name":"web","replicas.old":"1","replicas.new":"2"}',
-  ]);
-});
-
 test('the stream of a past period ends; a period that ends before it begins is refused', async (t) => {
   const cluster = new Watched();
   const { socket } = await stage(t, { cluster, engine: { 'GET /events': (_, response) => response.end() } });
-  cluster.tell({ action: 'create', secret });
+  cluster.tell(created('secret', 'key', 9));
   const { text, headers } = await ask(socket, `GET /v1.41/events?until=${SINCE + 100}`);
   assert.deepEqual([(JSON.parse(text) as ApiEvent).Type, headers['content-type']], ['secret', 'application/json']);
   const { status, text: refusal } = await ask(socket, 'GET /events?since=5&until=1');
@@ -235,8 +178,7 @@ test('a client that does not read is disconnected, and delays no other client', 
   const closed = once(deaf, 'close');
   let told = 0;
   for (let bytes = 0; bytes < 40 * limits.api_unread_bytes_max; bytes += 100_000, told++) {
-    const long = makeSecret({ id: `s${told}`, version: { index: told + 1 }, spec: { name: 'x'.repeat(100_000) } });
-    cluster.tell({ action: 'create', secret: long });
+    cluster.tell(created('secret', 'x'.repeat(100_000), told));
     await until(told + 1);
   }
   deaf.resume();
@@ -280,7 +222,6 @@ test('events: a new source is watched without a pause, and changes in between ar
   t.after(() => feed.close());
   const names: string[] = [];
   feed.subscribe(({ event }) => names.push(event.Actor.Attributes['name'] ?? ''));
-  const created = (name: string) => ({ action: 'create', secret: makeSecret({ id: name, spec: { name } }) }) as const;
   const use = async (source: Watched): Promise<void> => {
     await clock.advance(0);
     sources.push(source);
@@ -290,8 +231,8 @@ test('events: a new source is watched without a pause, and changes in between ar
 
   const [first, second] = [new Watched(), new Watched()];
   await use(first);
-  first.tell(created('a'));
-  second.present = [created('a'), created('b')];
+  first.tell(created('secret', 'a', 1));
+  second.tell(...first.entries, created('secret', 'b', 2));
   await use(second);
   assert.deepEqual([names, first.sinks.size, second.sinks.size], [['a', 'b'], 0, 1]);
 });

@@ -3,14 +3,13 @@
  * stream of the timeline open, and shares it among all clients.
  */
 import { millisToNanos, parseTime, formatRfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
-import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { ClusterCall, ClusterReads, StreamSink } from '../model/cluster-api.js';
 import type { DockerEvent } from '../model/timeline/docker-events.js';
 import type { TimelineRequest } from '../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../proto/gen/swarm/v1/TimelineResponse.js';
 import type { Visit as AuditEvent } from '../proto/gen/swarm/v1/Visit.js';
-import { WatchEventSource } from './watch-event-source.js';
 
 export interface ApiEvent {
   Type: string;
@@ -52,8 +51,6 @@ export class EventFeed {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(encoded: EncodedEvent) => void>();
-  /** Derives events from a watch of the cluster store, if the manager is too old to serve the timeline. */
-  readonly #fallbackWatcher: WatchEventSource;
   readonly #recent: EncodedEvent[] = [];
   /** Where the next timeline stream begins. `only_new` skips all past entries. */
   #resumePosition: Partial<TimelineRequest> = { only_new: true };
@@ -66,7 +63,6 @@ export class EventFeed {
     this.#getReadApi = reads;
     this.#clock = clock;
     this.#log = log;
-    this.#fallbackWatcher = new WatchEventSource(clock, (event, at) => this.#publish(encodeEvent(event, at)));
     void this.#run();
   }
 
@@ -170,7 +166,6 @@ export class EventFeed {
       // This host has no manager to read from. The next one may belong to another cluster, so forget the position in
       // the timeline.
       this.#resumePosition = { only_new: true };
-      this.#fallbackWatcher.reset();
       throw error;
     }
   }
@@ -179,11 +174,6 @@ export class EventFeed {
     const unsubscribe = cluster.containers?.onAuditEvent((event) => this.#publishAuditLocally(event));
     try {
       await this.#followTimeline(cluster, signal);
-    } catch (error) {
-      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-      await this.#fallbackWatcher.watch(cluster, createLocalCall(signal)).finally(() => {
-        this.#resumePosition = { since: formatRfc3339(this.#clock.now()) };
-      });
     } finally {
       unsubscribe?.();
     }
@@ -196,7 +186,6 @@ export class EventFeed {
       // apply. They must not be published as new events, so the stream is ended and retried.
       if (no_majority) controller.abort();
       if (controller.signal.aborted) return true;
-      this.#fallbackWatcher.reset();
       const after = position || entries.at(-1)?.key;
       if (after) this.#resumePosition = { after };
       // Audit events are skipped here. They arrive through `onAuditEvent`, which is faster and needs no quorum.
@@ -212,7 +201,7 @@ export class EventFeed {
   }
 
   #publishAuditLocally({ action, container_id: id, attributes, time }: AuditEvent): void {
-    this.#publish(encodeEvent({ type: TASK_TYPE, action, id, attributes }, time ? parseTime(time) : this.#clock.now()));
+    this.#publish(encodeEvent({ type: TASK_TYPE, action, id, attributes }, parseTime(time)));
   }
 
   #publish(encoded: EncodedEvent): void {

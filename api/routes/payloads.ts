@@ -3,15 +3,12 @@
  * part, and `call` identifies the caller. Removals set `when_unused`: an object that no service uses any more is
  * deleted when the last task that has it has ended.
  */
-import { hasCode } from '../../lib/errors.js';
-import type { LazyList } from '../../lib/listing.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { toDockerJson } from '../../model/json/docker-json.js';
 import type { ConfigSpecInput } from '../../proto/gen/swarm/v1/ConfigSpec.js';
 import type { SecretSpecInput } from '../../proto/gen/swarm/v1/SecretSpec.js';
 import { makeConfig, makeSecret } from '../../proto/objects.js';
-import type { Config } from '../../proto/types.js';
-import { readBody, type ApiExchange, type RouteHandler } from '../exchange.js';
+import { readBody, type RouteHandler } from '../exchange.js';
 import { createOkResponse } from '../../engine/http/response.js';
 import { parseFilters, parseObjectVersion } from '../../engine/http/query.js';
 import { sendList } from '../send-list.js';
@@ -56,22 +53,8 @@ export const removeSecret: RouteHandler = async ({ cluster, params, call }) => {
 export const listConfigs: RouteHandler = async (exchange) => {
   const { reads, query, call } = exchange;
   const { configs } = await reads().listConfigs({ ...parseListFilters(query), with_data: true }, call);
-  return sendList(exchange, withData(exchange, configs), toDockerJson);
+  return sendList(exchange, configs, toDockerJson);
 };
-
-/**
- * Fetches the data that an older manager leaves out of its list. Empty data means that it was left out, since no stored
- * config is empty.
- */
-async function* withData({ reads, call }: ApiExchange, configs: LazyList<Config>): AsyncGenerator<Config> {
-  for await (const config of configs) {
-    try {
-      yield config.spec.data.length > 0 ? config : await reads().getConfig({ ref: config.id }, call);
-    } catch (error) {
-      if (!hasCode(error, 'NOT_FOUND')) throw error; // it was removed meanwhile
-    }
-  }
-}
 
 export const inspectConfig: RouteHandler = async ({ reads, params, call }) =>
   createOkResponse(toDockerJson(await reads().getConfig(toRefRequest(params), call)));

@@ -57,8 +57,7 @@ export function forwardAdminLoad(
 
 /**
  * Forwards the archive of a user whose role is below `admin`, if the user may use all image names in it. `user` has the
- * user's name and role. The archive is checked here, since the receiving node may run an older version that lacks the
- * checks.
+ * user's name and role.
  */
 export async function forwardNonAdminLoad(
   load: ImageLoadRequest,

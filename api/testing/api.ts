@@ -60,9 +60,9 @@ export interface StageOptions {
   join?: HostApi['join'];
 }
 
-/** Answers as a manager of 0.3.0. */
-export const noTimeline: ClusterApi['timeline'] = () =>
-  Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'a manager', method: 'Control.Timeline' }));
+/** Answers as a manager whose timeline cannot be read. */
+const noTimeline: ClusterApi['timeline'] = () =>
+  Promise.reject(swarmError('UNREACHABLE', { addr: 'a manager', detail: 'it has no timeline' }));
 
 /**
  * Starts the API in front of a simulated engine. `engine`: its answers by request, such as "GET /containers/json",
