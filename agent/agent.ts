@@ -244,9 +244,9 @@ export class Agent {
     await sampler.run(signal);
   }
 
-  #startSession({ worker, withdrawal, logPublisher }: TaskSubsystem, signal: AbortSignal): void {
+  #startSession({ worker, withdrawal }: TaskSubsystem, signal: AbortSignal): void {
     const consumers = {
-      ...{ worker, withdrawal, logPublisher },
+      ...{ worker, withdrawal },
       networkSession: this.#networks.sessionHandler,
       shortcomingMonitor: this.#shortcomings,
       logKeeper: this.#logKeeper,

@@ -61,8 +61,8 @@ export interface LocalNodeInfo {
 }
 
 /**
- * Returns the node's description. `tunnels` tells the managers that this node opens connections on request, as for
- * `exec`. `feature_level` is a number that tells them which options this version supports.
+ * Returns the node's description. Managers of feature level 23 call only nodes that set `tunnels`. `feature_level` is a
+ * number that tells the managers which options this version supports.
  */
 export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescription {
   const { networks, encryption } = local.problems;

@@ -21,7 +21,7 @@ type Manager = 'leads' | 'dead' | 'black hole' | 'lost' | 'busy' | 'silent' | { 
 const WELCOME = {
   session_id: 's',
   heartbeat_period: 1e9,
-  answers_heartbeats: false,
+  answers_heartbeats: true,
   confirms_withdrawals: true,
   takes_samples: true,
   connect_patience: 0,
@@ -33,6 +33,8 @@ const WELCOME = {
 class Managers implements AgentTransport {
   readonly tried: { addr: string; at: number }[] = [];
   readonly now = new Map<string, Manager>();
+  /** The managers that answer no heartbeats. */
+  readonly stalled = new Set<string>();
   readonly #clock: SimClock;
   readonly #open = new Map<string, SessionEvents>();
   readonly sent: { addr: string; message: AgentMessageInput }[] = [];
@@ -57,6 +59,8 @@ class Managers implements AgentTransport {
     const send = (message: AgentMessageInput): void => {
       this.sent.push({ addr, message });
       isAcknowledged = this.#isUp(addr);
+      if (message.heartbeat && this.now.get(addr) === 'leads' && !this.stalled.has(addr))
+        queueMicrotask(() => own?.onMessage({ heartbeat: { delay: 0 } }));
     };
     return {
       openSession: (events) => {
@@ -65,7 +69,6 @@ class Managers implements AgentTransport {
         this.#answer(addr, events);
         return { send, isBehind: () => false };
       },
-      publishLogs: () => assert.fail('no logs here'),
       isHostResponsive: () => Promise.resolve(this.#isUp(addr) || (this.now.get(addr) === 'lost' && isAcknowledged)),
       close: () => void (this.#open.get(addr) === own && this.#open.delete(addr)),
     };
@@ -125,9 +128,7 @@ function setUp(managers: Record<string, Manager>, known = Object.keys(managers))
       onManagers: () => undefined,
       onCopied: () => undefined,
       onLogRules: () => undefined,
-      onLogRequest: () => undefined,
       onTunnelRequest: () => undefined,
-      onLogCancel: () => undefined,
       onNetworkCheck: () => undefined,
       onWithdrawalAck: () => undefined,
       onSessionStarted: () => undefined,
@@ -234,7 +235,8 @@ test('fail-over: if all managers are busy, the agent keeps its place at each, un
 async function setUpStall(others: Record<string, Manager>) {
   const scene = setUp({ a: 'leads', ...others });
   await scene.clock.advance(10_000);
-  scene.transport.say('a', { welcome: { ...WELCOME, answers_heartbeats: true } });
+  scene.transport.stalled.add('a');
+  scene.transport.say('a', { welcome: WELCOME });
   scene.transport.sent.splice(0);
   return scene;
 }

@@ -146,11 +146,11 @@ export class ManagerConnection {
     this.#events.onMessage(message);
     if (wasSlow) this.#events.onRecovered();
   }
-  #startHeartbeats({ heartbeat_period, answers_heartbeats }: Welcome): void {
+  #startHeartbeats({ heartbeat_period }: Welcome): void {
     const { heartbeats } = this;
     const onHeartbeatTimer = (): void => {
       this.#cancelTimer = this.#clock.after(alignToTick(this.#clock, heartbeats.interval), onHeartbeatTimer);
-      if (!answers_heartbeats || heartbeats.tick()) this.send({ heartbeat: {} });
+      if (heartbeats.tick()) this.send({ heartbeat: {} });
       if (heartbeats.isSilent && !this.#overdue) this.#markOverdue('it does not answer heartbeats');
     };
     this.#phase = 'welcomed';

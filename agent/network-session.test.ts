@@ -10,7 +10,6 @@ import type { NetworkFact } from '../proto/gen/swarm/v1/NetworkFact.js';
 
 const MEMBER = { code: 'member', values: ['10.1.1.1'] };
 const ALTERED = { code: 'altered', values: ['t'] };
-const LINES = ['member 10.1.1.1: may send us VXLAN', 'nftables table t: somebody has deleted or changed its rules'];
 
 function talk() {
   const clock = new SimClock();
@@ -76,26 +75,17 @@ test('network talk: reports a failure, and the success of a later retry', async 
 
 test('network talk: answers a check with what is in force, or with the reason why it could not look', async () => {
   const { it, said, reply, clock, fail } = talk();
-  it.handleCheck({ check_id: 'c1', wants_coded_facts: false, peer_ids: [], ports: [] }, 7, reply);
+  it.handleCheck({ check_id: 'c1', wants_coded_facts: true, peer_ids: [], ports: [] }, 7, reply);
   await clock.advance(0);
   fail(new Error('nft is gone'));
-  it.handleCheck({ check_id: 'c2', wants_coded_facts: false, peer_ids: [], ports: [] }, 8, reply);
+  it.handleCheck({ check_id: 'c2', wants_coded_facts: true, peer_ids: [], ports: [] }, 8, reply);
   await clock.advance(0);
-  it.handleCheck({ check_id: 'c3', wants_coded_facts: false, peer_ids: [], ports: ['tcp/80'] }, 9, reply);
-  await clock.advance(0);
-  assert.deepEqual(said, [
-    { network_report: { check_id: 'c1', sequence: 7, facts: LINES, notes: ['a narrow path'] } },
-    { network_report: { check_id: 'c2', sequence: 8, facts: [], err: 'nft is gone' } },
-    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', program: 'nginx' }] } },
-  ]);
-});
-
-test('network talk: sends coded facts instead of lines if the check asks for them', async () => {
-  const { it, said, reply, clock } = talk();
-  it.handleCheck({ check_id: 'c1', wants_coded_facts: true, peer_ids: [], ports: [] }, 7, reply);
+  it.handleCheck({ check_id: 'c3', wants_coded_facts: true, peer_ids: [], ports: ['tcp/80'] }, 9, reply);
   await clock.advance(0);
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, coded_facts: [MEMBER, ALTERED], notes: ['a narrow path'] } },
+    { network_report: { check_id: 'c2', sequence: 8, err: 'nft is gone' } },
+    { network_report: { check_id: 'c3', sequence: 9, listeners: [{ port: 'tcp/80', program: 'nginx' }] } },
   ]);
 });
 
@@ -144,7 +134,7 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   it.handleSessionStart();
   const open = '{"open_requests":{"task_ids":["t1"],"long_task_ids":[],"cut_task_ids":[]}}';
   assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
-  it.handleCheck({ check_id: 'c', wants_coded_facts: false, peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
+  it.handleCheck({ check_id: 'c', wants_coded_facts: true, peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
   await clock.advance(0);
   assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });

@@ -8,7 +8,6 @@
  */
 import type { Clock, Millis } from '../lib/clock.js';
 import { getErrorMessage } from '../lib/errors.js';
-import { toLegacyFactLine } from '../model/network/legacy-fact-lines.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
 import type { NetworkFact } from '../proto/gen/swarm/v1/NetworkFact.js';
@@ -111,7 +110,7 @@ export class NetworkSessionHandler {
       reply({ network_report: { check_id, sequence, ...checkResult } });
     };
     runAndReply().catch((error: unknown) =>
-      reply({ network_report: { check_id, sequence, facts: [], err: getErrorMessage(error) } }),
+      reply({ network_report: { check_id, sequence, err: getErrorMessage(error) } }),
     );
   }
   /**
@@ -137,21 +136,15 @@ export class NetworkSessionHandler {
   async #findForeignListeners(ports: readonly string[]): Promise<PortListener[]> {
     return (await this.#networks.findListeners(ports)).filter((listener) => !this.#proxy?.ownsListener(listener));
   }
-  /**
-   * Looks for programs on `ports`, or tests the connectivity to `peer_ids`, or else reports what is applied. Older
-   * managers do not set `wants_coded_facts`, and get the facts as lines of text.
-   */
-  async #runCheck({ ports, peer_ids, wants_coded_facts }: NetworkCheck): Promise<Partial<NetworkReport>> {
+  /** Looks for programs on `ports`, or tests the connectivity to `peer_ids`, or else reports what is applied. */
+  async #runCheck({ ports, peer_ids }: NetworkCheck): Promise<Partial<NetworkReport>> {
     if (ports.length > 0) return { listeners: await this.#findForeignListeners(ports) };
     if (peer_ids.length > 0) return { paths: (await this.#networks.paths.test(peer_ids)).paths };
     const [applied, { facts, notes }] = await Promise.all([
       this.#networks.readAppliedFacts(),
       this.#networks.paths.test([]),
     ]);
-    const allFacts = [...applied, ...facts];
-    return wants_coded_facts
-      ? { coded_facts: allFacts, notes }
-      : { facts: allFacts.map(toLegacyFactLine).sort(), notes };
+    return { coded_facts: [...applied, ...facts], notes };
   }
   #sendStandaloneContainers(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });

@@ -1,6 +1,5 @@
 /** Passes the events of the agent's session with a manager to the components of the agent that they concern. */
 import type { LogKeeper } from './kept-logs/kept-logs.js';
-import type { LogPublisher } from './logs.js';
 import type { NetworkSessionHandler } from './network-session.js';
 import type { AgentOwner } from './owner.js';
 import type { SessionHandlers } from './session-receiver.js';
@@ -19,8 +18,6 @@ export interface SessionConsumers {
   samples: SampleOutbox;
   /** Watches for requirements that this host does not meet. */
   shortcomingMonitor: ShortcomingMonitor | undefined;
-  /** Streams the logs of containers to a manager. */
-  logPublisher: LogPublisher;
   /** Copies the tasks' logs to this node's disk. */
   logKeeper: LogKeeper | undefined;
   /** Opens the connections through which a manager reaches this node's containers and volumes. */
@@ -32,16 +29,15 @@ export interface SessionConsumers {
 /** Takes a function, since some consumers also send through the session, and are therefore created after it. */
 export function createSessionHandlers(getConsumers: () => SessionConsumers): SessionHandlers {
   return {
-    onSessionStarted(welcome) {
+    onSessionStarted() {
       const { networkSession, withdrawal, samples, shortcomingMonitor } = getConsumers();
       networkSession.handleSessionStart();
-      withdrawal.handleSessionStarted(welcome);
-      samples.handleSessionStarted(welcome);
+      withdrawal.handleSessionStarted();
+      samples.handleSessionStarted();
       shortcomingMonitor?.handleSessionStarted();
     },
     onSessionEnded() {
-      const { logPublisher, withdrawal, samples, owner } = getConsumers();
-      logPublisher.cancelAll();
+      const { withdrawal, samples, owner } = getConsumers();
       withdrawal.handleSessionEnded();
       samples.handleSessionEnded();
       owner.onSessionEnded();
@@ -72,8 +68,6 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
         rootsWithin: roots_within,
       }),
     onLogRules: (rules) => getConsumers().logKeeper?.applyRules(rules),
-    onLogRequest: (request, link) => void getConsumers().logPublisher.publish(request, link.publishLogs()),
-    onLogCancel: (subscriptionId) => getConsumers().logPublisher.cancel(subscriptionId),
     onTunnelRequest: (request) => getConsumers().tunnels?.open(request),
   };
 }

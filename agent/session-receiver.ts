@@ -8,19 +8,16 @@ import { must } from '../lib/assert.js';
 import { getErrorMessage, swarmError } from '../lib/errors.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
-import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
 import type { LogRules } from '../proto/gen/swarm/v1/LogRules.js';
 import type { ManagerList } from '../proto/gen/swarm/v1/ManagerList.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
 import type { NetworkPosition } from '../proto/gen/swarm/v1/NetworkPosition.js';
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
-import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import { mergeNetworkChanges } from '../proto/network-changes.js';
 import { RecordUnpacker } from '../proto/packed-records.js';
 import type { ManagerConnection } from './manager-connection.js';
 import type { StatusReporter } from './reporter.js';
-import type { ManagerLink } from './transport.js';
 
 export type SessionSender = (message: AgentMessageInput) => void;
 
@@ -36,8 +33,6 @@ export interface SessionHandlers {
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void;
   /** Called with the rules that say whose logs this node archives on its disk. */
   onLogRules(rules: LogRules): void;
-  onLogRequest(request: LogRequest, link: ManagerLink): void;
-  onLogCancel(subscriptionId: string): void;
   /**
    * Called when a manager asks this node to open a connection (a "tunnel") to it, through which the manager reaches the
    * node's engine, as for `swarm exec`.
@@ -49,13 +44,12 @@ export interface SessionHandlers {
    */
   onCopied(reason: Error): void;
   /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
-  onSessionStarted(welcome: Welcome): void;
+  onSessionStarted(): void;
   /**
    * Called when the managers confirm that no node sends new connections to this node's tasks any more. The agent asks
    * for that with a `withdrawal_request`, before its tasks stop.
    */
   onWithdrawalAck(): void;
-  /** Called when a session has ended, and with it the manager's requests for logs. */
   onSessionEnded(): void;
 }
 
@@ -74,7 +68,7 @@ export class SessionReceiver {
   /** Returns the handler for the messages of one connection. */
   listen(connection: ManagerConnection): (message: ManagerMessage) => void {
     const handlers = this.#handlers;
-    const { addr, link } = connection;
+    const { addr } = connection;
     const reply: SessionSender = (message) => connection.send(message);
     const unpacker = new RecordUnpacker();
     let sequence = 0;
@@ -101,13 +95,11 @@ export class SessionReceiver {
     return (message) => {
       if (message.welcome) {
         this.#reporter.connect((status_report) => reply({ status_report }));
-        handlers.onSessionStarted(message.welcome);
+        handlers.onSessionStarted();
       } else if (message.assignments) onAssignments(message.assignments);
       else if (message.status_ack) this.#reporter.handleAck(message.status_ack.sequence);
       else if (message.withdrawal_ack) handlers.onWithdrawalAck();
       else if (message.log_rules) handlers.onLogRules(message.log_rules);
-      else if (message.log_request) handlers.onLogRequest(message.log_request, link);
-      else if (message.log_cancel) handlers.onLogCancel(message.log_cancel.subscription_id);
       else if (message.tunnel_request) handlers.onTunnelRequest(message.tunnel_request);
       else if (message.managers) handlers.onManagers(message.managers, addr);
       else if (message.network_check) handlers.onNetworkCheck(message.network_check, sequence, reply);

@@ -33,11 +33,9 @@ function setUp(addrs: readonly string[], facts = description) {
       onAssignments: ({ kind, sequence }) => events.push(`${kind} ${sequence}`),
       onManagers: ({ addrs, role }) => events.push(`managers ${addrs.join()}, ${role}`),
       onLogRules: () => undefined,
-      onLogRequest: (request) => events.push(`log ${request.subscription_id}`),
       onTunnelRequest: () => undefined,
-      onLogCancel: (id) => events.push(`cancel ${id}`),
       onNetworkCheck: ({ check_id: id }, sequence) => events.push(`check ${id} at ${sequence}`),
-      onWithdrawalAck: () => undefined,
+      onWithdrawalAck: () => events.push('withdrawn'),
       onSessionStarted: () => undefined,
       onCopied: ({ message }) => events.push(`copied ${message}`),
       onSessionEnded: () => events.push('ended'),
@@ -56,7 +54,7 @@ const welcome = {
   welcome: {
     session_id: 's',
     heartbeat_period: PERIOD * 1e6,
-    answers_heartbeats: false,
+    answers_heartbeats: true,
     confirms_withdrawals: true,
     takes_samples: true,
     connect_patience: 0,
@@ -222,23 +220,20 @@ test('session: passes the manager’s other messages to their handlers', async (
       may_read: false,
     },
   });
-  transport.receive({ log_request: { subscription_id: 'l', task_ids: [], options: null } });
-  transport.receive({ log_cancel: { subscription_id: 'l' } });
   await end();
-  assert.deepEqual(events, ['managers a,b, worker', 'log l', 'cancel l', 'ended']);
+  assert.deepEqual(events, ['managers a,b, worker', 'ended']);
 });
 
 test('session: leaves a manager whose host does not answer, and waits longer if the managers are late', async () => {
   const { clock, transport, end } = setUp(['a', 'b']);
-  const answering = { welcome: { ...welcome.welcome, answers_heartbeats: true } };
   transport.areHostsResponsive = false;
   await clock.advance(0);
-  transport.receive(answering);
+  transport.receive(welcome);
   await clock.advance(2.5 * PERIOD - 1);
   assert.deepEqual(transport.opened, ['a']);
   await clock.advance(1);
   assert.deepEqual([transport.opened, transport.links], [['a', 'b'], 1]);
-  transport.receive(answering);
+  transport.receive(welcome);
   transport.receive({ heartbeat: { delay: PERIOD } });
   await clock.advance(5.5 * PERIOD - 1);
   assert.deepEqual(transport.opened, ['a', 'b']);
@@ -282,7 +277,7 @@ test('session: a manager that is too old gets heartbeats, and changes nothing', 
   for (const first of [assignments('full', 1), fromBuild('0.9.1+abc')]) {
     const { clock, transport, events, sessions, end } = setUp(['a']);
     await clock.advance(0);
-    for (const message of [unstated, { log_cancel: { subscription_id: 'x' } }, first, assignments('increment', 2)])
+    for (const message of [unstated, { withdrawal_ack: {} }, first, assignments('increment', 2)])
       transport.receive(message);
     await clock.advance(PERIOD);
     assert.deepEqual([events, transport.sent().at(-1)], [[], { heartbeat: {} }]);
@@ -294,8 +289,8 @@ test('session: a manager that is too old gets heartbeats, and changes nothing', 
 test('session: a manager of the last release is followed, although it states no level', async () => {
   const { clock, transport, events, sessions, end } = setUp(['a']);
   await clock.advance(0);
-  for (const message of [unstated, { log_cancel: { subscription_id: 'x' } }, fromBuild(`${LAST_RELEASE.version}+abc`)])
+  for (const message of [unstated, { withdrawal_ack: {} }, fromBuild(`${LAST_RELEASE.version}+abc`)])
     transport.receive(message);
-  assert.deepEqual([events, sessions.versionError], [['cancel x', 'full 1'], undefined]);
+  assert.deepEqual([events, sessions.versionError], [['withdrawn', 'full 1'], undefined]);
   await end();
 });

@@ -10,7 +10,6 @@ import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
 import { Dispatcher } from '../proto/load.js';
 import type { AgentMessage } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { DispatcherHandlers } from '../proto/gen/swarm/v1/Dispatcher.js';
-import type { LogPublication } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { connect } from '../proto/rpc/client.js';
 import { toStatus } from '../proto/rpc/to-status.js';
@@ -22,7 +21,7 @@ async function setUp(t: TestContext, handlers: Partial<DispatcherHandlers>) {
   const unix = join(dir, 'socket');
   const server = new Server();
   const refuse = (): never => assert.fail('not called in this test');
-  server.addService(Dispatcher.service, { Session: refuse, PublishLogs: refuse, TestTunnels: refuse, ...handlers });
+  server.addService(Dispatcher.service, { Session: refuse, TestTunnels: refuse, ...handlers });
   await new Promise<void>((resolve, reject) => {
     server.bindAsync(`unix:${unix}`, ServerCredentials.createInsecure(), (error) =>
       error ? reject(error) : resolve(),
@@ -124,26 +123,6 @@ test('transport: a host that accepts the connection but sends nothing is not con
   assert.deepEqual([onAccepted.mock.callCount(), await link.isHostResponsive()], [1, true]);
   link.close();
   await once(socket, 'close');
-});
-
-test('transport: log lines arrive in order; after the manager’s answer no more can be sent', async (t) => {
-  const received: string[] = [];
-  const { link } = await setUp(t, {
-    PublishLogs: (call, answer) => {
-      call.on('data', ({ subscription_id }: LogPublication) => {
-        received.push(subscription_id);
-        if (received.length === 3) answer(null, {});
-      });
-    },
-  });
-  const sink = link.publishLogs();
-  // more than a stream's buffer: each publication waits for the previous one
-  const lines = [{ task_id: 't1', data: Buffer.alloc(60_000) }];
-  const sendWithoutEnd = async (): Promise<void> => {
-    for (let i = 1; ; i++) await sink.send({ subscription_id: String(i), lines });
-  };
-  await assert.rejects(sendWithoutEnd(), (error) => hasCode(error, 'CANCELLED'));
-  assert.deepEqual(received.slice(0, 3), ['1', '2', '3']);
 });
 
 test('transport: a link that found no manager does not reconnect after it is closed', async (t) => {

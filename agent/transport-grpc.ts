@@ -1,17 +1,15 @@
 /** The agent's transport to managers: gRPC over mutual TLS. */
-import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { connectivityState, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { swarmError } from '../lib/errors.js';
 import { Dispatcher } from '../proto/load.js';
-import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { toCallError, connect, type ConnectOptions } from '../proto/rpc/client.js';
 import { incarnationToMetadata, type DaemonIncarnation } from '../proto/rpc/incarnation.js';
 import type { LiveIdentity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
-import type { ManagerLink, LogSink, SessionEvents, SessionStream, AgentTransport } from './transport.js';
+import type { ManagerLink, SessionEvents, SessionStream, AgentTransport } from './transport.js';
 
 /**
  * `getDaemonStart` returns the incarnation of this daemon, which tells one start of its process from another. It is
@@ -57,7 +55,7 @@ export class GrpcLink implements ManagerLink {
   readonly #addr: string;
   readonly #client: Client;
   readonly #metadata: Metadata;
-  readonly #cancels = new Set<() => void>();
+  #cancelSession: (() => void) | undefined;
   #connection: TcpConnection | undefined;
   #onAccepted: (() => void) | undefined;
 
@@ -83,17 +81,16 @@ export class GrpcLink implements ManagerLink {
   openSession(events: SessionEvents): SessionStream {
     const call = this.#client.Session(this.#metadata);
     let isEnded = false;
-    const cancel = (): void => {
+    this.#cancelSession = (): void => {
       isEnded = true;
       call.cancel();
     };
     const end = (reason: Error): void => {
-      this.#cancels.delete(cancel);
+      this.#cancelSession = undefined;
       if (isEnded) return;
       isEnded = true;
       events.onEnd(reason);
     };
-    this.#cancels.add(cancel);
     this.#onAccepted = () => void (isEnded || events.onAccepted());
     whenConnected(this.#client, () => {
       if (!isEnded) events.onConnected();
@@ -106,30 +103,8 @@ export class GrpcLink implements ManagerLink {
     return { send: (message) => void (isEnded || call.write(message)), isBehind: () => call.writableNeedDrain };
   }
 
-  publishLogs(): LogSink {
-    let failure: Error | undefined;
-    const call = this.#client.PublishLogs((error) => {
-      this.#cancels.delete(cancel);
-      failure = error
-        ? toCallError(this.#client, 'PublishLogs', error)
-        : swarmError('CANCELLED', { why: 'logs ended' });
-      call.destroy(failure); // ends a wait for 'drain'
-    });
-    const cancel = (): void => call.cancel();
-    this.#cancels.add(cancel);
-    call.on('error', (error: Error) => (failure ??= error));
-    return {
-      send: async (publication: LogPublicationInput) => {
-        if (failure) throw failure;
-        if (!call.write(publication)) await once(call, 'drain');
-      },
-      end: () => call.end(),
-    };
-  }
-
   close(): void {
-    for (const cancel of this.#cancels) cancel();
-    this.#cancels.clear();
+    this.#cancelSession?.();
     this.#client.close();
   }
 }

@@ -1,6 +1,5 @@
 /** The interface through which an agent connects to managers. transport-grpc.ts implements it. */
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
-import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 
 /** Connects to a manager's dispatcher. */
@@ -21,13 +20,12 @@ export interface SessionEvents {
   onEnd(reason: Error): void;
 }
 
-/** One connection to a manager. It carries a session, and any streams of logs. */
+/** One connection to a manager. It carries a session. */
 export interface ManagerLink {
   openSession(events: SessionEvents): SessionStream;
-  publishLogs(): LogSink;
   /** Whether the manager's kernel still acknowledges packets. False before `onAccepted`. */
   isHostResponsive(): Promise<boolean>;
-  /** Ends all streams of this connection. */
+  /** Ends the connection, and its session. */
   close(): void;
 }
 
@@ -35,10 +33,4 @@ export interface SessionStream {
   send(message: AgentMessageInput): void;
   /** Whether many messages are waiting to be sent. */
   isBehind(): boolean;
-}
-
-export interface LogSink {
-  /** Resolves when the next publication may be sent. Rejects when the manager accepts no more. */
-  send(publication: LogPublicationInput): Promise<void>;
-  end(): void;
 }

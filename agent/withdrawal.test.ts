@@ -17,7 +17,7 @@ import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
 
 /** A node with a session, and with two running tasks: `web` has an endpoint, and `alone` has none. */
-async function node(t: TestContext, { confirms = true, liveRestore = false } = {}) {
+async function node(t: TestContext, { liveRestore = false } = {}) {
   const stateDir = await mkdtemp(join(tmpdir(), 'agent-'));
   t.after(() => rm(stateDir, { recursive: true }));
   const clock = new SimClock();
@@ -66,7 +66,7 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
         session_id: 's',
         heartbeat_period: 5e9,
         answers_heartbeats: false,
-        confirms_withdrawals: confirms,
+        confirms_withdrawals: true,
         takes_samples: true,
         connect_patience: 0,
         return_within: 0,
@@ -138,17 +138,6 @@ test('with live-restore, tasks are withdrawn only if the host stops too', async 
   transport.receive({ withdrawal_ack: {} });
   assert.deepEqual([...new Set(await said(200))], ['farewell: its host was shut down']);
   await Promise.all([stop.done, stopped]);
-});
-
-test('a leader of an earlier version gets no request, and the other nodes get a moment to follow', async (t) => {
-  const { agent, said, store, stopEngine } = await node(t, { confirms: false });
-  const stop = stopEngine(false);
-  await said();
-  store();
-  assert.deepEqual([await said(900), stop.isDone], [[], false]);
-  await said(100);
-  assert.ok(stop.isDone);
-  await agent.stop();
 });
 
 test('a stop does not wait for a leader that is silent for long, or that is gone', async (t) => {

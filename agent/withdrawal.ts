@@ -6,19 +6,12 @@
  * It never stops a task. Without a session with a manager it does not wait, since the whole cluster may be shutting
  * down.
  */
-import { pause, type Clock, type Millis } from '../lib/clock.js';
+import { pause, type Clock } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
-import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import type { StatusReporter } from './reporter.js';
 import type { TaskWorker } from './worker.js';
-
-/**
- * A leader of an older version cannot confirm withdrawals. This node then waits this long for the other nodes, which
- * usually need 0.1 s.
- */
-const UNCONFIRMED_WAIT: Millis = 1_000;
 
 export interface TaskWithdrawerOptions {
   worker: Pick<TaskWorker, 'withdraw'>;
@@ -31,11 +24,8 @@ export interface TaskWithdrawerOptions {
 
 export class TaskWithdrawer {
   readonly #options: TaskWithdrawerOptions;
-  /**
-   * The current session with a manager, if there is one. `confirms` is whether the leader's version can confirm
-   * withdrawals.
-   */
-  #session: { confirms: boolean; ended: AbortController } | undefined;
+  /** Aborted when the current session with a manager ends. Undefined while there is none. */
+  #session: AbortController | undefined;
   #running: Promise<void> | undefined;
   #onConfirmed: () => void = () => undefined;
 
@@ -43,15 +33,15 @@ export class TaskWithdrawer {
     this.#options = options;
   }
 
-  handleSessionStarted({ confirms_withdrawals }: Pick<Welcome, 'confirms_withdrawals'>): void {
-    this.#session = { confirms: confirms_withdrawals, ended: new AbortController() };
+  handleSessionStarted(): void {
+    this.#session = new AbortController();
   }
   /** Called when the leader confirms that all nodes have applied the withdrawal. */
   handleAck(): void {
     this.#onConfirmed();
   }
   handleSessionEnded(): void {
-    this.#session?.ended.abort();
+    this.#session?.abort();
     this.#session = undefined;
   }
 
@@ -82,15 +72,13 @@ export class TaskWithdrawer {
   async #waitUntilApplied(): Promise<boolean> {
     const { reporter, send, clock } = this.#options;
     if (!this.#session) return false;
-    const { confirms: leaderConfirms, ended } = this.#session;
     const done = new AbortController();
-    const signal = AbortSignal.any([ended.signal, done.signal]);
+    const signal = AbortSignal.any([this.#session.signal, done.signal]);
     const timedOutOrEnded = pause(clock, limits.node_withdrawal_ms, signal).then(() => false);
     const finishesInTime = (step: Promise<void>): Promise<boolean> =>
       Promise.race([timedOutOrEnded, step.then(() => !signal.aborted)]);
     try {
       if (!(await finishesInTime(reporter.waitUntilStored()))) return false;
-      if (!leaderConfirms) return await finishesInTime(pause(clock, UNCONFIRMED_WAIT, signal));
       const confirmed = new Promise<void>((resolve) => (this.#onConfirmed = resolve));
       send({ withdrawal_request: {} });
       return await finishesInTime(confirmed);

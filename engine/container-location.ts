@@ -12,7 +12,7 @@ export interface ContainerLocation {
   taskId: string;
   nodeId: string;
   node: string;
-  /** Why users may not access the container. Missing if they may, or if the daemon is too old to report it. */
+  /** Why users may not access the container. Missing if they may. */
   closed?: string;
 }
 

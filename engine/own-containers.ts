@@ -68,9 +68,9 @@ export interface ListedContainer {
 }
 
 /**
- * Whether this is our container of this kind, with this label. Versions before 0.10.0 did not give these containers
- * recognizable names. So a container with an unrecognized name also counts as ours if it has never run, and its image
- * still exists and does not set the label itself.
+ * Whether this is our container of this kind, with this label. A leftover may lack a recognizable name. So a container
+ * with an unrecognized name also counts as ours if it has never run, and its image still exists and does not set the
+ * label itself.
  */
 export async function isOwnContainer(
   engine: Pick<EngineClient, 'find'>,

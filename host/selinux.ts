@@ -22,8 +22,8 @@ export async function checkSelinux(view: HostView): Promise<HostCheckFinding[]> 
 }
 
 /**
- * Returns the programs that swarmd's systemd units start. The user's own units, and those of versions before 0.14.0,
- * start other programs than a new unit would.
+ * Returns the programs that swarmd's systemd units start. An installed unit may start other programs than a new unit
+ * would.
  */
 async function listServicePrograms(view: HostView): Promise<string[]> {
   const { output } = await view.run('systemctl', [

@@ -91,7 +91,6 @@ assert(
   2 * limits.status_batch_max * limits.status_text_bytes_max < limits.message_bytes_max / 2,
   'a report of an agent fits into one message',
 );
-assert(limits.log_published_line_bytes_max < limits.log_batch_bytes_max, 'a line fits into a publication');
 assert(limits.backup_chunk_bytes < limits.message_bytes_max, 'a piece of a backup fits into one message');
 assert(
   limits.handshakes_max + limits.strangers_max < limits.connections_max / 10,

@@ -17,13 +17,10 @@ import type { NetworkDiagnostics } from './control/leader-forwarding.js';
 import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';
 import { createNotLeaderError } from './loops/not-leader.js';
-import { PublishedLineReader } from './monitoring/logs/published-lines.js';
-import { createPublishLogsHandler } from './monitoring/logs/service.js';
 import { EngineLogReader, type TaskLogReader } from './monitoring/logs/task-lines.js';
 import { AuditEventBroadcaster } from './monitoring/timeline/audit-events.js';
 import { RecentUsage } from './monitoring/usage/recent-usage.js';
 import type { ManagerOptions } from './options.js';
-import type { Store } from './store/types.js';
 
 export interface AgentServices {
   dispatcher: Dispatcher;
@@ -95,7 +92,6 @@ export function serveAgents(
   });
   const auditEvents = new AuditEventBroadcaster({ store, dialer, advertiseAddr, log });
   const dial: TaskContainerAccess['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
-  const publishedLogs = new PublishedLineReader({ store, random, agents: agentLinks });
   // Returns the host that a manager node advertises, or undefined for a worker. The source address of a manager's own
   // agent is not used, because it varies: it is loopback towards the manager on the same host, and perhaps another
   // interface towards other managers.
@@ -105,7 +101,6 @@ export function serveAgents(
   };
   server.addService(DispatcherService.service, {
     Session: createSessionRpcHandler(sessions, findManagerHost),
-    PublishLogs: createPublishLogsHandler(publishedLogs),
     TestTunnels: unary(async (_, { caller }) => {
       assert(caller.kind === 'node', 'only nodes have tunnels'); // proto/rpc/policy.ts
       if (raft.status().leader !== identity.current.nodeId) throw createNotLeaderError(leaderAddr());
@@ -125,7 +120,7 @@ export function serveAgents(
       findListeners: async (request) => dispatcher.checks.findListeners(request),
     },
     dial,
-    logReader: createTaskLogReader(store, new EngineLogReader(store, dial), publishedLogs),
+    logReader: new EngineLogReader(store, dial),
     auditEvents,
     start: () => {
       sessions.start();
@@ -138,15 +133,3 @@ export function serveAgents(
     },
   };
 }
-
-/**
- * Reads each task's logs in the way that its node's version supports: through a tunnel, or published by an older agent.
- */
-const createTaskLogReader = (
-  store: Store,
-  tunnelReader: TaskLogReader,
-  legacyReader: TaskLogReader,
-): TaskLogReader => ({
-  read: (task, ...rest) =>
-    (store.view.nodes.get(task.node_id)?.description?.tunnels ? tunnelReader : legacyReader).read(task, ...rest),
-});

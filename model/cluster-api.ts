@@ -49,8 +49,6 @@ export interface ClusterCall {
   signal: AbortSignal;
   /** How long the CLI's client waits for the response. That client ignores `signal`. */
   timeoutMs?: number;
-  /** Whether another manager has forwarded the call on behalf of its own caller. */
-  isForwarded?: boolean;
   /** Set by the web UI's server, which reads with full rights what it shows to roles below `admin`. */
   hidesTargetAddresses?: boolean;
   /**

@@ -57,7 +57,7 @@ test("node calls: request, upload, progress and result arrive whole, and so does
     code: 'VOLUME_AWAITED',
     message: /used/,
   });
-  await assert.rejects(call('h1', 'volume-survey', {}, forever), { code: 'NODE_TOO_OLD' });
+  await assert.rejects(call('h1', 'volume-survey', {}, forever), { code: 'NODE_CALL_BROKEN' });
 });
 
 test('node calls: the work stops when the manager gives up, the node falls silent or the connection breaks', async (t) => {

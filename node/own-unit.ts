@@ -1,7 +1,7 @@
 /**
  * Adds missing resource settings, such as memory protection and the OOM score (host/unit-resources.ts), to swarmd's own
- * systemd unit. The daemon does this itself at each start, because an upgrade may be carried out by an older `swarm`,
- * or by a package manager and a reboot.
+ * systemd unit. The daemon does this itself at each start, because an upgrade may be carried out by a package manager
+ * and a reboot.
  */
 import { chmod, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { listMissingSettings, OOM_SCORE, OOM_SCORE_LINE, UNIT_HEADER } from '../host/unit-resources.js';

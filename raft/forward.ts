@@ -85,7 +85,7 @@ export function sendForwards(state: CoreState): void {
       if (!sent) break; // proposals are sent in order
     } else if (sent) {
       proposal.sent = { term, repeats: sent.repeats + 1, ticks: 0 };
-      sendToLeader([{ number, data }]); // alone: older leaders drop a whole batch for one unknown command
+      sendToLeader([{ number, data }]);
     } else {
       proposal.sent = { term, repeats: 0, ticks: 0 };
       outbound.unansweredBytes += data.length;

@@ -243,7 +243,7 @@ export function onHeartbeatReply(state: CoreState, message: HeartbeatReply): voi
   if (leader.name !== 'leader' || !progress) return;
   progress.delay = message.delay ?? 0;
   progress.restMax = message.rest ?? 0;
-  progress.recordApplied(message.applied);
+  progress.applied = message.applied ?? 0;
   progress.handleHeartbeatReply(getSilenceTimeout(state), state.log.snapshot.index);
   progress.round = Math.max(progress.round, message.round ?? 0);
   concludeRounds(state, leader);

@@ -108,7 +108,7 @@ export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly delay?: number;
   /** The longest extra pause between heartbeats that the sender accepts, in ticks. Default: 0. */
   readonly rest?: number;
-  /** The index up to which the sender has applied the log. Members before 0.24 send none. */
+  /** The index up to which the sender has applied the log. Default: 0. */
   readonly applied?: number;
 }
 /**

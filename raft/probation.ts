@@ -14,10 +14,6 @@ export class Probation {
     this.#ticksKeptUp = isKeepingUp ? this.#ticksKeptUp + 1 : 0;
     if (!isKeepingUp) this.#ticksBehind++;
   }
-  /** For a learner of which it is unknown how long it is behind. */
-  extendToMax(): void {
-    this.#ticksBehind = PROBATION_TICKS_MAX;
-  }
   get isPassed(): boolean {
     return this.#ticksKeptUp > Math.min(this.#ticksBehind, PROBATION_TICKS_MAX);
   }

@@ -152,11 +152,6 @@ export class FollowerProgress {
     if (this.#snapshotSender?.retryIfStalled(timeoutTicks) && latestSnapshotIndex > this.#snapshotSender.snapshot.index)
       this.resetToProbe();
   }
-  /** Members before 0.24 report no index. What they have stored counts instead, with the longest probation. */
-  recordApplied(index: number | undefined): void {
-    this.applied = index ?? this.match;
-    if (index === undefined) this.probation.extendToMax();
-  }
   markActive(): void {
     this.active = true;
     this.silentTicks = 0;

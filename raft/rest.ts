@@ -21,7 +21,7 @@ export function toRestField(ticks = 0): { rest?: number } {
   return ticks > 0 ? { rest: ticks } : {};
 }
 
-/** Returns the rest that the leader may announce now. Followers of earlier versions allow none. */
+/** Returns the rest that the leader may announce now. */
 export function computeRestTicks(state: CoreState, leader: LeaderRole): number {
   if (!isGroupIdle(state, leader)) return 0;
   return Math.min(state.config.restTicks ?? 0, ...[...leader.progress.values()].map(({ restMax }) => restMax));

@@ -11,7 +11,7 @@ import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 export const FORMAT = '3';
 /**
  * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its
- * snapshot is large, so that earlier versions of swarm-ts can read every other log.
+ * snapshot is large.
  */
 export const FORMAT_WITH_SNAPSHOT_PARTS = '4';
 /**

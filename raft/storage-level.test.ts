@@ -312,7 +312,7 @@ test('raft storage: a large snapshot has parts, which replace those before only 
   await inStorage((storage) => storage.compact(snapshot(3, 1_500)));
   assert.equal(await onDisk(), '4 part/2/0 part/2/1');
   assert.deepEqual(await inStorage((storage) => storage.compact(snapshot(4, 10))), Buffer.alloc(1_500, 3));
-  assert.equal(await onDisk(), '3', 'earlier versions can read it again');
+  assert.equal(await onDisk(), '3');
 
   await inStorage((storage) => storage.compact(snapshot(4, 1_500)));
   await onDisk('part/1/1');

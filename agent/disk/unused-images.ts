@@ -14,8 +14,8 @@ export interface ListedImage extends NamedImage {
 }
 
 /**
- * Versions of swarmd before 0.10.0 kept an image from being pruned by creating a placeholder container from it, with
- * this label. A crash may have left some placeholders behind.
+ * The label of placeholder containers that only keep an image from being pruned. Nothing creates them, but an engine
+ * may still have some.
  */
 const PIN_LABEL = 'com.docker.swarm.spares-image';
 

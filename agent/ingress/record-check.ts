@@ -43,13 +43,7 @@ export const usersCheck: FieldCheck<UserList> = ({ secret_id, users }, field) =>
     ? undefined
     : { field, value: formatForDisplay(secret_id), expected: 'a list of names with hashes' };
 
-/**
- * Checks the record of a service that has routes. Its routes and user lists are checked separately, one by one.
- *
- * `key` is normally the service's id. A service with route rules (such as a password) or a maintenance page has its id
- * in `guarded_id` instead, and a `key` that matches no service. So an older proxy, which would ignore the rules, finds
- * no tasks for it.
- */
+/** Checks the record of a service that has routes. Its routes and user lists are checked separately, one by one. */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,
   name: anything,

@@ -226,11 +226,7 @@ function validateProxy(record: ProxyRecord, accept: ValidationReporter): ProxyRe
   };
 }
 
-/**
- * A service is "guarded" if it has access rules or is in maintenance mode. Then the managers send it under a dummy
- * `key`, and put its real id in `guarded_id`. Proxies of older versions would ignore the rules; because of the dummy
- * key, they find no tasks for the service and cannot expose it.
- */
+/** Managers of feature level 23 send some services under a dummy `key`, with the id in `guarded_id`. */
 function validateService(record: RoutedService, accept: ValidationReporter): RoutedService | undefined {
   if (!accept(serviceCheck(record, ''))) return undefined;
   const invalidRoutes = new Set(record.routes.filter((route) => !accept(routeCheck(route, 'route'))));

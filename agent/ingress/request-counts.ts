@@ -23,7 +23,7 @@ import { WAITING_ROOM } from './waiting-room.js';
  */
 export interface WorkerCounts {
   rows: readonly StatsRow[];
-  /** The held and lost requests. Undefined if the worker's version or configuration is too old to count them. */
+  /** The held and lost requests. Undefined if the worker's HAProxy or its configuration does not count them. */
   outcomes?: BackendOutcomes;
   cuts?: readonly CutRequests[];
 }

@@ -160,7 +160,7 @@ export interface FirewallOpening {
  * VXLAN port within the WireGuard tunnel, or undefined if there is no encrypted network.
  */
 export const listOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
-  // Deletes the rule by which earlier versions opened port 53, and which has this comment.
+  // A host may still have a rule with this comment, which opens port 53. It is deleted.
   { family: 'ip', comment: RULE_COMMENT, match: undefined },
   {
     family: 'ip',

@@ -32,8 +32,8 @@ import {
 import type { HostRoute } from './plan-devices.js';
 import { type HostDevice } from './readback.js';
 
-/** Versions before 0.18.0 had rules in this nftables table instead of the filters. */
-const LEGACY_TABLE = 'netdev swarm';
+/** A host may still have this nftables table, whose rules the filters replace. */
+const OBSOLETE_TABLE = 'netdev swarm';
 const TC_BATCH = ['tc', '-force', '-batch', '-'];
 
 const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
@@ -88,7 +88,7 @@ export class MtuErrorRelay {
    * filters.
    */
   readonly #warning: DedupedWarning;
-  #mayHaveLegacyTable = true;
+  #mayHaveObsoleteTable = true;
 
   constructor({ commands, faults, log }: { commands: CommandRunner; faults: FaultTracker; log: Log }) {
     this.#commands = commands;
@@ -107,7 +107,7 @@ export class MtuErrorRelay {
       return this.#runBatch(['ip', '-force', '-batch', '-'], [...pairs, ...locks]);
     });
     await collectError(errors, () => this.#reconcileFilters(vnis));
-    await collectError(errors, () => this.#removeLegacyTable());
+    await collectError(errors, () => this.#removeObsoleteTable());
     this.#warning.update(errors.join('; '));
     this.#faults.reportError(createDegradedFault('tc', this.#commands.packaging), errors.join('; '));
   }
@@ -118,10 +118,10 @@ export class MtuErrorRelay {
     const changes = vnis.flatMap((vni) => planFilters(vni, listing));
     await this.#runBatch(TC_BATCH, changes);
   }
-  async #removeLegacyTable(): Promise<void> {
+  async #removeObsoleteTable(): Promise<void> {
     // Fails if there is no such table.
-    if (this.#mayHaveLegacyTable) await this.#commands.run(['nft', 'delete', 'table', ...LEGACY_TABLE.split(' ')]);
-    this.#mayHaveLegacyTable = false;
+    if (this.#mayHaveObsoleteTable) await this.#commands.run(['nft', 'delete', 'table', ...OBSOLETE_TABLE.split(' ')]);
+    this.#mayHaveObsoleteTable = false;
   }
   async #runBatch(argv: readonly string[], lines: readonly string[]): Promise<string> {
     return lines.length > 0 ? runForOutput(this.#commands, argv, lines.join('\n') + '\n') : '';

@@ -6,7 +6,6 @@ import type { TaskFileStore } from '../dependencies/folder.js';
 import { DependencyStore } from '../dependencies/store.js';
 import type { ImageGarbageCollector } from '../disk/image-gc.js';
 import type { LogKeeper } from '../kept-logs/kept-logs.js';
-import { LogPublisher } from '../logs.js';
 import type { NodeNetworkController } from '../network/network-controller.js';
 import type { AgentOptions } from '../options.js';
 import { AgentState } from '../state.js';
@@ -52,22 +51,15 @@ export async function loadSavedTasks(
 export class TaskSubsystem {
   readonly worker: TaskWorker;
   readonly withdrawal: TaskWithdrawer;
-  readonly logPublisher: LogPublisher;
   #state: AgentState | undefined;
 
   constructor(options: AgentOptions, deps: TaskDependencies, saved: SavedTasks) {
-    const { engine, nodeId, clock, log } = options;
+    const { clock, log } = options;
     const { reporter, send } = deps.session;
     const worker = createWorker(options, deps, saved);
     this.#state = saved.state;
     this.worker = worker;
     this.withdrawal = new TaskWithdrawer({ worker, reporter, send, clock, log });
-    this.logPublisher = new LogPublisher({
-      engine,
-      nodeId,
-      log,
-      containerId: (taskId, signal) => worker.waitForContainerId(taskId, signal),
-    });
   }
 
   /** Call this after the worker's `halt`. Idempotent. */

@@ -101,8 +101,8 @@ export class TaskEffectExecutor {
     const id = runner.watch().id ?? formatContainerName(runner.task());
     switch (effect) {
       case 'inspect': {
-        // An earlier version of the agent may have started the task without reporting its volumes. Not awaited, since a
-        // volume plugin that hangs must not hide the container's exit.
+        // The volumes of an adopted task may not be reported yet. Not awaited, since a volume plugin that hangs must
+        // not hide the container's exit.
         if (runner.state() === 'running') void this.#reportDriverVolumes();
         const requestedAt = clock.monotonic();
         const container = await engine.inspectContainer(id);

@@ -3,7 +3,6 @@ import { rmdir } from 'node:fs/promises';
 import { makeSecret, makeTask } from '../../proto/objects.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
-import type { LogPublicationInput } from '../../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { Secret, Task, TaskState, TaskStatus } from '../../proto/types.js';
@@ -13,7 +12,7 @@ import type { Tmpfs } from '../dependencies/tmpfs.js';
 import { NO_VOLUMES } from './builders.js';
 import type { FakeEngine } from './fake-engine.js';
 import { TaskPreparer, type TaskPreparerOptions } from '../task/prepare.js';
-import type { ManagerLink, LogSink, SessionEvents, AgentTransport } from '../transport.js';
+import type { ManagerLink, SessionEvents, AgentTransport } from '../transport.js';
 
 export function assignedTask(id: string, more: TaskInput = {}): Task {
   return makeTask({
@@ -119,9 +118,8 @@ export class FakeTransport implements AgentTransport {
   links = 0;
   /** Addresses that never answer. */
   readonly blackHoles = new Set<string>();
-  /** Whether the managers' kernels acknowledge the packets of open connections. */
+  /** Whether the managers' kernels acknowledge the packets of open connections, and the managers answer heartbeats. */
   areHostsResponsive = true;
-  readonly published: LogPublicationInput[] = [];
   #sent: AgentMessageInput[] = [];
   #session: SessionEvents | undefined;
 
@@ -132,9 +130,13 @@ export class FakeTransport implements AgentTransport {
       openSession: (events) => {
         this.#session = events;
         if (!this.blackHoles.has(addr)) events.onConnected();
-        return { send: (message) => void this.#sent.push(message), isBehind: () => false };
+        const send = (message: AgentMessageInput): void => {
+          this.#sent.push(message);
+          if (message.heartbeat && this.areHostsResponsive)
+            queueMicrotask(() => events.onMessage({ heartbeat: { delay: 0 } }));
+        };
+        return { send, isBehind: () => false };
       },
-      publishLogs: () => this.sink(),
       isHostResponsive: () => Promise.resolve(this.areHostsResponsive),
       close: () => {
         this.links--;
@@ -145,15 +147,6 @@ export class FakeTransport implements AgentTransport {
   canConnect(addr: string, signal: AbortSignal): Promise<boolean> {
     if (!this.blackHoles.has(addr)) return Promise.resolve(true);
     return new Promise((resolve) => signal.addEventListener('abort', () => resolve(false)));
-  }
-  sink(): LogSink {
-    return {
-      send: (publication) => {
-        this.published.push(publication);
-        return Promise.resolve();
-      },
-      end: () => undefined,
-    };
   }
   receive(message: ManagerMessage): void {
     this.#session?.onMessage(message);

@@ -21,11 +21,10 @@ function setUp() {
   return { line, outbox, measure };
 }
 
-test('outbox: a leader of an earlier version gets no samples; the next one gets the last three minutes, once', async () => {
+test('outbox: a new session gets the last three minutes, once', async () => {
   const { outbox, measure } = setUp();
-  outbox.handleSessionStarted({ takes_samples: false });
   assert.deepEqual(await measure(30), []);
-  outbox.handleSessionStarted({ takes_samples: true });
+  outbox.handleSessionStarted();
   assert.deepEqual(
     await measure(1),
     Array.from({ length: 18 }, (_, i) => 170 - 10 * i),
@@ -37,7 +36,7 @@ test('outbox: a leader of an earlier version gets no samples; the next one gets 
 
 test('outbox: a session that is behind gets nothing until it has caught up', async () => {
   const { line, outbox, measure } = setUp();
-  outbox.handleSessionStarted({ takes_samples: true });
+  outbox.handleSessionStarted();
   await measure(3);
   line.isBehind = true;
   assert.deepEqual(await measure(2), []);
@@ -49,6 +48,6 @@ test('outbox: managers that are late get no old samples', async () => {
   const { line, outbox, measure } = setUp();
   await measure(5);
   line.areManagersLate = true;
-  outbox.handleSessionStarted({ takes_samples: true });
+  outbox.handleSessionStarted();
   assert.deepEqual(await measure(2), [0, 0]);
 });

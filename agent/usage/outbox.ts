@@ -6,7 +6,6 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { SAMPLE_RETENTION } from '../../model/usage/use.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { SampleInput } from '../../proto/gen/swarm/v1/Sample.js';
-import type { Welcome } from '../../proto/gen/swarm/v1/Welcome.js';
 import type { NodeUsageSample } from './measured.js';
 
 interface SampleChannel {
@@ -23,7 +22,7 @@ export class SampleOutbox {
   #buffered: { at: Millis; sample: SampleInput }[] = [];
   /**
    * The time of the last sample that was sent in this session. -Infinity if none was sent yet. Undefined if there is no
-   * session, or if its manager does not accept samples.
+   * session.
    */
   #sentUntil: Millis | undefined;
 
@@ -36,8 +35,8 @@ export class SampleOutbox {
    * Sends nothing yet, since a new leader is busy with all nodes reconnecting. The samples go out with the next
    * measurement, which nodes take at different times.
    */
-  handleSessionStarted({ takes_samples }: Pick<Welcome, 'takes_samples'>): void {
-    this.#sentUntil = takes_samples ? -Infinity : undefined;
+  handleSessionStarted(): void {
+    this.#sentUntil = -Infinity;
   }
   handleSessionEnded(): void {
     this.#sentUntil = undefined;

@@ -60,7 +60,6 @@ export class SimulatedNode {
   #managers: readonly string[];
   /** A session gets the list of managers before its assignments. */
   #listedBy = '';
-  #takesSamples = false;
 
   constructor(options: SimulatedNodeOptions) {
     const { hostname, identity, isWitness, log, onRun } = options;
@@ -93,7 +92,6 @@ export class SimulatedNode {
 
   /** `past`: it first makes up the samples of this time. */
   startSampling(past: Millis): void {
-    if (!this.#takesSamples) return;
     const sample = (age: Millis): void => {
       const measured = measure(this.#options.hostname, this.tasks.running.values(), clock.now() - age);
       this.#outbox.add(measured, clock.monotonic() - age);
@@ -126,16 +124,13 @@ export class SimulatedNode {
         this.#listedBy = addr;
         if (addrs.length > 0) this.#managers = addrs;
       },
-      onSessionStarted: (welcome) => {
-        this.#takesSamples = welcome.takes_samples;
-        this.#outbox.handleSessionStarted(welcome);
-      },
+      onSessionStarted: () => this.#outbox.handleSessionStarted(),
       onSessionEnded: () => {
         if (this.servedBy !== undefined) this.#options.onSessionEnded(this.servedBy);
         this.servedBy = undefined;
         this.#outbox.handleSessionEnded();
       },
-      ...{ onNetworkCheck: nothing, onLogRequest: nothing, onLogCancel: nothing },
+      onNetworkCheck: nothing,
       ...{ onTunnelRequest: nothing, onCopied: nothing, onWithdrawalAck: nothing },
     };
   }

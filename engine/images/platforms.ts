@@ -28,7 +28,7 @@ export interface HostPlatform {
   os: string;
   /** As the kernel names it: "armv7l". */
   architecture: string;
-  /** The OCI names of the architectures that the host emulates. Undefined if unknown, as on nodes of older versions. */
+  /** The OCI names of the architectures that the host emulates. Undefined if unknown. */
   emulated: readonly string[] | undefined;
 }
 

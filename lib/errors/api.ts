@@ -18,7 +18,7 @@ export const apiErrors = {
   ),
   ARCHIVE_UNREADABLE: defineError('cannot read the archive: {why}', 'INVALID_ARGUMENT'),
   IMAGE_NOT_AS_NAMED: defineError(
-    'the name {image} does not match the content of this image. Send it with "swarm stack deploy --build" (0.10.0 or later)',
+    'the name {image} does not match the content of this image. Send it with "swarm stack deploy --build" ',
     'INVALID_ARGUMENT',
   ),
   LAYER_NOT_AS_NAMED: defineError(

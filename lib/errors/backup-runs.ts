@@ -82,10 +82,7 @@ export const backupRunErrors = {
   ARCHIVE_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
   STANDBY_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
   BACKUP_OVERTIME: defineError('the {work} did not finish within {limit}', 'DEADLINE_EXCEEDED'),
-  TARGET_NO_NODE: defineError(
-    'cannot access the backup target: no ready manager runs this version of swarm-ts',
-    'UNAVAILABLE',
-  ),
+  TARGET_NO_NODE: defineError('cannot access the backup target: no manager is ready', 'UNAVAILABLE'),
   TARGET_RESERVED: defineError(
     '{why}, so the worker {node} does not get its password. Use a manager, or give the managers and the volumes targets with different passwords',
     'FAILED_PRECONDITION',

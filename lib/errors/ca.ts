@@ -15,10 +15,6 @@ export const caErrors = {
   EXTERNAL_CA: defineError('the external CA at {url} did not issue a certificate: {detail}', 'UNAVAILABLE', {
     retryable: true,
   }),
-  ROTATION_TOO_EARLY: defineError(
-    'cannot rotate the root CA: these managers run a swarmd that is too old, or have not reported yet: {managers}. Upgrade and start swarmd there, or remove the nodes',
-    'FAILED_PRECONDITION',
-  ),
   CSR_INVALID: defineError('invalid certificate request: {detail}', 'INVALID_ARGUMENT'),
   CERTIFICATE_MISSING: defineError(
     '{method} requires a client certificate of this cluster: use "swarm access add" for users, or "swarm join" for nodes',

@@ -5,18 +5,13 @@
 export const logLimits = {
   /** Bytes of a log line. A longer line is truncated, and marked as such. */
   log_line_bytes_max: 1024 * 1024,
-  /**
-   * For a manager of an earlier version: the lines and bytes that an agent sends in one batch, and the bytes after
-   * which a line is truncated.
-   */
+  /** The lines and bytes in one batch of a search's response. */
   log_batch_lines_max: 500,
   log_batch_bytes_max: 256 * 1024,
-  log_published_line_bytes_max: 64 * 1024,
   /**
-   * The size of one batch of log lines that a manager accepts. It is generous, since agents of earlier versions count
-   * only the text of a batch, and send it in the chunks that their engine returns.
+   * The size of one batch of log lines that a manager accepts from a node. A batch may end with a line of full length.
    */
-  log_publication_bytes_max: 4 * 1024 * 1024,
+  log_frame_bytes_max: 4 * 1024 * 1024,
   /**
    * Characters of a search's pattern, and the instructions that it compiles to. Each byte of a line may run each
    * instruction.
@@ -36,12 +31,6 @@ export const logLimits = {
    * of all other nodes.
    */
   log_search_wait_ms: 10 * 60_000,
-  /**
-   * For nodes of an older version, the manager matches the lines itself. These are its timeout for matching, and the
-   * buffer in which it holds each task's newest lines to return them in reverse order.
-   */
-  log_match_on_manager_ms: 250,
-  log_reversed_bytes_max: 4 * 1024 * 1024,
   /** Records of purged services. They are part of the cluster's object, which every node gets. */
   log_purges_max: 1000,
   /** How long a purge waits for a node to confirm it. */

@@ -42,12 +42,11 @@ import { fetchFilledVolumes, withFilledVolumes } from '../data/volumes/filled-vo
 import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
 import { EngineInventory } from '../data/volumes/engine-inventory.js';
 import { VolumeApi } from '../data/volumes/requests.js';
-import { createNotLeaderError } from '../loops/not-leader.js';
 import { SilenceApi } from '../monitoring/alerts/silence-requests.js';
 import { AlertChannelApi } from '../monitoring/channels/requests.js';
 import type { LogBroker } from '../monitoring/logs/merged-logs.js';
 import { purgeLogs } from '../monitoring/logs/purge-requests.js';
-import { getLogClientClass, forwardLogs, hasOlderAgents, serveLogs } from '../monitoring/logs/requests.js';
+import { getLogClientClass, serveLogs } from '../monitoring/logs/requests.js';
 import { DnsZoneApi } from '../routes/dns/requests.js';
 import { countDisruptions } from '../routes/networks/disruptions.js';
 import { setMaintenance } from '../routes/networks/maintenance.js';
@@ -448,14 +447,7 @@ function createSelfAuthorizingMethods(options: ClusterApiOptions): SelfAuthorizi
     },
     serviceLogs: async (request, call, sink) => {
       await syncAndAuthorize(options, call, 'readers');
-      await serveWhileAuthorized(store, call, (signal) => {
-        const leader = options.leaderAddr();
-        if (leader === undefined || !hasOlderAgents(store.view))
-          return serveLogs(options, request, sink, signal, call.caller);
-        // The managers do not agree on the leader yet. Forwarding the call again might cause a loop.
-        if (call.isForwarded) throw createNotLeaderError(leader);
-        return forwardLogs({ addr: leader, dialer: options.dialer }, request, sink, signal);
-      });
+      await serveWhileAuthorized(store, call, (signal) => serveLogs(options, request, sink, signal, call.caller));
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Lists over gRPC, with both clients and with servers of both kinds. */
+/** Lists over gRPC, with both clients. */
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -17,21 +17,22 @@ import { createLocalClient, unary } from '../../proto/rpc/local-client.js';
 import { readList } from '../../proto/rpc/read-list.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Task } from '../../proto/types.js';
-import { createStreamingListHandler, createUnaryListHandler } from './grpc.js';
+import { createStreamingListHandler } from './grpc.js';
 
 const task = (id: number, bytes = 20_000): Task =>
   makeTask({ id: String(id), spec: { container_spec: { env: ['x'.repeat(bytes)] } } });
 
-/** Serves the tasks by these methods only. */
-async function serve(t: TestContext, tasks: () => LazyList<Task>, names = ['ListTasks', 'StreamTasks']) {
+async function serve(t: TestContext, tasks: () => LazyList<Task>) {
   const dir = await mkdtemp(join(tmpdir(), 'swarm-lists-'));
   const path = join(dir, 'swarm.sock');
   const list = () => Promise.resolve({ tasks: tasks() });
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
-  server.addService(Object.fromEntries(Object.entries(Control.service).filter(([name]) => names.includes(name))), {
-    ListTasks: createUnaryListHandler('ListTasks', list),
-    StreamTasks: createStreamingListHandler('ListTasks', list),
-  });
+  server.addService(
+    { StreamTasks: Control.service.StreamTasks },
+    {
+      StreamTasks: createStreamingListHandler('ListTasks', list),
+    },
+  );
   await server.listenUnix(path);
   const client = connect(Control, { unix: path });
   const local = createLocalClient<typeof client>('Control', path);
@@ -56,12 +57,6 @@ test('lists: both clients get all items in order, whatever their number', async 
     tasks = Array.from({ length }, (_, id) => task(id));
     for (const read of readers) assert.deepEqual(await read(), tasks);
   }
-});
-
-test('lists: both clients use the unary method of an older server', async (t) => {
-  const tasks = [task(1), task(2)];
-  const { readers } = await serve(t, () => tasks, ['ListTasks']);
-  for (const read of readers) assert.deepEqual(await read(), tasks);
 });
 
 test('lists: no client takes a part for the whole', async (t) => {

@@ -1,6 +1,6 @@
 /**
  * Serves the cluster's control API over gRPC, for the `swarm` CLI and other managers. The result of a list call is
- * streamed in chunks ("slices"), or sent as a single message to older clients.
+ * streamed in chunks ("slices"), unless the caller asks for a single message.
  */
 import type { Writable } from 'node:stream';
 import type { handleServerStreamingCall, handleUnaryCall, ServerWritableStream } from '@grpc/grpc-js';
@@ -21,7 +21,6 @@ import { getCodec, getServiceMethods } from '../../proto/messages.js';
 import { CONTROL_CALLS } from '../../proto/rpc/calls.js';
 import { buildCallContext, endWithError, unary } from '../../proto/rpc/handlers.js';
 import { isListMethod, LISTS, type ListItemsField, type ListMethod } from '../../proto/rpc/lists.js';
-import { isForwarded } from '../monitoring/logs/requests.js';
 
 /**
  * The methods of the API, except that a method becomes `never` if its result has a field that its protobuf response
@@ -60,7 +59,6 @@ function createStreamHandler<Request extends object, Message extends object>(
       caller,
       signal: AbortSignal.any([signal, closed.signal]),
       hidesTargetAddresses,
-      isForwarded: isForwarded(stream.metadata),
     };
     serve(stream.request, call, sink).then(
       () => stream.end(),

@@ -78,7 +78,7 @@ function describeQuorumLoss(error: unknown): string {
   throw error;
 }
 
-/** Returns undefined if this manager is the leader, or if the leader has just been lost or runs an older version. */
+/** Returns undefined if this manager is the leader, or if the leader has just been lost. */
 async function fetchLeaderHealth({ leaderAddr, leaderLink }: HealthOptions): Promise<Health | undefined> {
   const addr = leaderAddr();
   if (addr === undefined) return undefined;

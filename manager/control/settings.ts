@@ -15,7 +15,7 @@ import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
 import { formatUnlockKey } from '../../proto/unlock-key.js';
 import { getCurrentRootSigner, getActiveSigner } from '../access/ca/cluster.js';
-import { beginRotation, checkManagersSupportRotation } from '../access/ca/rotation.js';
+import { beginRotation } from '../access/ca/rotation.js';
 import { rotateJoinToken } from '../access/ca/tokens.js';
 import { computeNextUnlockKey } from '../access/ca/unlock-key.js';
 import { assertVersion } from '../rules/objects/versions.js';
@@ -133,7 +133,6 @@ export class SettingsApi {
     const { view } = this.#store;
     const cluster = requireCluster(view);
     assertVersion(cluster, version, 'cluster');
-    checkManagersSupportRotation(view.nodes.values());
     const options = { now: this.#clock.now(), random: this.#random, identity: this.#identity.current };
     return beginRotation({ ...cluster, spec: spec ?? cluster.spec }, newRoot, options);
   }

@@ -1,7 +1,7 @@
 /** Three managers that serve sessions, each from its own store. The test decides who leads, lags or is cut off. */
 import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
+import { SwarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
@@ -27,12 +27,15 @@ interface Member extends AgentLinks {
 export async function sessionGroup(workers: readonly string[], ...changes: StoreChange[]) {
   const clock = new SimClock();
   const log: Uint8Array[] = [];
-  /** Managers that apply nothing; those whose links also carry nothing; those whose links do, although their hosts answer; leaders without the service `Relay`; how late all are. */
+  /**
+   * Managers that apply nothing; those whose links also carry nothing; those whose links do, although their hosts
+   * answer; leaders that refuse links; how late all are.
+   */
   const faults = {
     lags: new Set<string>(),
     cut: new Set<string>(),
     stalled: new Set<string>(),
-    old: new Set<string>(),
+    refusing: new Set<string>(),
     delay: 0,
   };
   const members = new Map<string, Member>();
@@ -47,8 +50,8 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     createInProcessDialer((link) => {
       const passes = (): boolean => !faults.cut.has(from) && !faults.cut.has(to) && !faults.stalled.has(from);
       const silent = { onMessage: () => undefined, onEnd: () => undefined };
-      if (faults.old.has(to)) link.close(swarmError('UNIMPLEMENTED', { addr: addrOf(to), method: 'Connect' }));
-      if (faults.old.has(to) || !passes()) return silent;
+      if (faults.refusing.has(to)) link.close(new SwarmError('ROLE_REFUSED', 'only managers may relay'));
+      if (faults.refusing.has(to) || !passes()) return silent;
       const far = member(to).dispatcher.accept(
         {
           managerId: from,

@@ -41,7 +41,7 @@ export function createSearchDecoder(
     buffered = buffered.length > 0 ? Buffer.concat([buffered, chunk]) : chunk;
     while (buffered.length >= LENGTH_BYTES) {
       const end = LENGTH_BYTES + buffered.readUInt32BE(0);
-      if (end > limits.log_publication_bytes_max) throw new Error('a part of its answer is too large');
+      if (end > limits.log_frame_bytes_max) throw new Error('a part of its answer is too large');
       if (buffered.length < end) return;
       const response = responseCodec.decode(buffered.subarray(LENGTH_BYTES, end));
       buffered = buffered.subarray(end);

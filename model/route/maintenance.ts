@@ -1,7 +1,5 @@
 /** Maintenance mode: the nodes' HTTP reverse proxies answer all requests for a host name with a static page. */
-import type { Cluster, Node, Route } from '../../proto/types.js';
-import { ROUTE_RULES_LEVEL } from '../features/levels.js';
-import { hasRouteRules } from './rules.js';
+import type { Cluster } from '../../proto/types.js';
 
 export const getMaintenanceHosts = (cluster: Pick<Cluster, 'maintenance'> | undefined): ReadonlySet<string> =>
   new Set(cluster?.maintenance.map(({ host }) => host));
@@ -14,18 +12,6 @@ export function listMaintenanceChanges(before: Cluster | undefined, after: Clust
     (host) => oldPages.get(host) !== newPages.get(host),
   );
 }
-
-/**
- * Whether these routes need a proxy that supports access rules (limits on who may use a route) and maintenance pages.
- * The proxy of a node with an older version would ignore those and leave the route open, so that node must answer 503
- * for the service instead.
- */
-export const needsRuleSupport = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
-  routes.some((route) => hasRouteRules(route) || inMaintenance.has(route.host));
-
-/** Whether the node's version is new enough for access rules and maintenance pages. */
-export const supportsRouteRules = ({ description }: Node): boolean =>
-  (description?.feature_level ?? 0) >= ROUTE_RULES_LEVEL;
 
 /** Returns a page that shows the message as plain text. */
 export function renderMaintenancePage(message = 'This site is down for maintenance. Please try again soon.'): string {

@@ -26,7 +26,7 @@ export async function resolveDataPath(
 ): Promise<DataPathAddresses> {
   const advertised = advertiseAddr === '' ? '' : parseAddr(advertiseAddr).host;
   const requested = dataPathAddr === '' ? advertised : resolveInterface(dataPathAddr, interfaces, FLAG);
-  const chosen = isValidHostAddress(requested) ? requested : ''; // earlier versions accepted any address
+  const chosen = isValidHostAddress(requested) ? requested : ''; // node.json may have any address
   const isOnThisHost = interfaces.some(({ address }) => address === chosen);
   /** Whether the flag names an interface, rather than an address. */
   const isOfInterface = dataPathAddr !== '' && isIP(dataPathAddr) === 0;

@@ -105,7 +105,7 @@ test('clocks: both sides learn of a difference, and a join names it', async (t) 
   await assert.rejects(requestInitialIdentity({ remoteAddr: ca.addr, token, availability: 'active', clock }), message);
 });
 
-/** As releases up to 0.13 have dated it, by the clock of `swarm init`. */
+/** A stored root may be dated by the clock of `swarm init`. */
 async function rootBetween(from: Millis, until: Millis): Promise<RootCaKeyPair> {
   const keys = await x509.generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -136,7 +136,7 @@ test('clocks: a root from the future is trusted, and all other dates still count
   await assert.rejects(reach(await rootBetween(NOW - 9 * DAY, NOW - DAY)), /has expired/);
 });
 
-test('clocks: an older node, which trusts the root as it is, accepts a manager that has the backdated copy', async (t) => {
+test('clocks: a client that trusts the root as it is accepts a manager that has the backdated copy', async (t) => {
   const { ca, dated } = await start(t);
   const root = await rootBetween(NOW - DAY, NOW + 7_000 * DAY);
   const { current } = await dated(0, { root, nodeId: 'm1', role: 'manager' });

@@ -24,8 +24,7 @@ interface JoinOptions {
 
 /**
  * Returns this host's identity without saving it. If the manager is unreachable or a certificate is refused, checks
- * whether a wrong clock is the cause. `takes_chain` tells the manager that this version can read a certificate chain.
- * Throws TOKEN_FORMAT, TOKEN_INVALID, CA_MISMATCH, CLOCK_WRONG, UNREACHABLE.
+ * whether a wrong clock is the cause. Throws TOKEN_FORMAT, TOKEN_INVALID, CA_MISMATCH, CLOCK_WRONG, UNREACHABLE.
  */
 export async function requestInitialIdentity(options: JoinOptions): Promise<Identity> {
   const { remoteAddr, token, availability, clock } = options;

@@ -166,9 +166,8 @@ export class CertificateRenewer {
 }
 
 /**
- * Returns a sender that tries the managers in turn, authenticating with this node's certificate. (`takes_chain` tells
- * them that this version can read a certificate chain.) It throws the error of the last manager that was reached, or if
- * none was, the error of the last attempt.
+ * Returns a sender that tries the managers in turn, authenticating with this node's certificate. It throws the error of
+ * the last manager that was reached, or if none was, the error of the last attempt.
  */
 export function createManagerCsrSender(identity: LiveIdentity, addrs: () => readonly string[]): CsrSender {
   return async (csr, signal) => {

@@ -150,8 +150,7 @@ export async function repairStateDirectory(stateDir: string, log: Log): Promise<
   } else if (existsSync(marker)) return;
   const folder = join(stateDir, SPARE_FOLDER);
   if (existsSync(folder) && !CORE_ENTRIES.some((entry) => existsSync(join(stateDir, entry)))) {
-    // Do not restore from a spare folder that is all that is left. An earlier version of swarm-ts does not know this
-    // folder, and leaves it behind when it leaves a swarm.
+    // Do not restore from a spare folder that is all that is left. A host that has left its swarm may still have one.
     log.warn({ folder }, 'this folder has keys of a swarm that this host has left: delete it');
     return;
   }

@@ -23,7 +23,7 @@ export function incarnationToMetadata({ name, isCopy }: DaemonIncarnation): Meta
   return metadata;
 }
 
-/** Returns undefined for a daemon of an earlier version. */
+/** Returns undefined if the caller sends none. */
 export function incarnationFromMetadata(metadata: Metadata): DaemonIncarnation | undefined {
   const [name] = metadata.get(INCARNATION_KEY);
   if (name === undefined) return undefined;

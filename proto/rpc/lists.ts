@@ -1,7 +1,6 @@
 /**
  * The list calls of the `Control` service. Each has a unary method, whose response must fit into one message, and a
- * method that streams the same response in slices. Clients use the stream, and fall back to the unary method on older
- * servers.
+ * method that streams the same response in slices. The command and the daemon use the stream.
  */
 export const LISTS = {
   ListNodes: { stream: 'StreamNodes', field: 'nodes' },

@@ -187,7 +187,6 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   },
   Dispatcher: {
     Session: acts(NODES),
-    PublishLogs: acts(NODES),
     TestTunnels: acts(NODES),
   },
   Filesets: {

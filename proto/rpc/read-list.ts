@@ -4,10 +4,9 @@
  */
 import { InterceptingCall, status, type Interceptor, type ServiceError } from '@grpc/grpc-js';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { hasCode } from '../../lib/errors.js';
 import type { ControlClient } from '../gen/swarm/v1/Control.js';
 import type { ListRequest } from '../gen/swarm/v1/ListRequest.js';
-import { toCallError, unary } from './client.js';
+import { toCallError } from './client.js';
 import { LISTS, type ListMethod, type ListSlice } from './lists.js';
 
 export interface ReadListOptions {
@@ -19,9 +18,8 @@ export interface ReadListOptions {
 }
 
 /**
- * Yields the items in the slices in which the server streams them. An older server has no such stream, and sends all
- * items in one response. Throws the error of the other side, UNREACHABLE if a slice did not come in time, and CANCELLED
- * if `signal` was aborted.
+ * Yields the items in the slices in which the server streams them. Throws the error of the other side, UNREACHABLE if a
+ * slice did not come in time, and CANCELLED if `signal` was aborted.
  */
 export async function* readList(
   client: ControlClient,
@@ -30,13 +28,7 @@ export async function* readList(
   options: ReadListOptions,
 ): AsyncGenerator<object[], void> {
   const { field } = LISTS[method];
-  try {
-    for await (const slice of streamSlices(client, method, request, options)) yield slice[field];
-  } catch (error) {
-    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-    const response: Partial<ListSlice<ListMethod>> = await unary(client, method, request, options);
-    yield response[field] ?? [];
-  }
+  for await (const slice of streamSlices(client, method, request, options)) yield slice[field];
 }
 
 /** A call that receives a message only on demand. By itself, grpc-js reads 16 messages ahead, whatever their size. */

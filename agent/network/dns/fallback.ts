@@ -73,8 +73,8 @@ export class DnsFallback {
   /**
    * Deletes the conntrack entries of DNS queries that were not redirected from port 53 to our name server's port. Such
    * entries can exist if our table is missing, because the redirect rules were then missing too: somebody has flushed
-   * all rules, or an earlier version ran here. With such an entry, the kernel would keep sending a client's queries to
-   * port 53, for as long as the client uses that flow.
+   * all rules. With such an entry, the kernel would keep sending a client's queries to port 53, for as long as the
+   * client uses that flow.
    */
   async #deleteUnredirectedFlows(gateways: readonly string[]): Promise<void> {
     const flowFilter = ['-p', 'udp', '--dport', '53', '--reply-port-src', '53'];

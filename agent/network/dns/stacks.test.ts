@@ -9,7 +9,7 @@ import { NetworkProjection } from '../../../manager/cluster/sessions/networks/pr
 import type { StoreChange } from '../../../manager/store/types.js';
 import { localStore } from '../../../manager/testing/store.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { computeNetworkFacts, type NetworkRecords } from '../../../model/network/facts.js';
+import type { NetworkRecords } from '../../../model/network/facts.js';
 import { makeNetwork, makeNode, makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { convertSharing } from '../../../stackfiles/testing/shared-network.js';
@@ -207,11 +207,4 @@ test('stacks: while the kernel lacks a new service, its name does not keep the a
     before: () => editRecords(records, (record) => (record.key.startsWith('shop_api') ? [] : [record])),
   });
   for (const name of ['api', 'tasks.api']) assert.equal(ask('shop_web.1', name, table), 'NXDOMAIN', name);
-});
-
-test('stacks: the records of an older manager give the names of all stacks, and the same facts to verify', async () => {
-  const { ask, records } = await runServices(['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)));
-  const older = editRecords(records, (record) => [{ ...record, stack: '', slot_hostname: '' }]);
-  assert.equal(ask('shop_web.1', 'api.proxy', new DnsNameTable(older, 'n1')), 'pr-3_api shop_api');
-  assert.deepEqual(computeNetworkFacts(older, 'n1'), computeNetworkFacts(records, 'n1'));
 });

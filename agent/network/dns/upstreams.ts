@@ -49,8 +49,8 @@ export interface TaskNameServers {
 }
 
 /**
- * Finds the upstream servers of running tasks. Containers that earlier versions of swarmd have created list only our
- * gateway, so we query all their servers ourselves.
+ * Finds the upstream servers of running tasks. An adopted container may list only our gateway. Then we query all their
+ * servers ourselves.
  */
 export class TaskUpstreamCache {
   readonly #servers: TaskNameServers;

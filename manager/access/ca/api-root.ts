@@ -40,7 +40,7 @@ export async function ensureApiRoot({ store, clock, random }: Options, shouldRep
  * Issues a client certificate for a user with a role. Managers accept it because they store its hash and role (its
  * "grant"), not because of its signature.
  *
- * It is signed by a throwaway key, since managers up to version 0.24.0 give full access to any certificate that the
+ * It is signed by a throwaway key, since managers of feature level 23 give full access to any certificate that the
  * API's root CA has signed. The throwaway issuer still has the root CA's name, because Docker's clients only present a
  * certificate whose issuer the server has named in the TLS handshake.
  */

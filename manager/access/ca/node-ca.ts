@@ -27,7 +27,7 @@ import type { Cluster, Node, NodeRole } from '../../../proto/types.js';
 import { checkMayBecomeManager } from '../../rules/objects/levels.js';
 import { checkManagersMax, getEffectiveRole } from '../../rules/objects/role.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { getCurrentRootSigner, getTrustedRootsPem, getActiveSigner } from './cluster.js';
+import { getTrustedRootsPem, getActiveSigner } from './cluster.js';
 import { checkCsrSize } from './issue.js';
 import type { NodeClockTracker } from './node-clocks.js';
 import { signNodeCertificate } from './sign.js';
@@ -145,12 +145,12 @@ export async function renewOwnCertificate(
   const { store, barrier, log } = dependencies;
   try {
     await barrier();
-    return await renewCertificate(dependencies, nodeId, { csr, takes_chain: true });
+    return await renewCertificate(dependencies, nodeId, { csr });
   } catch (error) {
     if (!(error instanceof SwarmError) || error.grpcStatus !== 'UNAVAILABLE') throw error;
     log.warn({ reason: error.message }, "renewed this manager's own certificate without storing it in the cluster");
     const role = getEffectiveRole(requireNode(store.view, nodeId));
-    return (await signForNode(dependencies, { csr, takes_chain: true }, nodeId, role)).answer;
+    return (await signForNode(dependencies, { csr }, nodeId, role)).answer;
   }
 }
 
@@ -213,24 +213,20 @@ function requireCallerNodeId(caller: Caller): string {
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
 }
 
-/**
- * `takes_chain`: the node supports a certificate chain and several roots, as used during a root rotation. Other nodes
- * get a certificate of the current root.
- */
-type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
+type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr'>;
 
 /** Signs a certificate. Returns the record to store in the node object, and the response for the node. */
 async function signForNode(
   { store, clock, random, identity }: Dependencies,
-  { csr, takes_chain }: SigningRequest,
+  { csr }: SigningRequest,
   nodeId: string,
   role: NodeRole,
   notAfterOverride?: Millis,
 ): Promise<{ certificate: NodeCertificateInput; answer: IssuedCertificate }> {
   const cluster = requireCluster(store.view);
   const subject = { nodeId, clusterId: cluster.id, role };
-  const signer = takes_chain ? getActiveSigner(cluster) : getCurrentRootSigner(cluster);
-  const roots = takes_chain ? getTrustedRootsPem(cluster) : signer.certificatePem;
+  const signer = getActiveSigner(cluster);
+  const roots = getTrustedRootsPem(cluster);
   const options = { now: clock.now(), notAfter: notAfterOverride, random, identity: identity?.current };
   const pem = await signNodeCertificate(cluster, signer, csr, subject, options);
   const { notAfter } = readNodeCertificate(new X509Certificate(pem));

@@ -23,7 +23,7 @@ export class NodeClockTracker implements NodeClockReadings {
     this.#clock = clock;
   }
 
-  /** Records a node's time. Ignores implausible values, such as the 0 that nodes of older versions send. */
+  /** Records a node's time. Ignores implausible values. */
   record(nodeId: string, time: Millis): void {
     if (!(time > 0 && time < PLAUSIBLE_TIME_MAX)) return;
     const now = this.#clock.monotonic();

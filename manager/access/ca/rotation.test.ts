@@ -23,7 +23,7 @@ import {
 } from '../../../proto/x509.js';
 import { forge, startCa } from '../../testing/ca.js';
 import { createCluster, getClusterRoot, getTrustedRootsPem } from './cluster.js';
-import { beginRotation, checkManagersSupportRotation, completeRotation } from './rotation.js';
+import { beginRotation, completeRotation } from './rotation.js';
 import { issueForSelf } from './sign.js';
 
 const random = new SystemRandom();
@@ -82,17 +82,7 @@ test('rotation: it ends when each node uses a certificate of the new root; token
   }
 });
 
-test('rotation: a manager whose version knows only one root is named in the error, and no rotation begins', () => {
-  const old = makeNode({ id: 'b', spec: { role: 'manager' }, description: { hostname: 'host-b' } });
-  const worker = makeNode({ id: 'c', description: { hostname: 'host-c' } });
-  checkManagersSupportRotation([certified('a', 'x'), worker]);
-  assert.throws(() => checkManagersSupportRotation([certified('a', 'x'), old, worker]), {
-    code: 'ROTATION_TOO_EARLY',
-    message: /too old, or have not reported yet: host-b\. /,
-  });
-});
-
-test('rotation: a node of such a version gets a certificate of the root that it knows', async (t) => {
+test('rotation: a node gets both roots, and a chain that leads to each', async (t) => {
   const clock = new SystemClock();
   const ca = await startCa(clock);
   t.after(() => ca.server.close({ graceMs: 0 }));
@@ -106,11 +96,7 @@ test('rotation: a node of such a version gets a certificate of the root that it 
   const client = connect(NodeCa, { addr: ca.addr, identity: new LiveIdentity(ca.identity.current) });
   t.after(() => client.close());
   const csr = Buffer.from(await createNodeCsr(await generateKeys()));
-  const plain = await unary(client, 'IssueNodeCertificate', { csr });
-  assert.equal(plain.root_certificate.toString(), ca.root.certificatePem);
-  assert.equal(splitCertificates(plain.certificate.toString()).length, 1);
-  verifyNodeCertificate(new X509Certificate(plain.certificate), { rootPem: ca.root.certificatePem }, clock.now());
-  const chained = await unary(client, 'IssueNodeCertificate', { csr, takes_chain: true });
+  const chained = await unary(client, 'IssueNodeCertificate', { csr });
   assert.equal(splitCertificates(chained.root_certificate.toString()).length, 2);
   assert.equal(splitCertificates(chained.certificate.toString()).length, 2);
 });

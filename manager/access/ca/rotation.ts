@@ -20,7 +20,6 @@ import {
   importSigningKey,
   X509Certificate as ParsedCertificate,
 } from '../../../proto/x509.js';
-import { getEffectiveRole } from '../../rules/objects/role.js';
 import { listExternalCaUrls } from './cluster.js';
 import { createRoot, type RootCaKeyPair } from './issue.js';
 import { signNextRoot, type CertificateSigningOptions } from './sign.js';
@@ -50,16 +49,6 @@ export async function beginRotation(
     key: Buffer.from(next.keyPem),
     cross_signed: Buffer.from(crossSigned),
   };
-}
-
-/**
- * Throws ROTATION_TOO_EARLY if a manager's version supports only one root, since that manager would lose the other
- * root. Such a manager is recognized by the lack of `tls_info` in its description.
- */
-export function checkManagersSupportRotation(nodes: Iterable<Node>): void {
-  const outdated = [...nodes].filter((node) => getEffectiveRole(node) === 'manager' && !node.description?.tls_info);
-  const names = outdated.map(({ id, description }) => description?.hostname ?? id);
-  if (names.length > 0) throw swarmError('ROTATION_TOO_EARLY', { managers: names.join(', ') });
 }
 
 /**

@@ -6,14 +6,12 @@
  */
 import { coversStack } from '../../../lib/stack-patterns.js';
 import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
-import { CONFINEMENT_LEVEL, OWNERS_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getRouteKey } from '../../../model/route/hosts.js';
 import { listForeignReservations } from '../../../model/route/reservations.js';
 import { getSourceServiceId } from '../../../model/task/run.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Confinement, Route, Service } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 const VOLUME_PREFIX = 'volume:';
@@ -22,26 +20,16 @@ const VOLUME_PREFIX = 'volume:';
  * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
  * revoked. Returns null for other roles. `stored` is the service before the holder's change. `inherited_volumes` are
  * the volumes that this service keeps, whichever stack has created them.
- *
- * Below CONFINEMENT_LEVEL, the result is null. Below OWNERS_LEVEL, it lists only the shared volumes.
  */
 export function createConfinement(
   view: StoreView,
   holder: GrantHolder | undefined,
   stored: Service | undefined,
 ): Confinement | null {
-  if (holder?.role !== 'deploy' || getClusterLevel(view) < CONFINEMENT_LEVEL) return null;
+  if (holder?.role !== 'deploy') return null;
   const sharedVolumes = holder.shared.flatMap((entry) =>
     entry.startsWith(VOLUME_PREFIX) ? entry.slice(VOLUME_PREFIX.length) : [],
   );
-  const basicConfinement = {
-    holder: holder.name,
-    volumes: sharedVolumes,
-    stacks: [],
-    inherited_volumes: [],
-    routes: [],
-  };
-  if (getClusterLevel(view) < OWNERS_LEVEL) return basicConfinement;
   /**
    * An HTTP route (host and path) is reserved if a rollback of another stack would need it again. These are the
    * reserved routes that the holder may use anyway.
@@ -50,7 +38,8 @@ export function createConfinement(
     .filter(({ route }) => holder.shared.includes(`host:${route.host}`) || isServedByHolder(view, holder, route))
     .map(({ route }) => getRouteKey(route));
   return {
-    ...basicConfinement,
+    holder: holder.name,
+    volumes: sharedVolumes,
     stacks: [...holder.stacks],
     inherited_volumes: listInheritedVolumes(stored),
     routes: permittedRoutes,

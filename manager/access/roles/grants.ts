@@ -8,7 +8,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { isStackPattern } from '../../../lib/stack-patterns.js';
 import { formatDuration } from '../../../lib/units.js';
 import {
   validateHolderName,
@@ -18,13 +17,9 @@ import {
   listValidGrants,
 } from '../../../model/access/grants.js';
 import { generateToken } from '../../../model/access/sign-ins.js';
-import { knownFeatures } from '../../../model/features/features.js';
-import { STACK_PATTERNS } from '../../../model/features/table.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { makeGrant } from '../../../proto/access-objects.js';
 import type { AddGrantRequest } from '../../../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { Grant } from '../../../proto/types.js';
-import { checkFeaturesAvailable, getClusterLevel } from '../../rules/objects/levels.js';
 import { redactGrant } from '../../rules/objects/redact.js';
 import { resolveGrants } from '../../rules/objects/resolve.js';
 import type { Store } from '../../store/types.js';
@@ -36,7 +31,7 @@ interface Options {
   random: Random;
 }
 
-/** Older clients do not set `with_certificates`, and so neither list nor revoke certificate grants. */
+/** Without `with_certificates`, only the sign-ins and links of the web UI are selected. */
 interface GrantSelection {
   with_certificates?: boolean | undefined;
 }
@@ -80,7 +75,7 @@ export class GrantApi {
 
   /**
    * Issues a client certificate. Its grant's `epoch` is the hash of the API's root CA: the grant ends when that root is
-   * replaced. Fails if some manager's version does not support certificate grants.
+   * replaced.
    */
   async addCertificate(
     request: AddGrantRequest | null,
@@ -90,7 +85,6 @@ export class GrantApi {
     const { store, clock, random } = this.#options;
     if (!request) throw swarmError('MISSING_FIELD', { field: 'grant', expected: 'a name and a role' });
     const validated = validateGrantRequest(request, limits.certificate_ms, limits.certificate_ms_max);
-    checkFeaturesAvailable(knownFeatures, store.view, 'Grant', { credential: 'certificate' });
     const validity = { now: clock.now(), lifetime: nanosToMillis(validated.lifetime) };
     const certificate = await issueGrantCertificate(store.view, csr, validated.name, validity, random);
     const { certificate: root } = await ensureApiRoot(this.#options);
@@ -121,15 +115,10 @@ export class GrantApi {
     return revoked;
   }
 
-  /**
-   * Stores a new grant. Its `stacks` are those that its holder may deploy. A pattern among them requires that all
-   * managers support patterns (the cluster's "feature level").
-   */
+  /** Stores a new grant. */
   async #add(fields: Partial<Grant>): Promise<Grant> {
     const { store, random } = this.#options;
     const object = makeGrant({ ...fields, id: generateId(random) });
-    if (object.stacks.some(isStackPattern))
-      ensureFeatureLevel({ feature_level: getClusterLevel(store.view) }, STACK_PATTERNS);
     await store.update(({ grants }) => {
       if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
       const what = 'the number of certificates, sign-ins and links';

@@ -1,8 +1,6 @@
 /** Decides which ports a user with the role `deploy` may publish without an administrator's permission. */
 import { getWireguardPort } from '../../../model/network/encryption.js';
 import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
-import { parseListenAddr } from '../../../proto/rpc/address.js';
-import type { Node } from '../../../proto/types.js';
 import { getDataPathPort, listReservedPorts } from '../../rules/networks/reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -19,23 +17,6 @@ export const isSystemPort = (port: number): boolean => port < 1024 && port !== 8
 export function mayDeployRolePublishPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
   const vxlanPort = getDataPathPort(view);
-  const swarmPorts = [
-    LOCAL_WEB_UI_PORT,
-    vxlanPort,
-    getWireguardPort(vxlanPort),
-    ...[...view.nodes.values()].flatMap(listLegacyManagerPorts),
-  ];
+  const swarmPorts = [LOCAL_WEB_UI_PORT, vxlanPort, getWireguardPort(vxlanPort)];
   return !swarmPorts.includes(port) && !listReservedPorts(view).has(`tcp/${port}`);
-}
-
-/**
- * Returns the ports of a manager of an older version. Such a manager does not report the ports that it listens on
- * (`listeners`), so `listReservedPorts` misses them. It reports only the addresses at which clients reach its Docker
- * API and its web UI (`page`).
- */
-function listLegacyManagerPorts({ manager_status: manager, description }: Node): number[] {
-  if (!manager || !description || description.listeners.length > 0) return [];
-  return [description.docker_api, description.page].flatMap((address) =>
-    address ? parseListenAddr(address, 'address', 443).port : [],
-  );
 }

@@ -43,7 +43,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
     id: 'n1',
 
     manager_status: { addr: '10.0.0.1:2377' },
-    description: { docker_api: '127.0.0.1:2376' },
+    description: { listeners: [{ flag: '--api', address: '127.0.0.1', port: 2376 }] },
   };
   await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(manager) }]);
   const options = { type: 'none', o: 'bind', device: '/' };

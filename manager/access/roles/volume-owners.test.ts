@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -114,16 +113,16 @@ test('role deploy: a service whose node has rejected a volume can be mended, and
   await update(CI, makeApp('shop', 'shop_files'));
 });
 
-for (const origin of ['an administrator', 'an earlier version'])
+for (const origin of ['an administrator', 'an unchecked deploy'])
   test(`role deploy: a service keeps the volumes that ${origin} has given it`, async () => {
     const { store, ask, asAdmin, find, update, record } = await setUp();
-    const setLevel = (feature_level: number) =>
-      store.update((view) => [{ action: 'update', kind: 'cluster', object: { ...view.cluster()!, feature_level } }]);
-    if (origin === 'an administrator') await asAdmin('createService', { spec: makeApp('shop') });
-    else {
-      await setLevel(20);
-      await ask(CI, 'createService', { spec: makeApp('shop') });
-      await setLevel(FEATURE_LEVEL);
+    await asAdmin('createService', { spec: makeApp('shop') });
+    if (origin === 'an unchecked deploy') {
+      const object = {
+        ...find(),
+        confinement: { holder: 'ci', volumes: [], stacks: [], inherited_volumes: [], routes: [] },
+      };
+      await store.update(() => [{ action: 'update', kind: 'service', object }]);
     }
     await record('shop_db_data', 'shop_db');
     for (const sticky of [true, false]) await update(CI, makeApp('shop', 'shop_db_data', { sticky }));

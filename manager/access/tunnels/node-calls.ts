@@ -4,12 +4,10 @@
  * which may be followed by the bytes of a download.
  */
 import { Readable } from 'node:stream';
-import { EngineFailure } from '../../../engine/client.js';
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import { isErrorCode, getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { TaskContainerAccess } from '../../../model/cluster-api.js';
-import { getRefusalCode } from '../../../model/reasons.js';
 import {
   CALLS_PATH,
   type CallLine,
@@ -32,8 +30,7 @@ export interface NodeCallOptions {
 }
 
 /**
- * Rejects with the node's error, NODE_AWAY (the node cannot be reached), NODE_TOO_OLD, NODE_CALL_BROKEN, or the reason
- * of `signal`.
+ * Rejects with the node's error, NODE_AWAY (the node cannot be reached), NODE_CALL_BROKEN, or the reason of `signal`.
  */
 export type CallNode = <Name extends NodeCallName>(
   nodeId: string,
@@ -133,7 +130,5 @@ async function* parseResponse(response: AsyncIterable<Buffer>): AsyncGenerator<C
 
 function toSwarmError(error: unknown, node: string): SwarmError {
   if (error instanceof SwarmError) return error;
-  if (error instanceof EngineFailure && getRefusalCode(error) === 'NOT_FOR_MANAGERS')
-    return swarmError('NODE_TOO_OLD', { node });
   return swarmError('NODE_CALL_BROKEN', { node, detail: getErrorMessage(error) }, { cause: error });
 }

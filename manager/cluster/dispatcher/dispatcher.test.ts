@@ -336,13 +336,13 @@ test('dispatcher: changes for an agent that does not read replace each other, an
   const { store, sessions, join } = await cluster(newTask('a', 'n1', 'assigned'));
   const agent = await join('n1');
   agent.takesMore = false;
-  assert.ok(sessions.sendTo('n1', { log_cancel: { subscription_id: 'x' } }));
+  assert.ok(sessions.sendTo('n1', { withdrawal_ack: {} }));
   await change(store, 'a', { desired_state: 'shutdown' });
   await change(store, 'a', { desired_state: 'remove' });
   assert.deepEqual(agent.assignments, ['full 1 +a:running']);
   agent.session.onDrain();
   assert.deepEqual(agent.assignments.slice(1), ['increment 2 +a:remove']);
-  for (let i = 0; i <= limits.session_queue_max; i++) sessions.sendTo('n1', { log_cancel: { subscription_id: 'x' } });
+  for (let i = 0; i <= limits.session_queue_max; i++) sessions.sendTo('n1', { withdrawal_ack: {} });
   assert.ok(hasCode(agent.ended, 'LIMIT_REACHED'));
   assert.equal(sessions.sendTo('n1', {}), false);
 });
@@ -355,7 +355,7 @@ test('dispatcher: a changed description is stored, an unchanged hello writes not
   assert.equal(store.view.nodes.get('n1')?.description?.hostname, 'renamed');
   const { index } = store.view;
   const again = await join('n1');
-  again.session.receive({ description: makeNodeDescription({ hostname: 'h' }) });
+  again.session.receive({ description: hello().hello?.description ?? null });
   await clock.advance(0);
   await join('n1');
   assert.equal(store.view.index, index + 1, 'only the hello after the rename wrote');

@@ -4,7 +4,6 @@ import { must } from '../../../lib/assert.js';
 import { nanosToMillis, SimClock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
-import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/levels.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { createEmptyTables } from '../../store/kinds.js';
@@ -14,8 +13,7 @@ import { computeWithdrawalTimeout, WithdrawalTracker } from '../sessions/network
 import { computeHeartbeatPeriod } from '../sessions/timing.js';
 import { computeTimeouts } from './silence.js';
 
-const createCluster = (feature_level = HEARTBEAT_BUDGET_LEVEL, heartbeat_period = 1e9) =>
-  makeCluster({ id: 'c', feature_level, spec: { heartbeat_period } });
+const createCluster = (heartbeat_period = 1e9) => makeCluster({ id: 'c', spec: { heartbeat_period } });
 
 function createView(...args: Parameters<typeof createCluster>) {
   const view = createEmptyTables();
@@ -56,16 +54,8 @@ test('heartbeat budget: up to 100 nodes keep their period, and more get at most 
     assert.ok(period >= before && period <= 1.25 * before, `the step at ${nodes} nodes`);
     assert.ok((2 * nodes) / (period / 1_000) <= 250, `the rate of ${nodes} nodes`);
   }
-  assert.equal(computeHeartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 2e8), 100), 200);
-  assert.equal(computeHeartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 5e9), 300), 5_000);
-});
-
-test('heartbeat budget: while an older manager may take the lead, agents get the period that it expects', () => {
-  const view = createView(HEARTBEAT_BUDGET_LEVEL - 1);
-  assert.deepEqual(
-    [399, 400, 1_000, 5_000].map((nodes) => computeHeartbeatPeriod(view, nodes)),
-    [1_000, 2_000, 5_000, 10_000],
-  );
+  assert.equal(computeHeartbeatPeriod(createView(2e8), 100), 200);
+  assert.equal(computeHeartbeatPeriod(createView(5e9), 300), 5_000);
 });
 
 test('heartbeat budget: an agent may keep its longer period until the shorter one reaches it', async () => {

@@ -1,6 +1,6 @@
 /**
  * Queries the network state that each node has applied, and reports the differences from the stored state (`swarm
- * network verify`). Both states are compared as lists of "facts": lines of text that each describe one piece of network
+ * network verify`). Both states are compared as lists of "facts", which each describe one piece of network
  * configuration.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
@@ -9,15 +9,8 @@ import { generateId } from '../../../lib/id.js';
 import { canonicalizeAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { CODED_FACTS_LEVEL } from '../../../model/features/levels.js';
 import { describeNetworkFact } from '../../../model/network/fact-text.js';
-import {
-  createFact,
-  computeNetworkFacts,
-  getNetworkFactKey,
-  type NetworkRecords,
-} from '../../../model/network/facts.js';
-import { toLegacyFactLine } from '../../../model/network/legacy-fact-lines.js';
+import { createFact, computeNetworkFacts, getNetworkFactKey } from '../../../model/network/facts.js';
 import { listBrokenPaths } from '../../../model/network/paths.js';
 import { isValidHostAddress } from '../../../model/network/reach.js';
 import { formatForDisplay } from '../../../proto/check.js';
@@ -31,7 +24,6 @@ import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Node } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getNodeName } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { computeNodeRecords } from '../sessions/networks/node-networks.js';
@@ -77,15 +69,8 @@ interface CheckResponse {
   index: number;
 }
 
-/** The facts that a node has reported: as structured codes, or as lines of text from older versions. */
-interface ReportedFacts {
-  /** Returns the key that the fact has in `sentences`, if the node has reported it. */
-  getKey: (fact: NetworkFact) => string;
-  /**
-   * For each key, a function that returns the fact's sentence. Sentences are built lazily, since few are ever printed.
-   */
-  sentences: ReadonlyMap<string, () => string>;
-}
+/** The facts that a node has reported, by their keys. */
+type ReportedFacts = ReadonlyMap<string, NetworkFact>;
 
 export class NetworkChecker {
   /** Tests the network paths between nodes, by having them probe each other. */
@@ -148,8 +133,8 @@ export class NetworkChecker {
         const hasGroupChanged = (group: string): boolean => (projection.findLog(group)?.changedAt ?? 0) > index;
         if ((index === 0 || [...projection.computeNodeGroups(id)].some(hasGroupChanged)) && attempt < ATTEMPTS_MAX)
           continue;
-        const reported = readReportedFacts(report);
-        const expected = computeExpectedFacts(reported, computeNodeRecords(projection, id), id);
+        const reported = new Map(report.coded_facts.map((fact) => [getNetworkFactKey(fact), fact]));
+        const expected = computeNetworkFacts(computeNodeRecords(projection, id), id);
         const lists = truncateLists({
           ...diffFacts(expected, this.#dropFirewallGuesses(node, reported)),
           notes: report.notes,
@@ -165,13 +150,13 @@ export class NetworkChecker {
    * When a peer does not answer a node's probes, the node guesses that a firewall is the cause, and reports that as a
    * `silent` fact. Drops these guesses if the node or the peer has reported the real cause, a routing problem.
    */
-  #dropFirewallGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
+  #dropFirewallGuesses(node: Node, reported: ReportedFacts): ReportedFacts {
     const guesses = listBrokenPaths(node, this.#options.view.nodes)
       .filter(({ cause }) => cause === 'routing')
       .map(({ to, path }) =>
-        getKey(createFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
+        getNetworkFactKey(createFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
       );
-    return { getKey, sentences: new Map([...sentences].filter(([key]) => !guesses.includes(key))) };
+    return new Map([...reported].filter(([key]) => !guesses.includes(key)));
   }
 
   /**
@@ -195,16 +180,14 @@ export class NetworkChecker {
       timeout = RESPONSE_TIMEOUT,
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<CheckResponse> {
-    const { clock, random, sendTo, view } = this.#options;
-    /** Ask for facts as structured codes only if the cluster's feature level supports them. */
-    const wants_coded_facts = getClusterLevel(view) >= CODED_FACTS_LEVEL;
+    const { clock, random, sendTo } = this.#options;
     const check_id = generateId(random);
     let cancel = (): void => {};
     const response = await new Promise<CheckResponse | Error>((resolve) => {
       this.#pendingChecks.set(check_id, resolve);
       const timeoutDetail = `no answer within ${timeout / 1000} s`;
       cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: timeoutDetail })));
-      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids, wants_coded_facts } }))
+      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids, wants_coded_facts: true } }))
         resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
     });
     cancel();
@@ -212,36 +195,6 @@ export class NetworkChecker {
     if (response instanceof Error) throw response;
     return response;
   }
-}
-
-/** A node sends its facts as lines of text if its version is older, or if the request has not asked for coded facts. */
-function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport): ReportedFacts {
-  if (coded.length === 0)
-    return { getKey: toLegacyFactLine, sentences: new Map(lines.map((line) => [line, () => line])) };
-  const sentences = new Map(coded.map((fact) => [getNetworkFactKey(fact), () => describeNetworkFact(fact)]));
-  return { getKey: getNetworkFactKey, sentences };
-}
-
-/**
- * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
- * that ignores an endpoint's `lasting_names` (some of its DNS names), which is not an error.
- */
-function computeExpectedFacts(
-  { getKey, sentences }: ReportedFacts,
-  records: NetworkRecords,
-  nodeId: string,
-): NetworkFact[] {
-  const current = computeNetworkFacts(records, nodeId);
-  const keys = current.map(getKey);
-  if (keys.every((key) => sentences.has(key))) return current;
-  const legacyFacts = computeNetworkFacts(withoutLastingNames(records), nodeId);
-  const legacySet = new Set(legacyFacts.map(getKey));
-  return keys.some((key) => !legacySet.has(key) && sentences.has(key)) ? current : legacyFacts;
-}
-
-function withoutLastingNames(records: NetworkRecords): NetworkRecords {
-  const endpoints = [...records.endpoints.values()].map((endpoint) => ({ ...endpoint, lasting_names: [] }));
-  return { ...records, endpoints: new Map(endpoints.map((endpoint) => [endpoint.key, endpoint])) };
 }
 
 /**
@@ -263,13 +216,13 @@ interface FactDiff {
 }
 
 /** Compares the facts by their keys, and returns the sorted sentences of those that differ. */
-function diffFacts(expected: readonly NetworkFact[], { getKey, sentences }: ReportedFacts): FactDiff {
-  const expectedKeys = new Set(expected.map(getKey));
+function diffFacts(expected: readonly NetworkFact[], reported: ReportedFacts): FactDiff {
+  const expectedKeys = new Set(expected.map(getNetworkFactKey));
   return {
     missing: expected
-      .filter((fact) => !sentences.has(getKey(fact)))
+      .filter((fact) => !reported.has(getNetworkFactKey(fact)))
       .map(describeNetworkFact)
       .sort(),
-    surplus: [...sentences].flatMap(([key, describe]) => (expectedKeys.has(key) ? [] : describe())).sort(),
+    surplus: [...reported].flatMap(([key, fact]) => (expectedKeys.has(key) ? [] : describeNetworkFact(fact))).sort(),
   };
 }

@@ -5,12 +5,10 @@
  */
 import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
-import { HOST_REACHABLE_LEVEL } from '../../../model/features/levels.js';
 import { NO_MESSAGE, getNodeReason, type NodeMessage } from '../../../model/reasons.js';
 import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
 import type { NodeStatus } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { ConnectingNode } from '../sessions/sessions.js';
 import { computeGracePeriod } from '../sessions/timing.js';
 import { CloneDetector } from './clone-detector.js';
@@ -202,12 +200,8 @@ export class NodeStatusTracker {
     });
   }
 
-  /**
-   * Marks the node down. `host_reachable` records that its host still answers, if all managers' versions support that
-   * field.
-   */
-  #evict(nodeId: string, isHostUp: boolean): void {
-    const host_reachable = isHostUp && getClusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
+  /** Marks the node down. `host_reachable` records that its host still answers. */
+  #evict(nodeId: string, host_reachable: boolean): void {
     const refusalError = this.#denylist.findError(nodeId);
     if (refusalError) return this.#storeDown(nodeId, toRefusalMessage(refusalError));
     this.#options.log.warn({ node: nodeId, host_reachable }, 'node is down: no heartbeat');

@@ -1,11 +1,9 @@
 /**
- * Tests whether a node can reach the other nodes over the overlay network, before any task depends on that. `swarm join`
- * and `swarm node add` run the test. A `NetworkPath` is the result for one peer node. The test needs the feature level `PATHS_LEVEL`,
- * a number that says which features a version supports.
+ * Tests whether a node can reach the other nodes over the overlay network, before any task depends on that. `swarm
+ * join` and `swarm node add` run the test. A `NetworkPath` is the result for one peer node.
  */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { PATHS_LEVEL } from '../../../model/features/levels.js';
 import {
   findEncryptionProblem,
   getClusterEncryptionMode,
@@ -17,7 +15,6 @@ import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { TestPathsRequest } from '../../../proto/gen/swarm/v1/TestPathsRequest.js';
 import type { TestPathsResponse } from '../../../proto/gen/swarm/v1/TestPathsResponse.js';
 import type { Cluster, Node } from '../../../proto/types.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
 import { findIngressNetwork } from '../sessions/networks/records.js';
 
@@ -48,8 +45,6 @@ export class NetworkPathTester {
     const node = view.nodes.get(nodeId);
     const skipTest = (why: string): TestPathsResponse => ({ paths: [], untested: why });
     if (!node) return skipTest('it is not a node of this swarm');
-    if (Math.min(getClusterLevel(view), node.description?.feature_level ?? 0) < PATHS_LEVEL)
-      return skipTest('it or a manager runs an older version');
     if (!findIngressNetwork(view)) return skipTest('the swarm has no ingress network');
     const findObstacle = (end: Node): string | undefined => findProbeObstacle(end, view.cluster());
     const obstacle = findObstacle(node);

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { hasCode, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { Agent, change, hello, newNode, newTask, report } from '../../testing/dispatcher.js';
+import { Agent, change, newNode, newTask, report } from '../../testing/dispatcher.js';
 import { inNetwork, network, Told } from '../../testing/networks.js';
 import { addrOf, sessionGroup } from '../../testing/session-group.js';
 
@@ -20,9 +20,9 @@ test('relays: a follower serves a session from its own store, and the leader sto
   assert.equal(agent.got.at(-1)?.status_ack?.sequence, 1);
   await change(store(), 'a', { desired_state: 'shutdown' });
   assert.deepEqual(agent.assignments, ['full 1 +a:running', 'increment 2 +a:shutdown']);
-  assert.ok(member('m1').sendTo('n1', { log_cancel: { subscription_id: 'x' } }));
+  assert.ok(member('m1').sendTo('n1', { tunnel_request: { id: 'x' } }));
   await clock.advance(0);
-  assert.equal(agent.got.at(-1)?.log_cancel?.subscription_id, 'x');
+  assert.equal(agent.got.at(-1)?.tunnel_request?.id, 'x');
 });
 
 test('relays: a follower that lags sends no full set until it has what the leader had', async () => {
@@ -97,7 +97,7 @@ test('relays: in a large cluster, a follower keeps its agents while a new leader
   const agent = await join('n1', 'm2');
   await lead('m3');
   faults.cut.add('m3');
-  await pass(12_000);
+  await pass(27_000);
   assert.equal(agent.ended, undefined);
   await pass(4_000);
   assert.deepEqual([sentTo(agent), down()], [addrOf('m3'), []], 'in time to find another manager');
@@ -147,22 +147,14 @@ test('relays: the agents of a stalled manager are suspect, and keep their sessio
   assert.deepEqual([reason(), agent.ended, member('m1').dispatcher.sessions.open], ['', undefined, 3]);
 });
 
-test('relays: under a leader of an earlier version, followers send all agents there at once', async () => {
+test('relays: a follower whose link the leader refuses sends all agents there at once', async () => {
   const { faults, lead, member, join } = await sessionGroup(['n1']);
   const agent = await join('n1', 'm2');
-  faults.old.add('m3');
+  faults.refusing.add('m3');
   await lead('m3');
   assert.equal(sentTo(agent), addrOf('m3'));
   await member('m2').sessions.waitUntilReady(new AbortController().signal);
   assert.throws(() => new Agent(member('m2').sessions, 'n1'), { leader: addrOf('m3') });
-});
-
-test('relays: an agent without tunnels is sent to the leader, which alone can ask for its logs', async () => {
-  const { clock, member } = await sessionGroup(['n1']);
-  const agent = new Agent(member('m2').sessions, 'n1');
-  agent.session.receive(hello());
-  await clock.advance(0);
-  assert.equal(sentTo(agent), addrOf('m1'));
 });
 
 test('relays: a manager that has left the group ends its sessions, although its store does not show that', async () => {
@@ -339,7 +331,7 @@ test('relays: a cluster that grows gives its agents a longer period, and more ti
     agent.got.findLast(({ welcome }) => welcome)?.welcome,
     'one',
   );
-  assert.deepEqual([heartbeat_period, connect_patience, return_within], [3e9, 2_000, 1_510]);
+  assert.deepEqual([heartbeat_period, connect_patience, return_within], [6e9, 2_000, 1_510]);
 });
 
 test('relays: nodes need not confirm a new task, but a stop order waits until they have confirmed its withdrawal', async () => {

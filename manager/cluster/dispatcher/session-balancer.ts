@@ -71,13 +71,10 @@ export class SessionBalancer {
   /**
    * Whether the node's session may be moved. These nodes stay where they are:
    * - managers;
-   * - "reader nodes" (workers that may read the cluster's API), since their API calls would end with the session;
-   * - old agents that cannot open connections to any manager on request (`tunnels`), and so must stay with the leader.
+   * - "reader nodes" (workers that may read the cluster's API), since their API calls would end with the session.
    */
   #mayMove(nodeId: string): boolean {
     const node = this.#view.nodes.get(nodeId);
-    return (
-      node?.description?.tunnels === true && !node.manager_status && !isReaderNode(node) && !this.#movedAt.has(nodeId)
-    );
+    return node !== undefined && !node.manager_status && !isReaderNode(node) && !this.#movedAt.has(nodeId);
   }
 }

@@ -21,7 +21,6 @@ import { parseAddr } from '../../../proto/rpc/address.js';
 import { createCallerRefusal } from '../../../proto/rpc/feature-level.js';
 import type { Node } from '../../../proto/types.js';
 import { isTransient, type LoopOptions } from '../../loops/keyed-loop.js';
-import { createNotLeaderError } from '../../loops/not-leader.js';
 import { validateAttachedContainer } from '../../rules/networks/attached-containers.js';
 import type { StoreView } from '../../store/types.js';
 import { toInvalidFieldError } from '../sessions/agent-check.js';
@@ -127,16 +126,10 @@ export class SessionHandler {
    * before its manager's current link. `start` (an id for each start of the daemon) and `is_copy` (the node's state was
    * copied from another machine) serve to detect two machines that run as the same node.
    */
-  #checkAdmission(
-    { nodeId: id, relay }: RegisteredSession,
-    { addr, start, is_copy, description, continues }: SessionArrival,
-  ): void {
-    const { store, self, registry, nodes } = this.#options;
+  #checkAdmission({ nodeId: id }: RegisteredSession, { addr, start, is_copy, continues }: SessionArrival): void {
+    const { store, registry, nodes } = this.#options;
     const stored = store.view.nodes.get(id);
     if (!stored) throw swarmError('NODE_REMOVED', { id });
-    // An agent without support for tunnels sends its logs to the manager of its session, and only the leader can
-    // request them.
-    if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
     const existing = registry.get(id);
     if (continues && existing) {
       // The arriving session is not new, and the node already has a registered session, so the agent has abandoned one

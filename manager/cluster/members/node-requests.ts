@@ -61,8 +61,8 @@ export class NodeApi {
     await this.#store.update((view) => {
       const stored = resolveNode(view, id);
       assertVersion(stored, request.version, 'node');
-      // Docker's clients and older versions of the CLI do not know `down_after` (how long a node may miss heartbeats
-      // before it counts as down), and must not reset it.
+      // Docker's clients do not know `down_after` (how long a node may miss heartbeats before it counts as down), and
+      // must not reset it.
       const down_after = desired.down_after ?? stored.spec.down_after;
       const spec = down_after === undefined ? desired : { ...desired, down_after };
       const moveRetries = resetFailedMoves(view, id);

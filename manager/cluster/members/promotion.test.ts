@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { makeNode } from '../../../proto/objects.js';
-import type { PeerMessage } from '../../../raft/messages.js';
 import { PROBATION_TICKS_MAX } from '../../../raft/probation.js';
 import { Group } from '../../../raft/testing/group.js';
 import { storeWith } from '../../testing/store.js';
@@ -18,19 +17,12 @@ interface Scenario {
   entries: number;
   /** For how many ticks the new manager's thread is blocked when it has applied this many entries. */
   stallAfter?: (applied: number) => number;
-  /** Whether the new manager has a version before 0.24. */
-  isOlder?: boolean;
   /** Whether the leader appends an entry in each tick. */
   isLoaded?: boolean;
 }
 
 /** Returns the tick at which the new manager got its vote. It applies at most two entries in a tick. */
-async function promote({
-  entries,
-  stallAfter = () => 0,
-  isOlder = false,
-  isLoaded = false,
-}: Scenario): Promise<number> {
+async function promote({ entries, stallAfter = () => 0, isLoaded = false }: Scenario): Promise<number> {
   const nodes = ['a', 'b'].map((id) => makeNode({ id, spec: { role: 'manager' } }));
   const { view } = await storeWith(
     new SimClock(),
@@ -44,7 +36,7 @@ async function promote({
   const deliver = (id: string): void => {
     const messages = group.network.filter(({ to }) => to === id);
     group.network = group.network.filter(({ to }) => to !== id);
-    for (const message of messages) group.member(id).core.step(isOlder ? withoutApplied(message) : message);
+    for (const message of messages) group.member(id).core.step(message);
   };
   const runLeader = (): void => {
     deliver('a');
@@ -86,12 +78,6 @@ async function promote({
   return promotedAt ?? assert.fail('it never got a vote');
 }
 
-function withoutApplied(message: PeerMessage): PeerMessage {
-  if (message.kind !== 'heartbeat-reply') return message;
-  const { applied: _, ...older } = message;
-  return older;
-}
-
 test('promotion: a manager that has stored the log, and stalls much later while it applies it, costs no leader', async () => {
   await promote({ entries: 400, stallAfter: (applied) => (applied === 350 ? 100 : 0) });
 });
@@ -100,17 +86,12 @@ test('promotion: neither does one that stalls right after it has caught up', asy
   await promote({ entries: 400, stallAfter: (applied) => (applied === 400 ? 100 : 0) });
 });
 
-test('promotion: an older manager, which does not say what it has applied, gets its vote after its stalls', async () => {
-  await promote({ entries: 400, isOlder: true, stallAfter: (applied) => (applied % 20 === 5 ? 30 : 0) });
-});
-
 test('promotion: a manager that keeps up gets its vote under constant writes', async () => {
   const tick = await promote({ entries: 200, isLoaded: true });
   assert.ok(tick <= 200 + PROBATION_TICKS_MAX + 4 * PLAN_TICKS, `at tick ${tick}`);
 });
 
-test('promotion: with a short log, a manager gets its vote at once, and an older one after the longest probation', async () => {
-  const [current, older] = [await promote({ entries: 2 }), await promote({ entries: 2, isOlder: true })];
-  assert.ok(current <= 2 * PLAN_TICKS, `at tick ${current}`);
-  assert.ok(older >= PROBATION_TICKS_MAX && older <= PROBATION_TICKS_MAX + 2 * PLAN_TICKS, `at tick ${older}`);
+test('promotion: with a short log, a manager gets its vote at once', async () => {
+  const tick = await promote({ entries: 2 });
+  assert.ok(tick <= 2 * PLAN_TICKS, `at tick ${tick}`);
 });

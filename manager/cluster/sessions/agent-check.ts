@@ -320,7 +320,6 @@ const agentMessageRule = fields<AgentMessage>({
       fields<NetworkReport>({
         check_id: id,
         sequence: nonNegative,
-        facts: anything,
         coded_facts: list(fields<NetworkFact>({ code: shortName, values: anything }), Infinity),
         notes: anything,
         paths: list(networkPathRule, limits.network_paths_probed_max),

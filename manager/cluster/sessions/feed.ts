@@ -41,10 +41,7 @@ const NETWORK_BACKOFF_FACTOR_MAX = 8;
  * certificate takes 7 ms of processor time, and the node's new session some more.
  */
 const RENEWAL_MS_PER_NODE: Millis = 20;
-/**
- * Capabilities that managers of earlier versions lack: they answer heartbeats, confirm that no node sends new
- * connections to a stopping node, and accept resource usage samples.
- */
+/** Agents of feature level 23 use these parts of a session only if the welcome announces them. */
 const CAPABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface AssignmentFeedOptions {

@@ -1,6 +1,5 @@
 import { credentials, experimental, Server, ServerCredentials } from '@grpc/grpc-js';
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import test, { type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { must } from '../../../lib/assert.js';
@@ -10,14 +9,10 @@ import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { ManagerMessage } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
-import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Dispatcher as DispatcherClient } from '../../../proto/load.js';
 import { makeConfig, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { createAuthInterceptor } from '../../../proto/rpc/authorize.js';
 import { createAgentLinks } from '../../agent-links.js';
-import { LogBroker } from '../../monitoring/logs/merged-logs.js';
-import { PublishedLineReader } from '../../monitoring/logs/published-lines.js';
-import { createPublishLogsHandler } from '../../monitoring/logs/service.js';
 import { storeWith } from '../../testing/store.js';
 import { createSessionRpcHandler } from './service.js';
 
@@ -49,8 +44,6 @@ async function served(t: TestContext) {
     onFatal: (error) => assert.ifError(error),
   });
   const { sessions, dispatcher } = agents;
-  const logReader = new PublishedLineReader({ store, agents, random });
-  const logs = new LogBroker({ store, clock, logReader, callNode: () => assert.fail('no search') });
   sessions.start();
   dispatcher.start();
 
@@ -66,7 +59,6 @@ async function served(t: TestContext) {
   const server = new Server();
   server.addService(DispatcherClient.service, {
     Session: createSessionRpcHandler(sessions),
-    PublishLogs: createPublishLogsHandler(logReader),
     TestTunnels: () => assert.fail('no agent tests tunnels'),
   });
   const insecure = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
@@ -80,7 +72,7 @@ async function served(t: TestContext) {
     client.close();
     server.forceShutdown();
   });
-  return { store, sessions, dispatcher, logs, client };
+  return { store, sessions, dispatcher, client };
 }
 
 /** Returns the next message of a session for which `wanted` returns something. */
@@ -170,35 +162,4 @@ test('dispatcher: over gRPC: a stream that breaks leaves the node without a sess
   stream.cancel();
   await assert.rejects(messages.next(), /Cancelled/);
   while (dispatcher.sendTo('n1', {})) await nextTurn();
-});
-
-test('logs: over gRPC: an agent of an earlier version gets a request in its session, and sends lines in a separate stream', async (t) => {
-  const { logs, client } = await served(t);
-  const stream = client.Session();
-  const messages: AsyncIterator<ManagerMessage> = stream[Symbol.asyncIterator]();
-  stream.write({ hello: { description: null } });
-  await next(messages, (m) => m.assignments);
-  const got: ServiceLogsResponseInput[] = [];
-  const reader = { write: (message: ServiceLogsResponseInput) => got.push(message) > 0, onDrain: () => assert.fail() };
-  const options = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
-  const ended = logs.stream({ serviceId: 'web' }, options, reader, new AbortController().signal);
-  const { subscription_id, task_ids } = await next(messages, (m) => m.log_request);
-  assert.deepEqual(task_ids, ['a']);
-  const publication = client.PublishLogs((error) => publication.emit('answered', error));
-  publication.write({ subscription_id, lines: [{ task_id: 'a', data: Buffer.from('hello') }] });
-  publication.write({ subscription_id, ended_task_ids: task_ids });
-  publication.end();
-  assert.deepEqual(await once(publication, 'answered'), [null]);
-  await ended;
-  assert.deepEqual(
-    got.flatMap(({ lines }) => (lines ?? []).map(({ node_id, data }) => `${node_id} ${String(data)}`)),
-    ['n1 hello'],
-  );
-
-  const late = client.PublishLogs((error) => late.emit('answered', error));
-  late.write({ subscription_id });
-  const [error] = (await once(late, 'answered')) as [Error | null];
-  assert.match(String(error), /nobody waits for these lines/);
-  stream.cancel();
-  await assert.rejects(messages.next(), /Cancelled/);
 });

@@ -76,9 +76,7 @@ export interface SessionServerOptions {
 export interface ConnectingNode {
   id: string;
   addr: string;
-  /**
-   * The incarnation id of the node's daemon, which changes with each start. Undefined for daemons of earlier versions.
-   */
+  /** The incarnation id of the node's daemon, which changes with each start. Undefined if it sends none. */
   start?: string | undefined;
   /** A leader has refused this machine because it is a clone: another machine runs with the same node identity. */
   isCopy?: boolean;

@@ -4,8 +4,6 @@
  * their timers fire.
  */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
-import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/levels.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
 const PERIOD_DEFAULT: Millis = 1_000;
@@ -17,11 +15,6 @@ const SCALED_PERIOD_MAX: Millis = 20_000;
  * again, and then resends its resource usage samples.
  */
 const STEPS_PER_DOUBLING = 4;
-/**
- * The period in older versions of swarm-ts: a second for each 200 nodes. It applies while the cluster's feature level
- * is below HEARTBEAT_BUDGET_LEVEL.
- */
-const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
  * A manager and its own agent hang or die together, which the leader notices by the manager's heartbeats. So those of
  * the agent only have to reveal a stuck connection within the host.
@@ -68,22 +61,15 @@ export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size)
 export const computeOwnAgentPeriod = (view: StoreView): Millis =>
   Math.max(OWN_AGENT_PERIOD_MIN, computeHeartbeatPeriod(view));
 
-/** Returns the period that the size of the cluster demands. */
+/**
+ * Returns the period that the size of the cluster demands. Rounds down, by less than a fifth: to 1, 1.25, 1.5, 1.75, 2,
+ * 2.5, 3, 3.5, 4, 5, 6, 7, 8, 10, … seconds.
+ */
 export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
-  // Keep the old rule while an older manager may become the leader. That leader would expect the shorter period, and
-  // would consider agents with the longer one silent.
-  return getClusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
-}
-
-/** Rounds down, by less than a fifth: to 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 3.5, 4, 5, 6, 7, 8, 10, … seconds. */
-function scalePeriod(nodes: number): Millis {
   const exact = Math.max(PERIOD_DEFAULT, Math.min(nodes * PERIOD_PER_NODE, SCALED_PERIOD_MAX));
   const step = (PERIOD_DEFAULT * 2 ** Math.floor(Math.log2(exact / PERIOD_DEFAULT))) / STEPS_PER_DOUBLING;
   return exact - (exact % step);
 }
-
-const scaleLegacyPeriod = (nodes: number): Millis =>
-  Math.min(Math.floor(nodes / LEGACY_SCALING.nodes) * PERIOD_DEFAULT, LEGACY_SCALING.max);
 
 /** How long an agent waits for a connection to a manager, before it tries the next one. */
 export const computeConnectTimeout = (view: StoreView): Millis =>

@@ -83,10 +83,7 @@ export class Uplink {
   #lastDialled: string | undefined;
   /** Time is counted in heartbeats, so a manager that was stalled itself does not blame the leader. */
   #unansweredHeartbeats = 0;
-  /**
-   * Whether the leader has refused the link: it has an older version that serves all agents itself, or does not count
-   * this node as a manager.
-   */
+  /** Whether the leader has refused the link, because it does not count this node as a manager. */
   #isRefused = false;
   /** Whether the last probe reached no majority of the managers. Only set while there is no leader. */
   #isCutOff = false;
@@ -194,7 +191,7 @@ export class Uplink {
     log[this.isEstablished ? 'info' : 'debug']({ why: getErrorMessage(error) }, 'the link to the leader has ended');
     this.#close('the link has ended');
     this.#cancelRedial = clock.after(this.#backoff.next(), () => this.#dial());
-    this.#isRefused = hasCode(error, 'UNIMPLEMENTED') || hasCode(error, 'ROLE_REFUSED');
+    this.#isRefused = hasCode(error, 'ROLE_REFUSED');
     if (!this.#isRefused) return;
     onLost();
     this.#releaseWaitingAgents();

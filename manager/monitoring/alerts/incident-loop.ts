@@ -3,8 +3,7 @@
  * an open alert: it groups the problems of one cause that have lasted longer than the cluster's alert delay.
  *
  * The loop sends nothing itself: it stores each message for the alert channels (the destinations of alerts) in the
- * cluster store. It also removes expired silences, and writes nothing while nothing changes. It only works once the
- * versions of all managers support monitoring, which the cluster's feature level shows.
+ * cluster store. It also removes expired silences, and writes nothing while nothing changes.
  *
  * It runs on a timer, not after each change: most rules depend on the time, and a storm of changes must not add to its
  * work.
@@ -13,7 +12,6 @@ import type { Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { runInSlices, type PausableWork } from '../../../lib/slices.js';
-import { MONITORING_LEVEL } from '../../../model/features/levels.js';
 import { hasLastingExternalCause } from '../../../model/health/diagnosis.js';
 import { traceProblems, type TracedProblem } from '../../../model/health/causes.js';
 import { groupProblemsByCause } from '../../../model/health/groups.js';
@@ -22,7 +20,6 @@ import { toSubjectKey, type HealthContext } from '../../../model/health/problem.
 import { runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { findPendingRestore } from '../../data/backups/loss.js';
 import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -59,7 +56,6 @@ export class IncidentLoop extends KeyedLoop<
 
   protected async reconcile(): Promise<void> {
     const { store, clock, samples, problemTracker } = this.options;
-    if (getClusterLevel(store.view) < MONITORING_LEVEL) return;
     const times = computeAlertTimes(store.view.cluster());
     const { leaderGrace: settleTime, delay: alertDelay } = times;
     const timeUntilSettled = this.#leaderSince + settleTime - clock.monotonic();

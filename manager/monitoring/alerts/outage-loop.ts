@@ -11,7 +11,6 @@ import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatSpan } from '../../../lib/format.js';
 import { capitalize } from '../../../lib/human.js';
 import { generateId } from '../../../lib/id.js';
-import { OUTAGES_LEVEL } from '../../../model/features/levels.js';
 import { listActiveSilences } from '../../../model/health/muting.js';
 import { computeOutageDuration, describeOutage, OUTAGE_RULE_CODE } from '../../../model/health/outage.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
@@ -20,7 +19,6 @@ import { makeNotice } from '../../../proto/alert-objects.js';
 import type { Downtime } from '../../../proto/gen/swarm/v1/Downtime.js';
 import type { Notice } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { acceptsNotices } from '../channels/queue.js';
@@ -94,13 +92,13 @@ export class OutageLoop extends KeyedLoop<
 }
 
 /**
- * Returns the change that stores `period` as the last outage. Returns none if it is already stored, or if some
- * manager's version is too old for that. An outage that closely follows one that is not reported yet is merged with it.
- * The outage of a planned reboot is stored as already reported.
+ * Returns the change that stores `period` as the last outage. Returns none if it is already stored. An outage that
+ * closely follows one that is not reported yet is merged with it. The outage of a planned reboot is stored as already
+ * reported.
  */
 function planOutageRecord(view: StoreView, period: LeaderlessPeriod): StoreChange[] {
   const last = view.cluster()?.last_outage;
-  if (getClusterLevel(view) < OUTAGES_LEVEL || last?.to === formatRfc3339(period.to)) return [];
+  if (last?.to === formatRfc3339(period.to)) return [];
   const continuesLast = last?.is_told === false && period.from - parseTime(last.to) < 2 * NOTIFY_DELAY;
   const is_told = !continuesLast && period.to <= (findPlannedLeaderOutageEnd(view) ?? 0);
   return updateLastOutage(view, {

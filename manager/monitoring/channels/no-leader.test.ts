@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { OUTAGES_LEVEL } from '../../../model/features/levels.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../../../proto/types.js';
 import { ObservableValue } from '../../../raft/observable.js';
@@ -41,7 +40,7 @@ test('no leader: the first manager in turn reports it once, and the next leader 
   assert.match(world.attempts[0]?.message.text ?? '', /since 00:00:00 UTC. It gets no answer from a, c, e\./);
   leader.set('d');
   world.lead();
-  await world.pass(1_000);
+  await world.pass(10_000);
   assert.deepEqual(
     world.attemptsAt('ops').map(({ message }) => message.title),
     ['The swarm has no leader', 'Over: The swarm has no leader'],
@@ -107,7 +106,6 @@ test('no leader: the all-clear has the span that the new leader has recorded', a
       const object = { ...(stored ?? makeCluster({ id: 'c' })), ...more };
       return [{ action: stored ? 'update' : 'create', kind: 'cluster', object }];
     });
-  await store({ feature_level: OUTAGES_LEVEL });
   const from = formatRfc3339(world.clock.now() - 600_000);
   await world.pass(120_000);
   leader.set('a');

@@ -11,7 +11,6 @@ import { once } from 'node:events';
 import { formatRfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { capitalize } from '../../../lib/human.js';
-import { OUTAGES_LEVEL } from '../../../model/features/levels.js';
 import { describeOutage } from '../../../model/health/outage.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { findPlannedLeaderOutageEnd } from '../../../model/node/reboot.js';
@@ -19,7 +18,6 @@ import { makeNotice } from '../../../proto/alert-objects.js';
 import type { GetOutageResponse } from '../../../proto/gen/swarm/v1/GetOutageResponse.js';
 import type { AlertChannel, Notice } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { getClusterLevel } from '../../rules/objects/levels.js';
 import { CHANNEL_KINDS } from './kinds/table.js';
 import { toChannelMessage } from './messages.js';
 import { ChannelBackoff, PERIODIC_INTERVAL_MS } from './channel-backoff.js';
@@ -171,9 +169,8 @@ export class NoLeaderAlerter {
   async #storeAllClear(notice: Notice, { since, notifiedIds }: Outage): Promise<void> {
     const { store, clock } = this.#options;
     const minutes = Math.round((clock.now() - since) / 60_000);
-    // Waits for the new leader to record the outage, which may have begun before this manager was started. Leaders do
-    // that from the feature level OUTAGES_LEVEL on.
-    if (getClusterLevel(store.view) >= OUTAGES_LEVEL) await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
+    // Waits for the new leader to record the outage, which may have begun before this manager was started.
+    await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
     const durationText =
       outage && outage.to > notice.since ? `. ${capitalize(describeOutage(outage))}` : `, after about ${minutes} min`;

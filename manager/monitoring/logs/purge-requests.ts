@@ -7,7 +7,6 @@ import type { Clock } from '../../../lib/clock.js';
 import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
-import { KEPT_LOGS_LEVEL } from '../../../model/features/levels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { name as checkName } from '../../../proto/check.js';
 import type { LogPurge } from '../../../proto/gen/swarm/v1/LogPurge.js';
@@ -16,7 +15,6 @@ import type { PurgeLogsRequest } from '../../../proto/gen/swarm/v1/PurgeLogsRequ
 import type { PurgeLogsResponse } from '../../../proto/gen/swarm/v1/PurgeLogsResponse.js';
 import type { Node } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
 import { addPurgeRecords } from './purges.js';
 import { createNodeAwayError, isErrorNamingNode, findNodeAwayError } from './task-lines.js';
@@ -27,10 +25,7 @@ interface Options {
   callNode: CallNode;
 }
 
-/**
- * Returns the nodes that have not confirmed the purge. Skips nodes whose version keeps no logs (below KEPT_LOGS_LEVEL).
- * Throws MISSING_FIELD, INVALID_FIELD, LIMIT_REACHED.
- */
+/** Returns the nodes that have not confirmed the purge. Throws MISSING_FIELD, INVALID_FIELD, LIMIT_REACHED. */
 export async function purgeLogs(
   options: Options,
   { service_names: names }: PurgeLogsRequest,
@@ -49,7 +44,7 @@ export async function purgeLogs(
     return [{ action: 'update', kind: 'cluster', object }];
   });
   const purges = store.view.cluster()?.log_purges.filter(({ service_name }) => names.includes(service_name)) ?? [];
-  const nodes = [...store.view.nodes.values()].filter((node) => getNodeLevel(node) >= KEPT_LOGS_LEVEL);
+  const nodes = [...store.view.nodes.values()].filter(({ description }) => description);
   const pending = await Promise.all(nodes.map((node) => purgeOnNode(options, node, purges, signal)));
   return { pending: pending.flat() };
 }

@@ -1,23 +1,16 @@
 /** Handles the API request for the logs of a stack, a service or a task. */
-import { Metadata } from '@grpc/grpc-js';
 import { swarmError } from '../../../lib/errors.js';
 import { findRestrictedHolder } from '../../../model/access/roles.js';
 import type { StreamSink } from '../../../model/cluster-api.js';
 import type { ServiceLogsRequest } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
-import { Control } from '../../../proto/load.js';
 import type { Caller } from '../../../proto/rpc/caller.js';
-import { relayStream } from '../../../proto/rpc/client.js';
-import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { findCallerRejection } from '../../rules/objects/callers.js';
 import { findContainer } from '../../rules/objects/containers.js';
 import { resolveService, resolveTask } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 import type { LogBroker } from './merged-logs.js';
 import type { LogClientClass } from './readers.js';
-
-/** Marks a call that a manager forwards for its caller. */
-const FORWARDED_HEADER = 'swarm-forwarded';
 
 type LogSink = StreamSink<ServiceLogsResponseInput>;
 
@@ -44,38 +37,13 @@ export function serveLogs(
 
 /**
  * Returns the quota that the caller's request counts against. `readers` are read-only clients: users with a role below
- * `admin`, clients of the read-only socket, and workers. A manager that forwards a request counts as an administrator.
+ * `admin`, clients of the read-only socket, and workers.
  */
 export function getLogClientClass(view: StoreView, caller: Caller): LogClientClass {
   if (caller.kind === 'user') return findRestrictedHolder(caller) ? 'readers' : 'administrators';
   const isReader =
     caller.kind === 'local' ? caller.isReader : findCallerRejection(view, caller, 'managers') !== undefined;
   return isReader ? 'readers' : 'administrators';
-}
-
-/**
- * Whether any agent has an earlier version that cannot open a log connection to a manager of its choice (`tunnels` is
- * unset). Such agents send their lines only to the leader.
- */
-export const hasOlderAgents = (view: StoreView): boolean =>
-  [...view.nodes.values()].some(({ status, description }) => status.state !== 'down' && description?.tunnels !== true);
-
-/** Forwards the merged lines of the leader at `addr`, no faster than the caller reads them. */
-export function forwardLogs(
-  { addr, dialer }: { addr: string; dialer: ManagerDialer },
-  request: ServiceLogsRequest,
-  sink: LogSink,
-  signal: AbortSignal,
-): Promise<void> {
-  const client = dialer.connect(Control, addr, { keepalive: 'often' });
-  const metadata = new Metadata();
-  metadata.set(FORWARDED_HEADER, 'yes');
-  const lines = client.ServiceLogs(request, metadata);
-  return relayStream(client, 'ServiceLogs', lines, sink, signal).finally(() => client.close());
-}
-
-export function isForwarded(metadata: Metadata): boolean {
-  return metadata.get(FORWARDED_HEADER).length > 0;
 }
 
 /** `ref`: the name or id of a service or, if there is none, of a task. */

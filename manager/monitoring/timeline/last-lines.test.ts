@@ -5,7 +5,6 @@ import { SimClock, sleep } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { MONITORING_LEVEL } from '../../../model/features/levels.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeCluster, makeService, makeTask } from '../../../proto/objects.js';
@@ -18,7 +17,7 @@ const OFF = { [LAST_LINES_LABEL]: 'Off' };
 /** The node of the service "silent" never answers. */
 async function world(t: TestContext, clusterLabels = {}) {
   const clock = new SimClock();
-  const cluster = makeCluster({ id: 'c', feature_level: MONITORING_LEVEL, spec: { labels: clusterLabels } });
+  const cluster = makeCluster({ id: 'c', spec: { labels: clusterLabels } });
   const services = Object.entries({ web: {}, silent: {}, private: OFF }).map(([name, labels]) =>
     makeService({ id: name, spec: { name, labels } }),
   );

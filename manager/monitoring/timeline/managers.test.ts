@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MONITORING_LEVEL } from '../../../model/features/levels.js';
 import { makeRaftConfig } from '../../../proto/blank.js';
 import { startCluster, until, type TestHost } from '../../testing/managers.js';
 import { localCall, readTimeline } from '../../testing/timeline.js';
@@ -17,7 +16,6 @@ test('timeline: it is the same on all managers after each has restarted and one 
       { ...localCall(), author: `${name}@laptop` },
     );
   const cluster = await a.manager.api.getCluster({}, localCall());
-  assert.ok(cluster.feature_level >= MONITORING_LEVEL);
   // Nearly all that a manager misses is then gone from the log.
   const spec = { ...cluster.spec, raft: makeRaftConfig({ snapshot_interval: 2 }) };
   const rotations = {

@@ -1,21 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { SeededRandom } from '../../../lib/random.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import type { RouteList } from '../../../model/cluster-api.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { parseServiceSpec, withStoredExtensions } from '../../../model/json/service-spec.js';
-import { ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { ROUTE_LABEL } from '../../../model/labels.js';
 import { formatRoute, parseRoutes } from '../../../model/route/syntax.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeCluster, makeNetwork, makeRoute } from '../../../proto/objects.js';
+import { makeNetwork, makeRoute } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { createWriteCheck } from '../../cluster/features/guards.js';
-import { MemoryStore } from '../../store/memory-store.js';
-import { apiWith } from '../../testing/api.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { callAs, whole } from '../../testing/roles.js';
 import { SITE_LIFETIME, siteFiles } from '../../testing/site-pem.js';
@@ -68,44 +62,6 @@ test("routes: the label gives routes and takes them away, and updates by Docker'
   await assert.rejects(byDocker({ [ROUTE_LABEL]: 'a"b:80' }), { code: 'INVALID_ROUTE' });
   await byDocker({});
   assert.deepEqual(routesOf('web'), ['own.example:80']);
-});
-
-test('routes: a swarm with an older manager refuses the label', async () => {
-  const clock = new SimClock();
-  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });
-  store.attach({ propose: (data) => Promise.resolve(store.apply(store.view.index + 1, data)) });
-  await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: 6 }) }]);
-  const api = apiWith({ store, clock, random: new SeededRandom(1) });
-  const spec = { ...shop('web', 'web:1'), labels: { [ROUTE_LABEL]: 'a.example,redirect=b.example' } };
-  await assert.rejects(api.createService({ spec }, ADMIN), {
-    code: 'FEATURE_UNAVAILABLE',
-    message: /cannot use routes/,
-  });
-});
-
-test('routes: the options of 0.24 wait until all managers know them', async () => {
-  const clock = new SimClock();
-  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });
-  store.attach({ propose: (data) => Promise.resolve(store.apply(store.view.index + 1, data)) });
-  await store.update(() => [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: 22 }) },
-  ]);
-  const api = apiWith({ store, clock, random: new SeededRandom(1) });
-  for (const route of [
-    'a.example/old,redirect=/new',
-    'a.example/old,redirect=b.example,strip=true',
-    'a.example:443,protocol=https',
-    'a.example:80,compress=false',
-  ]) {
-    const spec = routed('web', route, { labels: { [STACK_LABEL]: 'shop' } });
-    // An older leader would carry out a stored deploy without a check.
-    const requests = [
-      () => api.createService({ spec }, ADMIN),
-      () => api.preview(whole('Preview', { specs: [spec] }), ADMIN),
-      () => api.deployStack(whole('DeployStack', { stack: 'shop', id: 'deploy1', services: [{ spec }] }), ADMIN),
-    ];
-    for (const request of requests) await assert.rejects(request, { code: 'FEATURE_UNAVAILABLE' }, route);
-  }
 });
 
 test('routes: what a service cannot have is refused, also if no command has read it', async () => {
@@ -219,7 +175,7 @@ test('routes: the list has their tasks, and why a node has no proxy', async () =
   const list = (): Promise<RouteList> => api.listRoutes({}, callAs('view'));
   assert.deepEqual(await list(), { routes: [], proxies: [], internal_root: '', maintenance: [], reserved: [] });
   await deploy([routed('b', 'a.example:80/x'), routed('a', 'b.example:80 a.example:80')]);
-  const description = { feature_level: 7, proxy: { state: 'failed', problem: 'no image' } } as const;
+  const description = { proxy: { state: 'failed', problem: 'no image' } } as const;
   await world.addNode('n2', { description });
   await world.addNode('n3', { description, status: { state: 'down' } });
   await world.addNode('n4', { description, spec: { labels: { 'swarm-ts.proxy': 'false' } } });
@@ -231,7 +187,7 @@ test('routes: the list has their tasks, and why a node has no proxy', async () =
   assert.deepEqual(
     Object.fromEntries(proxies.map(({ node_id, status, absence }) => [node_id, status?.problem ?? absence])),
     {
-      n1: 'its version of swarm-ts is too old',
+      n1: '',
       n2: 'no image',
       n3: 'it is down',
       n4: 'it has the label swarm-ts.proxy=false',

@@ -2,7 +2,6 @@
  * Lists the state of all HTTP routes and of the nodes' reverse proxies, for `swarm route ls` and the web UI. A
  * generator, so that the caller can pause it. Pure. In the result:
  * - `closed`: why a route refuses all requests (its list of users for basic authentication cannot be read), or "".
- * - `closed_on`: the nodes whose proxies refuse the route's requests, because they are too old to enforce its rules.
  * - `internal_root`: the root certificate of the cluster's own CA for websites, which is stored as an issuer with an
  *   empty ACME `directory`.
  * - `maintenance`: the host names that show a maintenance page, without that page's content.
@@ -17,10 +16,9 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { buildCertificateReport } from '../../../model/route/certificate-report.js';
 import { getRouteKey, listHostRoutes, getServedRoutes } from '../../../model/route/hosts.js';
-import { getMaintenanceHosts, supportsRouteRules, needsRuleSupport } from '../../../model/route/maintenance.js';
 import { listReservations } from '../../../model/route/reservations.js';
 import { compareByHostAndPath } from '../../../model/route/service-routes.js';
-import { isProxyDisabled, PROXY_LABEL, runsProxy } from '../../../model/route/settings.js';
+import { isProxyDisabled, PROXY_LABEL } from '../../../model/route/settings.js';
 import { findUsersProblem } from '../../../model/route/users.js';
 import { countServiceTasks } from '../../../model/service/task-counts.js';
 import type { CertificateReport } from '../../../proto/gen/swarm/v1/CertificateReport.js';
@@ -31,26 +29,19 @@ import type { StoreView } from '../../store/types.js';
 export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteList> {
   const routes: RouteState[] = [];
   const certificates = new Map<string, CertificateReport | null>();
-  const inMaintenance = getMaintenanceHosts(view.cluster());
-  const outdatedProxyNodes = [...view.nodes.values()]
-    .filter((node) => runsProxy(node) && !supportsRouteRules(node))
-    .map(getNodeName);
   const dnsNames = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
   const advice = new Map(dnsNames.map((name) => [name.name, adviseOnDnsName(name)]));
   for (const service of [...view.services.values()].filter((item) => getServedRoutes(item).length > 0)) {
     const { id: service_id, spec } = service;
     const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = countServiceTasks(view, service);
     const owner = { service_id, service_name: spec.name, stack: spec.labels[STACK_LABEL] ?? '' };
-    const closed_on = needsRuleSupport(getServedRoutes(service), inMaintenance)
-      ? outdatedProxyNodes.sort(compareNaturally)
-      : [];
     yield* forEachInSteps(getServedRoutes(service), (route) => {
       const { host } = route;
       if (!certificates.has(host))
         certificates.set(host, buildCertificateReport(listHostRoutes(host, view.services)[0] ?? route, view, now));
       const [certificate, closed] = [certificates.get(host) ?? null, findUsersProblem(route, view.secrets) ?? ''];
       const dns_advice = advice.get(host) ?? '';
-      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on, dns_advice });
+      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on: [], dns_advice });
     });
   }
   const proxies = routes.length > 0 ? [...view.nodes.values()].map(buildProxyReport) : [];
@@ -75,6 +66,5 @@ function buildProxyReport(node: Node): ProxyReport {
 /** Returns why the node runs no proxy, or "" if it runs one. */
 function explainMissingProxy(node: Node): string {
   if (isProxyDisabled(node)) return `it has the label ${PROXY_LABEL}=false`;
-  if (node.status.state === 'down') return 'it is down';
-  return runsProxy(node) ? '' : 'its version of swarm-ts is too old';
+  return node.status.state === 'down' ? 'it is down' : '';
 }

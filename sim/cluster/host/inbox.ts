@@ -32,7 +32,6 @@ export class Inbox {
         return {
           openSession: (events) => link.openSession(this.#overhear(addr, link, events)),
           isHostResponsive: () => link.isHostResponsive(),
-          publishLogs: () => link.publishLogs(),
           close: () => {
             if (this.#link === link) this.session = undefined;
             link.close();

@@ -3,7 +3,6 @@ import test from 'node:test';
 import { MINUTE } from '../../../../lib/clock.js';
 import { SystemRandom } from '../../../../lib/random.js';
 import { assertEvery } from '../../../../lib/testing/every.js';
-import { ROUTES_LEVEL } from '../../../../model/features/levels.js';
 import { PROXY_LABEL } from '../../../../model/route/settings.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { RouteInput } from '../../../../proto/gen/swarm/v1/Route.js';
@@ -59,10 +58,10 @@ const version = (image: string, ...routes: RouteInput[]) => ({
   routes: routes.map((route) => ({ host: HOST, port: 80, ...route })),
 });
 
-/** n1 has this version, and n2 an older one. */
+/** Only n1 runs a proxy. */
 async function world(traffic?: number) {
   const w = await canaryWorld(2, {}, { canary: null });
-  await w.setNode('n1', { description: { feature_level: ROUTES_LEVEL } });
+  await w.setNode('n2', { spec: { labels: { [PROXY_LABEL]: 'false' } } });
   const [n1, n2] = [follow(w, 'n1'), follow(w, 'n2')];
   assert.deepEqual(n1(), nothing(), 'without a route, there is no proxy');
   await w.setService('web', version('v1', {}));
@@ -151,26 +150,13 @@ test('routes: a certificate of the user serves until the leader has one', async 
   assert.equal(served(), undefined);
 });
 
-test('routes: with rules or maintenance, an older proxy finds no tasks for the service', async () => {
+test('routes: a proxy gets the users of a route, with hashes of their passwords', async () => {
   const { w, n1 } = await world();
-  const ids = (): string[][] => [...n1().routes.values()].map(({ key, guarded_id }) => [key, guarded_id]);
-  const setMaintenance = (...hosts: string[]) => {
-    const maintenance = hosts.map((host) => ({ host, page: '', since: '' }));
-    return w.write({ action: 'update', kind: 'cluster', object: { ...w.store.view.cluster()!, maintenance } });
-  };
-  await w.setService('web', version('v1', { retry: true }));
-  await setMaintenance('other.example.com');
-  assert.deepEqual(ids(), [['web', '']]);
-  await setMaintenance(HOST);
-  assert.deepEqual(ids(), [['web.guarded', 'web']]);
-  await setMaintenance();
-  assert.deepEqual(ids(), [['web', '']]);
 
   const object = makeSecret({ id: 'team', spec: { name: 'team', data: Buffer.from('alice:wonderland') } });
   await w.write({ action: 'create', kind: 'secret', object });
   await w.setService('web', version('v1', { users: { secret_id: 'team', secret_name: 'team' } }));
-  assert.deepEqual(ids(), [['web.guarded', 'web']]);
-  assert.match(JSON.stringify(n1().routes.get('web.guarded')?.user_lists), /"alice","hash":"\{SHA\}/);
+  assert.match(JSON.stringify(n1().routes.get('web')?.user_lists), /"alice","hash":"\{SHA\}/);
 });
 
 test('routes: the tasks of a node are lost while it is down, and not when they only stop', async () => {

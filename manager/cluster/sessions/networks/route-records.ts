@@ -8,8 +8,7 @@ import { findSystemImage, getNodeProxyImages, resolveSystemImage } from '../../.
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { getServiceDrainTimeout, isDraining } from '../../../../model/route/drain.js';
 import { findFormerSitePem, readSitePemFromSecret } from '../../../../model/route/former-certificate.js';
-import { isWildcard, listHostRoutes, getServedRoutes } from '../../../../model/route/hosts.js';
-import { getMaintenanceHosts, needsRuleSupport } from '../../../../model/route/maintenance.js';
+import { listHostRoutes, getServedRoutes } from '../../../../model/route/hosts.js';
 import { findFormerRoutePort, leadsToTasks } from '../../../../model/route/ports.js';
 import { findAcmeAccount, getProxyImage } from '../../../../model/route/settings.js';
 import { readUsersFromSecret } from '../../../../model/route/users.js';
@@ -39,7 +38,7 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
     trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
     acme_thumbprint: findAcmeAccount(cluster, view.issuers.values())?.thumbprint ?? '',
     maintenance: cluster?.maintenance ?? [],
-    // Only agents of 0.24.0 read these three.
+    // Only agents of feature level 23 read these three.
     compresses: true,
     cancels_requests: true,
     uses_http1_websockets: true,
@@ -50,10 +49,6 @@ export function buildProxyRecord(view: StoreView): ProjectedRecord {
 /**
  * Returns the record with a service's routes. `expects_task` tells proxies to queue requests, since a task will soon
  * serve. `canary_percent` is the share of requests for canaries, the tasks that try a new version.
- *
- * The routes may have rules that proxies of older versions cannot enforce. The record's key is then "ID.guarded"
- * instead of the service's id. An older proxy finds no targets under that key, and so does not serve the routes without
- * their rules.
  */
 export function buildRouteRecords(service: Service, view: StoreView, awaitedServices: string[]): ProjectedRecord[] {
   const { name, labels, sticky } = service.spec;
@@ -62,14 +57,12 @@ export function buildRouteRecords(service: Service, view: StoreView, awaitedServ
   const percent = getCanaryTrafficPercent(service);
   const canaryShare = percent === undefined ? {} : { canary_percent: percent };
   const stack = routes.some((route) => route.log_requests) ? (labels[STACK_LABEL] ?? '') : '';
-  const ids = needsRuleSupport(routes, getMaintenanceHosts(view.cluster()))
-    ? { key: `${service.id}.guarded`, guarded_id: service.id }
-    : { key: service.id, guarded_id: '' };
   const value = {
-    ...ids,
+    key: service.id,
+    guarded_id: '',
     name,
     stack,
-    routes: routes.map(toProxyRoute),
+    routes: [...routes],
     sticky,
     ...canaryShare,
     user_lists: buildUserLists(routes, view),
@@ -85,13 +78,6 @@ export const assessGap = (service: Service, view: StoreView): Pick<RoutedService
   expects_task: isTaskExpected(service, view),
   is_upgrading: awaitsFirstStart(service, view),
 });
-
-/**
- * Sends a wildcard route with `tls: 'acme'` as 'internal', because nodes before 0.11.0 refuse that combination. This is
- * harmless: a proxy treats all sources of certificates alike.
- */
-const toProxyRoute = (route: Route): Route =>
-  route.tls === 'acme' && isWildcard(route.host) ? { ...route, tls: 'internal' } : route;
 
 /** Returns the users and password hashes for routes with basic authentication. */
 function buildUserLists(routes: readonly Route[], view: StoreView): UserList[] {

@@ -4,9 +4,8 @@ import { must } from '../../../../lib/assert.js';
 import { limits } from '../../../../lib/limits.js';
 import { NETWORK_FACT_SENTENCES } from '../../../../model/network/fact-text.js';
 import { createFact, computeNetworkFacts } from '../../../../model/network/facts.js';
-import { toLegacyFactLine } from '../../../../model/network/legacy-fact-lines.js';
 import type { NetworkFact } from '../../../../proto/gen/swarm/v1/NetworkFact.js';
-import { makeCluster, makeNode, makeService, makeTask } from '../../../../proto/objects.js';
+import { makeNode, makeService, makeTask } from '../../../../proto/objects.js';
 import type { Endpoint } from '../../../../proto/types.js';
 import type { StoreChange } from '../../../store/types.js';
 import { change, cluster, report } from '../../../testing/dispatcher.js';
@@ -263,78 +262,31 @@ test('networks: a new leader also waits for the nodes before it sends the stop o
   await dispatcher.stop();
 });
 
-test('networks: a node whose version has no lasting names is correct without them, but no other node is', async () => {
-  const { dispatcher, store, clock, join } = await cluster(network('7', 7));
-  const told = new Told(await join('n1'));
-  await store.update(() => [inNetwork('a', 'n1', 'running', ['10.0.7.2'])]);
-  const present = computeNetworkFacts(told.take().records, 'n1').map(toLegacyFactLine).sort();
-  const earlier = present.filter((fact) => !fact.startsWith('name 1.tasks.web '));
-  assert.equal(earlier.length, present.length - 1);
-  const verified = async (facts: string[], notes: string[] = []) => {
-    const verdict = dispatcher.checks.verifyAll();
-    await clock.advance(0);
-    const check = must(told.agent.got.findLast(({ network_check }) => network_check)?.network_check, 'a check');
-    const answer = {
-      check_id: check.check_id,
-      sequence: 99,
-      facts,
-      coded_facts: [],
-      err: '',
-      listeners: [],
-      notes,
-      paths: [],
-    };
-    told.agent.session.receive({ network_report: answer });
-    return (await verdict).nodes.find(({ node_id }) => node_id === 'n1');
-  };
-  const missing = async (facts: string[]) => (await verified(facts))?.missing;
-  assert.deepEqual((await verified(present, ['a note']))?.notes, ['a note']);
-  assert.deepEqual([await missing(present), await missing(earlier)], [[], []]);
-  assert.deepEqual(await missing(earlier.slice(0, -1)), earlier.slice(-1));
-  assert.deepEqual(await missing(present.slice(0, -1)), present.slice(-1));
-  await dispatcher.stop();
-});
-
 test('networks: rewording a sentence changes the output of a check, but not its differences', async (t) => {
   const { dispatcher, store, clock, join } = await cluster(network('7', 7));
   const told = new Told(await join('n1'));
   await store.update(() => [inNetwork('a', 'n1', 'running', ['10.0.7.2'])]);
   const applied = computeNetworkFacts(told.take().records, 'n1');
-  const lines = applied.map(toLegacyFactLine);
-  const verify = async (coded_facts: NetworkFact[], legacyLines: string[] = []) => {
+  const verify = async (coded_facts: NetworkFact[]) => {
     const result = dispatcher.checks.verifyAll();
     await clock.advance(0);
     const check = must(told.agent.got.findLast(({ network_check }) => network_check)?.network_check, 'a check');
-    const empty = { check_id: check.check_id, sequence: 99, err: '', listeners: [], notes: [], paths: [] };
-    told.agent.session.receive({ network_report: { ...empty, coded_facts, facts: legacyLines } });
-    const { missing, surplus } = must(
+    assert.ok(check.wants_coded_facts, 'a node of feature level 23 would otherwise send no facts that count');
+    const empty = { check_id: check.check_id, sequence: 99, err: '', listeners: [], notes: ['a note'], paths: [] };
+    told.agent.session.receive({ network_report: { ...empty, coded_facts } });
+    const { missing, surplus, notes } = must(
       (await result).nodes.find(({ node_id }) => node_id === 'n1'),
       'the node',
     );
+    assert.deepEqual(notes, ['a note']);
     return [missing, surplus];
   };
   t.mock.method(NETWORK_FACT_SENTENCES, 'network', (_name: string, vni: string) => `overlay ${vni}`);
   assert.deepEqual(await verify(applied), [[], []]);
-  assert.deepEqual(await verify([], lines), [[], []], 'an older node');
   const others = applied.filter(({ code }) => code !== 'network');
   const missing = [`overlay ${applied.find(({ code }) => code === 'network')?.values[1] ?? ''}`];
   assert.deepEqual(await verify([...others, createFact.network('x', 1, 4789, [])]), [missing, ['overlay 1']]);
-  assert.deepEqual(await verify([], [...others.map(toLegacyFactLine), 'a line']), [missing, ['a line']]);
   await dispatcher.stop();
-});
-
-test('networks: a check asks for coded facts only if every manager can relay them', async () => {
-  for (const feature_level of [20, 21]) {
-    const object = makeCluster({ id: 'c', feature_level });
-    const { dispatcher, clock, join } = await cluster({ action: 'create', kind: 'cluster', object });
-    const agent = await join('n1');
-    const result = dispatcher.checks.verifyAll();
-    await clock.advance(0);
-    const check = agent.got.findLast(({ network_check }) => network_check)?.network_check;
-    assert.equal(check?.wants_coded_facts, feature_level === 21);
-    await dispatcher.stop();
-    await result;
-  }
 });
 
 test('networks: other nodes get an endpoint of the ingress network only once its task runs, and without names', async () => {

@@ -3,8 +3,6 @@ import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { SimClock, sleep } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import { assertEvery } from '../../../../lib/testing/every.js';
-import { KEPT_LOGS_LEVEL } from '../../../../model/features/levels.js';
 import { encodeSearchFrame } from '../../../../model/logs/calls.js';
 import type { LogFilter } from '../../../../proto/gen/swarm/v1/LogFilter.js';
 import type { SearchLogsRequest } from '../../../../proto/gen/swarm/v1/SearchLogsRequest.js';
@@ -30,23 +28,20 @@ const said = (task_id: string, ...seconds: number[]): SearchLogsResponseInput =>
   lines: seconds.map((second) => ({ task_id, timestamp: at(second), data: Buffer.from(`${task_id}${second}`) })),
 });
 
-/** What each node answers. An `older` one has a task with `engineHas` in its log. */
-type Answers = Record<string, SearchLogsResponseInput[] | 'hangs' | 'older'>;
+/** What each node answers. The store knows that the task "e" is on h1. */
+type Answers = Record<string, SearchLogsResponseInput[] | 'hangs'>;
 
-async function world(answers: Answers, engineHas: string[] = []) {
+async function world(answers: Answers) {
   const clock = new SimClock();
-  const nodes = Object.entries(answers).map(([id, answer]) => {
-    const description = { hostname: id, feature_level: answer === 'older' ? 7 : KEPT_LOGS_LEVEL };
-    return makeNode({ id, description, status: { state: 'ready' } });
-  });
-  const tasks = nodes
-    .filter(({ id }) => answers[id] === 'older')
-    .map(({ id }) => makeTask({ ...OF_WEB, id: 'e', node_id: id, status: { state: 'running' } }));
+  const nodes = Object.keys(answers).map((id) =>
+    makeNode({ id, description: { hostname: id }, status: { state: 'ready' } }),
+  );
+  const task = makeTask({ ...OF_WEB, id: 'e', node_id: 'h1', status: { state: 'running' } });
   const store = await storeWith(clock, [
-    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: KEPT_LOGS_LEVEL }) },
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) },
     { action: 'create', kind: 'service', object: makeService({ id: 'web', spec: { name: 'web' } }) },
     ...nodes.map((object) => ({ action: 'create', kind: 'node', object }) as const),
-    ...tasks.map((object) => ({ action: 'create', kind: 'task', object }) as const),
+    { action: 'create', kind: 'task', object: task },
   ]);
   const calls: { node: string; signal: AbortSignal }[] = [];
   const callNode = (async (node: string, _name: string, _request: object, { signal, download }: NodeCallOptions) => {
@@ -57,14 +52,7 @@ async function world(answers: Answers, engineHas: string[] = []) {
     signal.throwIfAborted();
     return {};
   }) as CallNode;
-  const logReader: TaskLogReader = {
-    async *read() {
-      const past = engineHas.map(
-        (text, i) => ({ stream: 'stdout', timestamp: at(i), data: Buffer.from(text) }) as const,
-      );
-      yield await Promise.resolve(past);
-    },
-  };
+  const logReader: TaskLogReader = { read: () => assert.fail('a search reads no engine') };
   const logs = new LogBroker({ store, clock, logReader, callNode });
   const search = async (some: Partial<SearchLogsRequest> = {}) => {
     const got: SearchLogsResponse[] = [];
@@ -75,7 +63,6 @@ async function world(answers: Answers, engineHas: string[] = []) {
       lines: got.flatMap(({ lines }) => lines.map(({ data }) => String(data))).join(' '),
       missing: got.flatMap(({ missing }) => missing.map(({ message }) => message)).join('\n'),
       gaps: got.flatMap(({ gaps }) => gaps.map(({ cause }) => cause)),
-      notes: got.flatMap(({ notes }) => notes).join('\n'),
       counts: got.findLast(({ counts }) => counts.length > 0)?.counts,
     };
   };
@@ -119,35 +106,22 @@ test('search: a node that is down, goes down or hangs is named, and the others c
 });
 
 test('search: a node cannot answer with a task of another node, or with lines that it has not named', async () => {
-  const { search } = await world({ h1: 'older', h2: [said('e', 1)], h3: [{ ...said('b', 2), origins: [] }] });
+  const { search } = await world({ h1: [], h2: [said('e', 1)], h3: [{ ...said('b', 2), origins: [] }] });
   const { lines, missing } = await search();
   assert.equal(lines, '');
   assert.match(missing, /h2.*must be a task of this node/);
   assert.match(missing, /h3.*must be a task that the node has named/);
 });
 
-test('search: the manager searches the containers of an older node, and says so', async () => {
-  const { search, calls } = await world({ h1: [said('a', 2)], h2: 'older' }, ['x0', 'y1', 'y2', 'X3', 'x4']);
-  const filter = { ...ALL, pattern: '^[ax]', ignore_case: true, until: at(4) };
-  const { lines, notes, missing } = await search({ filter });
-  assert.deepEqual([lines, missing], ['x0 a2 X3', '']);
-  assert.match(notes, /older version .* on h2/);
-  assert.equal((await search({ filter, newest_first: true })).lines, 'X3 a2 x0');
-  assertEvery(calls, ({ node }) => node === 'h1');
-});
-
-test('search: a pattern that would hold the manager ends with a message, and a wrong one reaches no node', async () => {
-  const { search, calls } = await world({ h1: [], h2: 'older' }, ['ab'.repeat(500_000)]);
+test('search: a wrong pattern reaches no node', async () => {
+  const { search, calls } = await world({ h1: [] });
   await assert.rejects(search({ filter: { ...ALL, pattern: '(' } }), { code: 'LOG_PATTERN_INVALID' });
   assert.deepEqual(calls, []);
-  await assert.rejects(search({ filter: { ...ALL, pattern: '\\b[ab]*a[ab]{999}[ab]{999}[ab]{999}\\d' } }), {
-    code: 'LOG_PATTERN_SLOW',
-  });
 });
 
 test('purge: it names the nodes that have not confirmed it, and hides what any node still sends', async () => {
-  const answers: Answers = { h1: [said('a', 1, 5)], h2: 'older', h3: 'hangs' };
-  const { clock, search, purge, goDown } = await world(answers, ['x0', 'x1', 'x2', 'x3']);
+  const answers: Answers = { h1: [said('a', 1, 5)], h2: [said('x', 0, 3)], h3: 'hangs' };
+  const { clock, search, purge, goDown } = await world(answers);
   await clock.advance(3_000);
   const purging = purge('web');
   await clock.advance(limits.log_purge_wait_ms);

@@ -1,27 +1,22 @@
 /**
  * Runs one log search: queries the nodes, merges their responses by time, and reports which lines are missing. Nodes
- * keep their tasks' log lines, and search them themselves. Nodes of older versions do not, so for them the manager
- * reads each task's logs from the engine.
+ * keep their tasks' log lines, and search them themselves.
  *
  * Besides lines, a response has `origins` (the tasks that wrote the lines), `gaps` (periods whose lines are gone) and
- * `missing` (the nodes or tasks that could not be searched). A purge is a user's deletion of a service's logs.
+ * `missing` (the nodes that could not be searched). A purge is a user's deletion of a service's logs.
  */
 import { setMaxListeners } from 'node:events';
 import { MINUTE } from '../../../../lib/clock.js';
 import { hasCode, getErrorMessage } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { parseLogStamp, type LogStamp } from '../../../../lib/log-stamp.js';
-import { formatShortList } from '../../../../lib/short-list.js';
-import { KEPT_LOGS_LEVEL } from '../../../../model/features/levels.js';
 import { scopeIncludesOrigin, parseLogTimeRange, findPurgeCutoff } from '../../../../model/logs/filter.js';
 import { compilePattern } from '../../../../model/logs/pattern.js';
 import { getNodeName } from '../../../../model/node/name.js';
-import { formatTaskName } from '../../../../model/task/name.js';
 import type { LogLine } from '../../../../proto/gen/swarm/v1/LogLine.js';
 import type { SearchLogsResponse } from '../../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { Node, Task } from '../../../../proto/types.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
-import { getNodeLevel } from '../../../rules/objects/levels.js';
 import { listPurgeGaps } from '../purges.js';
 import type { LogReader } from '../readers.js';
 import {
@@ -31,20 +26,13 @@ import {
   findNodeAwayError,
   type LogReadDependencies,
 } from '../task-lines.js';
-import { searchEngineLogs, toLogOrigin } from './engines.js';
 import { searchNodeLogs } from './node-search.js';
 import { mergeByTime } from './merge.js';
 import type { PartialSearchResponse, ValidatedLogSearch } from './request.js';
-import { createLineFilter, type LogLineFilter } from './line-filter.js';
+import { STACK_LABEL } from '../../../../model/labels.js';
+import type { LogOrigin } from '../../../../proto/gen/swarm/v1/LogOrigin.js';
 
 export type LogSearchDependencies = LogReadDependencies & { callNode: CallNode };
-
-/** A node, or one task on a node of an older version. */
-interface SearchTarget {
-  node: Node;
-  task?: Task;
-  read: (signal: AbortSignal) => AsyncIterable<PartialSearchResponse>;
-}
 
 const EMPTY_RESPONSE: SearchLogsResponse = { origins: [], lines: [], gaps: [], missing: [], counts: [], notes: [] };
 
@@ -53,14 +41,12 @@ export class LogSearchRun {
   readonly #search: ValidatedLogSearch;
   /** The client that has requested the search, and receives its responses. */
   readonly #client: LogReader<SearchLogsResponse>;
-  /** The targets that are being read, by the controller that aborts each. */
-  readonly #openTargets = new Map<AbortController, SearchTarget>();
+  /** The nodes that are being read, by the controller that aborts each. */
+  readonly #openSearches = new Map<AbortController, Node>();
   /**
-   * For a histogram: the number of matches in each time bucket ("span"), summed over the latest counts of all targets.
+   * For a histogram: the number of matches in each time bucket ("span"), summed over the latest counts of all nodes.
    */
   readonly #counts: number[];
-  /** Failures are reported once, since all tasks of a node fail for the same reason. */
-  readonly #reportedFailures = new Set<string>();
 
   constructor(source: LogSearchDependencies, search: ValidatedLogSearch, client: LogReader<SearchLogsResponse>) {
     this.#dependencies = source;
@@ -73,29 +59,24 @@ export class LogSearchRun {
   async run(): Promise<void> {
     const { store, clock } = this.#dependencies;
     const search = this.#search;
-    const lineFilter = createLineFilter(await compilePattern(search.filter), clock);
-    const { places: targets, older: olderNodes } = this.#listTargets(lineFilter);
-    const notes = olderNodes.length > 0 ? [describeOlderNodes(olderNodes)] : [];
+    await compilePattern(search.filter); // a wrong pattern reaches no node
     await this.#sendResponse({
-      notes,
       gaps: listPurgeGaps(store.view, search, clock.now()),
       counts: [...this.#counts],
     });
     const unwatch = store.watch(({ events, reset }) => {
-      if (reset || events.some(({ kind }) => kind === 'node')) this.#abortUnreachableTargets();
+      if (reset || events.some(({ kind }) => kind === 'node')) this.#abortUnreachableSearches();
     });
     try {
-      const streams = targets.map((target) => this.#readTarget(target));
+      const streams = this.#listNodes().map((node) => this.#readNode(node));
       await this.#sendLines(mergeByTime(streams, search.newest_first));
     } finally {
       unwatch();
     }
   }
 
-  /** Returns everything to search (`places`), and the nodes whose version keeps no logs (`older`). */
-  #listTargets(lineFilter: LogLineFilter): { places: SearchTarget[]; older: Node[] } {
-    const { store, callNode } = this.#dependencies;
-    const { view } = store;
+  #listNodes(): Node[] {
+    const { view } = this.#dependencies.store;
     const search = this.#search;
     const listMatchingTasks = ({ id }: Node): Task[] =>
       [...view.tasks.byNode(id)].filter(
@@ -106,25 +87,7 @@ export class LogSearchRun {
     const wasDownThroughout = (node: Node): boolean =>
       (parseLogStamp(node.status.down_since) ?? search.filter.since) < search.filter.since &&
       listMatchingTasks(node).length === 0;
-    const nodes = [...view.nodes.values()].filter((node) => node.description && !wasDownThroughout(node));
-    const nodesByCapability = Map.groupBy(nodes, (node) =>
-      getNodeLevel(node) >= KEPT_LOGS_LEVEL ? 'keeping' : 'older',
-    );
-    const olderNodes = nodesByCapability.get('older') ?? [];
-    const nodeTargets = (nodesByCapability.get('keeping') ?? []).map((node): SearchTarget => ({
-      node,
-      read: (signal) => searchNodeLogs({ callNode, view }, node.id, search, signal),
-    }));
-    const engineSearchDependencies = { ...this.#dependencies, sieve: lineFilter };
-    /** A search for the proxies' HTTP request logs (`filter.requests`) finds nothing in engines. */
-    const engineTargets = (search.filter.requests ? [] : olderNodes).flatMap((node) =>
-      listMatchingTasks(node).map((task): SearchTarget => ({
-        node,
-        task,
-        read: (signal) => searchEngineLogs(engineSearchDependencies, task, search, signal),
-      })),
-    );
-    return { places: [...nodeTargets, ...engineTargets], older: olderNodes };
+    return [...view.nodes.values()].filter((node) => node.description && !wasDownThroughout(node));
   }
 
   /**
@@ -149,17 +112,17 @@ export class LogSearchRun {
   }
 
   /**
-   * Yields the lines of a target, for merging. Everything else in its responses goes to the client at once, and so does
+   * Yields the lines of a node, for merging. Everything else in its responses goes to the client at once, and so does
    * its failure.
    */
-  async *#readTarget(target: SearchTarget): AsyncGenerator<LogLine[]> {
-    const { store, clock } = this.#dependencies;
-    const { id: nodeId } = target.node;
+  async *#readNode(node: Node): AsyncGenerator<LogLine[]> {
+    const { store, clock, callNode } = this.#dependencies;
+    const { id: nodeId } = node;
     const releaseConnection = this.#client.connections?.acquire();
     const stop = new AbortController();
     const signal = AbortSignal.any([this.#client.signal, stop.signal]);
     setMaxListeners(0, signal);
-    this.#openTargets.set(stop, target);
+    this.#openSearches.set(stop, node);
     const dropPurged = this.#createPurgeFilter();
     const startTimeout = (): (() => void) =>
       clock.after(limits.log_search_wait_ms, () => {
@@ -169,9 +132,10 @@ export class LogSearchRun {
     let cancelTimeout = startTimeout();
     let lastCounts: readonly number[] = [];
     try {
-      const unreachableError = findNodeAwayError(store.view, nodeId, getNodeName(target.node));
+      const unreachableError = findNodeAwayError(store.view, nodeId, getNodeName(node));
       if (unreachableError) throw unreachableError;
-      for await (const { origins = [], lines = [], gaps = [], missing = [], counts = [] } of target.read(signal)) {
+      const responses = searchNodeLogs({ callNode, view: store.view }, nodeId, this.#search, signal);
+      for await (const { origins = [], lines = [], gaps = [], missing = [], counts = [] } of responses) {
         const visible = dropPurged(origins, lines);
         const total = counts.length > 0 ? this.#updateCounts(lastCounts, (lastCounts = counts)) : [];
         // Drop the gaps that a node reports for purges. The first response has already listed those from the cluster
@@ -186,11 +150,11 @@ export class LogSearchRun {
       stop.signal.throwIfAborted();
     } catch (error) {
       if (hasCode(error, 'LOG_PATTERN_SLOW')) throw error;
-      if (!this.#client.signal.aborted) await this.#reportMissing(target, stop.signal.reason ?? error);
+      if (!this.#client.signal.aborted) await this.#reportMissing(node, stop.signal.reason ?? error);
     } finally {
       cancelTimeout();
       stop.abort();
-      this.#openTargets.delete(stop);
+      this.#openSearches.delete(stop);
       releaseConnection?.();
     }
   }
@@ -222,20 +186,17 @@ export class LogSearchRun {
    * Aborts the searches on nodes that the cluster store lists as unreachable. The store knows of a dead node long
    * before the node's connection ends.
    */
-  #abortUnreachableTargets(): void {
-    for (const [stop, { node }] of this.#openTargets) {
+  #abortUnreachableSearches(): void {
+    for (const [stop, node] of this.#openSearches) {
       const unreachableError = findNodeAwayError(this.#dependencies.store.view, node.id, getNodeName(node));
       if (unreachableError) stop.abort(unreachableError);
     }
   }
 
-  async #reportMissing({ node, task }: SearchTarget, error: unknown): Promise<void> {
-    const subject = task ? formatTaskName(task) : getNodeName(node);
+  async #reportMissing(node: Node, error: unknown): Promise<void> {
     const message = isErrorNamingNode(error)
       ? `${getErrorMessage(error)}; lines may be missing`
-      : `${subject}: ${getErrorMessage(error)}`;
-    if (this.#reportedFailures.has(message)) return;
-    this.#reportedFailures.add(message);
+      : `${getNodeName(node)}: ${getErrorMessage(error)}`;
     await this.#sendResponse({ missing: [{ node_id: node.id, message }] });
   }
 
@@ -247,10 +208,14 @@ export class LogSearchRun {
 const isEmpty = (response: PartialSearchResponse): boolean =>
   Object.values(response).every(({ length }) => length === 0);
 
-function describeOlderNodes(olderNodes: readonly Node[]): string {
-  const names = formatShortList(olderNodes.map(getNodeName).sort());
-  return `an older version of swarm-ts keeps no logs on ${names}, so only containers that still exist there were searched`;
-}
+const toLogOrigin = (task: Task): LogOrigin => ({
+  task_id: task.id,
+  node_id: task.node_id,
+  service_id: task.service_id,
+  service_name: task.service_name,
+  stack: task.service_labels[STACK_LABEL] ?? '',
+  slot: task.slot,
+});
 
 function* splitIntoBatches(lines: readonly LogLine[]): Generator<LogLine[]> {
   let [from, bytes] = [0, 0];

@@ -3,7 +3,6 @@ import test from 'node:test';
 import { formatRfc3339, SimClock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { assertEvery } from '../../../../lib/testing/every.js';
-import { MONITORING_LEVEL } from '../../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { describeEntry, getEntryTone } from '../../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../../model/timeline/types.js';
@@ -20,7 +19,6 @@ import {
 } from '../../../../proto/objects.js';
 import { makeStackBackup } from '../../../../proto/stack-backup-objects.js';
 import { getTable, type StoreKind } from '../../../store/kinds.js';
-import { writeNotes } from '../../../store/origin.js';
 import type { ObjectOf, Store, StoreChange } from '../../../store/types.js';
 import { DeployWorld, shop } from '../../../testing/deploys.js';
 import { localStore } from '../../../testing/store.js';
@@ -59,10 +57,10 @@ function record(store: Store) {
   return { all, told };
 }
 
-async function setUp(feature_level = MONITORING_LEVEL) {
+async function setUp() {
   const clock = new SimClock();
   const store = localStore(clock);
-  await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) }]);
+  await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) }]);
   const { all, told } = record(store);
   const write = async (action: StoreChange['action'], kind: StoreKind, object: object): Promise<string[]> => {
     await store.update(() => [{ action, kind, object } as StoreChange]);
@@ -275,8 +273,7 @@ test('entries: a secret or network is removed when the user asks, not when its l
 
 test('entries: of the cluster, backups and alerts, without their secrets', async () => {
   const { put, remove, all } = await setUp();
-  const cluster = (token: string, spec = {}) =>
-    makeCluster({ id: 'c', feature_level: MONITORING_LEVEL, spec, root_ca: { worker_join_token: token } });
+  const cluster = (token: string, spec = {}) => makeCluster({ id: 'c', spec, root_ca: { worker_join_token: token } });
   await put('cluster', cluster(HIDDEN));
   assert.deepEqual(
     await put('cluster', cluster(`${HIDDEN}!`, { heartbeat_period: 5e9, external_cas: [{ url: HIDDEN }] })),
@@ -331,19 +328,6 @@ test('entries: a large change is cut, and says so', async () => {
   assert.equal(all[0]?.differences.length, limits.timeline_differences_max);
   assert.ok(Number(all[0].facts['more_differences']) >= 50);
   assertEvery(all[0].differences, ({ new: value = '' }) => value.length <= limits.timeline_text_bytes_max);
-});
-
-test('entries: while there may be older managers, the log gets no author and no note', async () => {
-  const { store, all } = await setUp(MONITORING_LEVEL - 1);
-  const { index } = store.view;
-  await writeNotes(store, { type: 'leader.elected' });
-  assert.equal(store.view.index, index);
-  const object = makeNode({ id: 'n', description: { hostname: 'h1' } });
-  await store.update(() => [{ action: 'create', kind: 'node', object }], { author: 'ana' });
-  assert.deepEqual(
-    all.map(({ type, author, time }) => [type, author, time]),
-    [['node.joined', '', '2026-01-01T00:00:00.000Z']],
-  );
 });
 
 test('timeline: a stack tells of its operations in place of its volumes, and a test is about the original', async () => {

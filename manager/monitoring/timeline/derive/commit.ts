@@ -33,7 +33,7 @@ interface CommitPosition {
   view: StoreView;
   /** The commit's place in the timeline, from which the keys of its entries are built. */
   position: TimelinePosition;
-  /** Only used for removals in clusters of older versions, whose transactions record no time. */
+  /** Only used for removals whose transactions record no time. */
   now: Millis;
 }
 

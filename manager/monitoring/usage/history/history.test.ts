@@ -171,13 +171,13 @@ test('usage history: minutes last 3 days and half hours 60, and a new manager ge
   assert.deepEqual([await stepSince(start + 62 * DAY), await stepSince(start + 62 * DAY + 2 * HOUR)], [1800, 60]);
 });
 
-test('usage history: managers fill each other’s gaps, once, whatever a silent or older one does', async (t) => {
+test('usage history: managers fill each other’s gaps, once, whatever a silent or failing one does', async (t) => {
   const { world, record, web } = await setUp(t);
   const silence = (signal: AbortSignal) =>
     new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(swarmError('RAFT_STOPPED', {}))));
-  const unknown = () => Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'old', method: 'any' }));
-  const old = { addr: 'old', addMinute: unknown, listBlocks: unknown, getBlock: unknown, close: () => undefined };
-  world.strangers.push(old);
+  const fail = () => Promise.reject(swarmError('UNREACHABLE', { addr: 'failing', detail: 'it is down' }));
+  const failing = { addr: 'failing', addMinute: fail, listBlocks: fail, getBlock: fail, close: () => undefined };
+  world.strangers.push(failing);
   await record(world.start('a'), { 58: 1, 59: 2 });
   await world.stop('a');
   const b = world.start('b');
@@ -190,7 +190,7 @@ test('usage history: managers fill each other’s gaps, once, whatever a silent 
   await Promise.all([a.catchUp(), b.catchUp()]);
   assert.equal(world.fetched, 0);
 
-  world.strangers.unshift({ ...old, addMinute: (_, signal) => silence(signal), listBlocks: silence });
+  world.strangers.unshift({ ...failing, addMinute: (_, signal) => silence(signal), listBlocks: silence });
   void record(b, { 62: 5 });
   const c = world.start('c');
   void c.catchUp();

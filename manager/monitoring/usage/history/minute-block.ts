@@ -40,7 +40,7 @@ export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage,
   }
   for (const [id, minute] of requests) {
     const service = view.services.get(id);
-    // Leave `stack` empty: older managers would add this series to the stack's resource usage.
+    // Leave `stack` empty: this series is no part of the stack's resource usage.
     if (service)
       block.chunks.set(buildSeriesKey('requests', service.spec.name), { stack: '', points: buildRequestPoint(minute) });
   }

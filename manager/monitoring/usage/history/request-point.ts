@@ -2,8 +2,8 @@
  * Encodes one minute of a service's HTTP request statistics as a point of a time series. Pure.
  *
  * These series have the same format as those of resource usage: each point is a row of 16-bit numbers, with columns for
- * the minutes that it covers, for means and for peaks (point.ts). So a manager of an older version keeps and merges
- * them like all others. They are separate series, so that only services with HTTP routes need room for them.
+ * the minutes that it covers, for means and for peaks (point.ts). So they are kept and merged like all others. They are
+ * separate series, so that only services with HTTP routes need room for them.
  *
  * When points are merged, their means are weighted by minutes, but a mean latency must be weighted by requests. So a
  * point holds two rates, whose quotient is the latency.

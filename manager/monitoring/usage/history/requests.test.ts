@@ -97,7 +97,7 @@ test('request history: one fast request in a minute keeps its time, and a remove
   assert.deepEqual(figuresOf(usage, 'latency'), [0.0002, 0.0002, 0.0002]);
 });
 
-test('request history: it is a series of the usual size and without a stack, which older managers ignore', async (t) => {
+test('request history: it is a series of the usual size and without a stack', async (t) => {
   const { world, start } = await setUp(t);
   const use = { mean: { cpu: 1 }, peak: { cpu: 1 } };
   const minute = {

@@ -8,7 +8,6 @@ import type { Long } from '@grpc/proto-loader';
 export interface NetworkReportInput {
   'check_id'?: (string);
   'sequence'?: (number | string | Long);
-  'facts'?: (string)[];
   'err'?: (string);
   'listeners'?: (_swarm_v1_PortListenerInput)[];
   'notes'?: (string)[];
@@ -19,7 +18,6 @@ export interface NetworkReportInput {
 export interface NetworkReport {
   'check_id': (string);
   'sequence': (number);
-  'facts': (string)[];
   'err': (string);
   'listeners': (_swarm_v1_PortListener)[];
   'notes': (string)[];

@@ -1,8 +1,0 @@
-// Original file: proto/dispatcher.proto
-
-
-export interface PublishLogsResponseInput {
-}
-
-export interface PublishLogsResponse {
-}
