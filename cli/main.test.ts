@@ -43,7 +43,7 @@ test('swarm: a file without an end is refused, not read', () => {
   assert.match(stderr, /^Error: cannot read \/dev\/zero: it is larger than 16777216 bytes/);
 });
 
-test('swarm: text files are read in common encodings, and refused in others', () => {
+test('swarm: text files are read in UTF-8, and refused in other encodings', () => {
   const folder = mkdtempSync(join(tmpdir(), 'swarm-main-'));
   const config = (): SpawnSyncReturns<string> => {
     const program = fileURLToPath(new URL('main.js', import.meta.url));
@@ -51,13 +51,15 @@ test('swarm: text files are read in common encodings, and refused in others', ()
   };
   try {
     const text = '\uFEFFservices:\r\n  web: {image: nginx, env_file: x.env}\r\n';
-    writeFileSync(join(folder, 'a.yml'), text, 'utf16le');
-    writeFileSync(join(folder, 'x.env'), '\uFEFFTITLE=Straße\r\n', 'utf16le');
+    writeFileSync(join(folder, 'a.yml'), text);
+    writeFileSync(join(folder, 'x.env'), '\uFEFFTITLE=Straße\r\n');
     assert.match(config().stdout, /^ {6}TITLE: Straße$/m);
     writeFileSync(join(folder, 'x.env'), 'A=1\r\nTITLE=Straße\r\n', 'latin1');
     const { status, stderr } = config();
     assert.equal(status, 1);
     assert.match(stderr, /a\.yml:2:.*x\.env: line 2 is not valid UTF-8/);
+    writeFileSync(join(folder, '.env'), '\uFEFFA=1\r\n', 'utf16le');
+    assert.match(config().stderr, /\.env: .*UTF-16 as PowerShell.*save the file as UTF-8/);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../lib/assert.js';
 import { limits } from '../lib/limits.js';
+import { listCapturedValues } from './capture.js';
 import { loadStack, type LoadInput } from './load.js';
 
 function capture(text: string, files: Record<string, string>, more: Partial<LoadInput> = {}) {
@@ -49,4 +50,10 @@ services: {admin: *admin}`;
   const texts = { '/home/ana/shop/prod.yml': 'services: {web: {image: "web:$TAG"}}' };
   const { variables } = capture(text, texts, { env: { CLOUD_KEY: 'k', STAGE: 'prod', TAG: '1' } });
   assert.deepEqual(variables, { CLOUD_KEY: 'not-stored', STAGE: 'prod', TAG: '1' });
+});
+
+test('capture: a stored .env in UTF-16 keeps its values', () => {
+  const files = [{ path: '.env', data: Buffer.from('\uFEFFTAG=1\r\n', 'utf16le') }];
+  const stored = { ...capture('services: {web: {image: web}}', {}), files };
+  assert.deepEqual(listCapturedValues(stored), new Map([['TAG', '1']]));
 });

@@ -4,8 +4,8 @@
  * inactive service uses, and no unused variable of the shell or of the project's own `.env`. Pure.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { decodeText } from '../lib/decode-text.js';
 import { fitsStackFilesLimit } from '../model/stack/definition.js';
+import { decodeStoredText } from '../model/stored-text.js';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
 import { listPlaceholderNames } from '../model/variables/placeholders.js';
 import type { StackFiles } from '../proto/gen/swarm/v1/StackFiles.js';
@@ -76,14 +76,14 @@ export function captureStackFiles(input: CaptureInput, loaded: LoadResult): Stac
   }
 }
 
-/** Keeps the file's encoding and line endings, so that the patch of an edit applies to the checkout. */
+/** Keeps the file's byte-order mark and line endings, so that the patch of an edit applies to the checkout. */
 function readOriginal(input: CaptureInput, path: string, text: string): Uint8Array {
   const data = text === '' ? undefined : input.readOriginal?.(path);
   return data && decodeOrEmpty(data) === text ? data : Buffer.from(text);
 }
 
 function decodeOrEmpty(data: Uint8Array): string {
-  const decoded = decodeText(data);
+  const decoded = decodeStoredText(data);
   return 'text' in decoded ? decoded.text : '';
 }
 

@@ -167,7 +167,7 @@ test('migrate: a saved file is read as it was written, and any other is refused 
   const saved = swarmOf({ services: [service('web')] });
   const read = (text: string): DockerSwarm => decodeSwarm(Buffer.from(text), 'f');
   assert.deepEqual(read(encodeSwarm(saved)), saved);
-  assert.deepEqual(decodeSwarm(Buffer.from(`\ufeff${encodeSwarm(saved)}`, 'utf16le'), 'f'), saved);
+  assert.deepEqual(read(`\ufeff${encodeSwarm(saved)}`), saved);
   const whole = encodeSwarm(swarmOf({ secrets: [{ ID: 's', Spec: { Name: 'pw', Data: 'aHVudGVyMg==' } }] }));
   const edited = [
     whole.replace('"services": []', '"services": null'),

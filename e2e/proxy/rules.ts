@@ -28,7 +28,7 @@ const DETOURS = [
 export async function ruleTests(t: TestContext, it: ProxyStage, { keepsLineEnds = true }): Promise<void> {
   const { visitor, visitor6, stage } = it;
   const serve = (routes: readonly string[], file = USERS_FILE): void => {
-    const read = parseHtpasswd(Buffer.from(file));
+    const read = parseHtpasswd({ text: file });
     const user_lists = 'users' in read ? [{ secret_id: '', users: read.users }] : [];
     it.route('app', routes, { key: 'app.guarded', guarded_id: 'app', user_lists });
   };

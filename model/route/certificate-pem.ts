@@ -4,7 +4,6 @@
  */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { formatRfc3339, type Millis } from '../../lib/clock.js';
-import { decodeText } from '../../lib/decode-text.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { isWildcard } from './hosts.js';
 
@@ -88,10 +87,8 @@ function describeSubjectAltNames(certificate: X509Certificate): string {
 }
 
 function parseSitePem(data: Uint8Array): SitePem | PemFault {
-  const decoded = decodeText(data);
-  // A file that cannot be decoded is read as Latin-1. PEM blocks are ASCII, so only the text between them can be at
-  // fault, such as a comment or the byte-order mark of a concatenated file.
-  const text = 'text' in decoded ? decoded.text : Buffer.from(data).toString('latin1');
+  // PEM blocks are ASCII, so they read the same in any encoding, once the zeros of UTF-16 are dropped.
+  const text = Buffer.from(data).toString('latin1').replaceAll('\0', '');
   const blocks = Array.from(text.matchAll(PEM_BLOCK_PATTERN), ([, label = '', body = '']) => ({ label, body }));
   const beginCount = text.split('-----BEGIN ').length - 1;
   if (beginCount === 0)

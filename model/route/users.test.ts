@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { decodeText } from '../../lib/decode-text.js';
 import { USERS, USERS_FILE } from './testing/users.js';
 import { parseHtpasswd } from './users.js';
 
-const read = (text: string, encoding?: BufferEncoding) => parseHtpasswd(Buffer.from(text, encoding));
+const read = (text: string, encoding?: BufferEncoding) => parseHtpasswd(decodeText(Buffer.from(text, encoding)));
 
-test('users: a file is read in any encoding, with any line ends, comments and spaces', () => {
+test('users: a file is read with any line ends, comments and spaces', () => {
   const expected = read(USERS_FILE);
   assert.deepEqual(
     'users' in expected && expected.users.map(({ name }) => name),
@@ -19,7 +20,6 @@ test('users: a file is read in any encoding, with any line ends, comments and sp
     USERS_FILE.replace('\n', ':a comment, as nginx allows\n'),
   ])
     assert.deepEqual(read(text), expected);
-  assert.deepEqual(read(`\uFEFF${USERS_FILE}`, 'utf16le'), expected);
 });
 
 test('users: a bad line closes the whole file, and is named but not quoted', () => {

@@ -3,10 +3,11 @@
  * a secret in htpasswd format. No message quotes a line, since it may contain a password.
  */
 import { createHash } from 'node:crypto';
-import { decodeText } from '../../lib/decode-text.js';
+import type { DecodedText } from '../../lib/decode-text.js';
 import { limits } from '../../lib/limits.js';
 import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { Route, Secret } from '../../proto/types.js';
+import { decodeStoredText } from '../stored-text.js';
 
 /** `why` is a clause for users, such as "line 2 has no password". */
 export type ParsedUsers = { users: SiteUser[] } | { why: string };
@@ -41,8 +42,7 @@ const findCostProblem = (what: string, cost: number, max: number): string | unde
   cost <= max ? undefined : `has ${what} ${cost}, and more than ${max} would stall the proxy. ${REMEDY}`;
 
 /** Accepts lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
-export function parseHtpasswd(data: Uint8Array): ParsedUsers {
-  const decoded = decodeText(data);
+export function parseHtpasswd(decoded: DecodedText): ParsedUsers {
   if ('error' in decoded) return { why: decoded.error };
   const users = new Map<string, SiteUser>();
   for (const [index, line] of decoded.text.split('\n').entries()) {
@@ -77,9 +77,7 @@ export function readUsersFromSecret(secret: Secret | undefined): ParsedUsers {
   if (!secret) return { why: 'it does not exist' };
   const { data, templating } = secret.spec;
   if (templating?.name) return { why: 'it is a template' };
-  const users = parseCache.get(data) ?? parseHtpasswd(data);
-  parseCache.set(data, users);
-  return users;
+  return parseCache.getOrInsertComputed(data, () => parseHtpasswd(decodeStoredText(data)));
 }
 
 /** Returns why the route's users secret is unusable, which locks everybody out, or undefined. */

@@ -1,6 +1,6 @@
 /** Records what edits in the web UI have changed in a stack's files, and tells whether a checkout has that too. Pure. */
-import { decodeText } from '../../lib/decode-text.js';
 import type { StackEdit } from '../../proto/gen/swarm/v1/StackEdit.js';
+import { decodeStoredText } from '../stored-text.js';
 
 export interface StackContent {
   /** By path, as in `StackFiles.files`. */
@@ -62,7 +62,7 @@ function containsChange(original: Buffer, edited: Buffer, candidate: Buffer): bo
 
 /** Counts each line together with the lines before and after it. Returns undefined if the data is not text. */
 function countLinesInContext(data: Buffer): Map<string, number> | undefined {
-  const decoded = decodeText(data);
+  const decoded = decodeStoredText(data);
   if ('error' in decoded) return undefined;
   const lines = decoded.text.trimEnd().split('\n');
   const counts = new Map<string, number>();

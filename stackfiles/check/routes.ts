@@ -3,6 +3,7 @@
  * the line in the stack file. `Project` is the parsed stack file, and a service's key is its name in that file. Routes
  * are written under the key `x-route`, or in a service label (`from_label`).
  */
+import { decodeText } from '../../lib/decode-text.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { validateSitePem, readSitePem } from '../../model/route/certificate-pem.js';
@@ -186,7 +187,7 @@ function findPemProblem(data: Buffer, host: string): string | undefined {
 }
 
 function findUsersProblem(data: Buffer): string | undefined {
-  const parsed = parseHtpasswd(data);
+  const parsed = parseHtpasswd(decodeText(data));
   return 'why' in parsed ? parsed.why : undefined;
 }
 

@@ -41,7 +41,7 @@ export const tour: Tour = async (stage) => {
       try {
         mkdirSync(join(folder, 'secrets'));
         const text = FILE.replaceAll('\n', '\r\n');
-        writeFileSync(join(folder, 'compose.yml'), `\uFEFF${text}`, 'utf16le');
+        writeFileSync(join(folder, 'compose.yml'), `\uFEFF${text}`);
         writeFileSync(join(folder, 'secrets/key'), Buffer.from([0, 255]));
         writeFileSync(join(folder, 'unnamed'), Buffer.alloc(limits.page_upload_bytes_max + 1));
         await choose('Open a folder', folder);

@@ -69,7 +69,7 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
   const commit = (statement: string) => ana(`echo '${statement}' >>schema/migrations.sql; git commit -qam Migrate`);
 
   await chapter('a .env from Windows is imported, and CI deploys from a fresh clone', async () => {
-    const bytes = Buffer.from(`\ufeff${DOTENV.replaceAll('\n', '\r\n')}`, 'utf16le').toString('base64');
+    const bytes = Buffer.from(`\ufeff${DOTENV.replaceAll('\n', '\r\n')}`).toString('base64');
     await ana(`echo ${bytes} | base64 -d >.env; swarm stack env import shop`);
     assert.match(
       await ci('git clone -q ../ana .; test ! -e .env; swarm stack deploy'),

@@ -23,10 +23,10 @@ const lacking = (...paths: string[]): UploadCheckResult => ({
 });
 
 test('files: Compose files replace the blank one in reading order, and other YAML is no Compose file', () => {
-  const wide = createDraftFile('shop.yml', Buffer.from(`\uFEFF${COMPOSE}`, 'utf16le'));
-  const all = withPickedFiles([BLANK_FILE], [file('shop.prod.yml', COMPOSE), file('rules.yml', 'groups: []'), wide]);
+  const marked = file('shop.yml', `\uFEFF${COMPOSE}`);
+  const all = withPickedFiles([BLANK_FILE], [file('shop.prod.yml', COMPOSE), file('rules.yml', 'groups: []'), marked]);
   assert.deepEqual(shown(all), ['-c shop.yml', 'rules.yml', '-c shop.prod.yml']);
-  assert.equal(all[0]?.bytes, wide.bytes);
+  assert.equal(all[0]?.bytes, marked.bytes);
   assert.deepEqual(shown(withFileMovedUp(all, all[2]!)), ['-c shop.prod.yml', 'rules.yml', '-c shop.yml']);
   assert.deepEqual(shown(withPickedFiles([BLANK_FILE], [file('.env')])), ['-c compose.yml', '.env']);
   assert.deepEqual(findDefaultComposeFiles(['compose.override.yml', 'docker-compose.yml', 'compose.yaml']), [
@@ -57,4 +57,10 @@ test('files: in an edit, the new file of a secret gets its path, although it is 
 test('files: edits keep the form of the original, even if one of them empties the text', () => {
   const edited = withText(withText(file('a.ini', '\uFEFFa=1\r\n'), ''), 'a=2\n');
   assert.equal(Buffer.from(edited.bytes).toString(), '\uFEFFa=2\r\n');
+});
+
+test('files: a file in UTF-16 has no text to edit, and keeps its bytes', () => {
+  const bytes = Buffer.from('\uFEFFa=1\r\n', 'utf16le');
+  const [picked] = withPickedFiles([], [createDraftFile('a.ini', bytes)]);
+  assert.deepEqual([picked?.bytes, Object.keys(picked?.content ?? {})], [bytes, ['error']]);
 });

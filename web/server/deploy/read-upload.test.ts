@@ -73,11 +73,13 @@ test('upload: a mount needs an absolute path, since the files have no folder', (
 test('upload: texts are decoded as by the command, and a secret keeps its bytes', () => {
   const key = Buffer.from([0xff, 0xfe, 0, 13, 10, 0x80]);
   const text = web('    env_file: a.env\nsecrets: {key: {file: key}}').replaceAll('\n', '\r\n');
-  const files = { 'compose.yml': Buffer.from(`\uFEFF${text}`, 'utf16le'), 'a.env': '\uFEFFA=ä\r\n', key };
+  const files = { 'compose.yml': `\uFEFF${text}`, 'a.env': '\uFEFFA=ä\r\n', key };
   const reading = readUpload(uploadOf(files));
   assert.deepEqual([containerOf(reading)?.env, reading.ready?.specs.secrets[0]?.data], [['A=ä'], key]);
   const latin = readUpload(uploadOf({ 'compose.yml': Buffer.from(web('# ä'), 'latin1') }));
   assert.match(remarksOf(latin).join(), /cannot read compose.yml: line 4 is not valid UTF-8/);
+  const wide = readUpload(uploadOf({ 'compose.yml': Buffer.from(`\uFEFF${web()}`, 'utf16le') }));
+  assert.match(remarksOf(wide).join(), /cannot read compose.yml: .*UTF-16.*save the file as UTF-8/);
 });
 
 test('upload: later files override, and a remark has the path that its file has in the upload', () => {
