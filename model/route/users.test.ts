@@ -44,7 +44,9 @@ test('users: a bad line closes the whole file, and is named but not quoted', () 
     assert.match(result.why, /^line 3 (?!.*hunter2)/);
   }
   assert.deepEqual(read('# nobody\n'), { why: 'it has no user: write a line NAME:PASSWORD' });
-  assert.deepEqual(read('jürgen:x', 'latin1'), { why: 'line 1 is not valid UTF-8: save the file as UTF-8' });
+  assert.deepEqual(read('jürgen:x', 'latin1'), {
+    why: 'line 1 is not valid UTF-8, but perhaps Latin-1 or Windows-1252: save the file as UTF-8',
+  });
   const many = Array.from({ length: 101 }, (_, i) => `user${i}:x`).join('\n');
   assert.deepEqual(read(many), { why: 'it has more than 100 users' });
 });
