@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { connect, type AddressInfo } from 'node:net';
+import { connect, createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline, type Duplex } from 'node:stream';
 import test, { type TestContext } from 'node:test';
@@ -13,6 +13,7 @@ import { promisify } from 'node:util';
 import { DAY, SystemClock } from '../../../lib/clock.js';
 import { ownCertificate } from '../../../manager/routes/certificates/testing/own-certificate.js';
 import { folderFor } from '../testing/fake-nodejs.js';
+import { download } from './download.js';
 
 const CLIENT = `import { NodejsMirror } from ${JSON.stringify(new URL('mirror.js', import.meta.url))};
 const mirror = new NodejsMirror(process.argv[1], { env: process.env, clock: { after: () => () => {} } });
@@ -73,7 +74,7 @@ test('download: goes through a proxy, also after a redirect, and only the proxy 
     `proxied http://127.0.0.1:${port}/file`,
   );
   const refusal = await get('file', { HTTPS_PROXY: proxy('http', 'secret') });
-  assert.match(refusal, /status 407 \(through the proxy 127.0.0.1:\d+ of \$HTTPS_PROXY\)/);
+  assert.match(refusal, /407 .*\(through the proxy 127.0.0.1:\d+ of \$HTTPS_PROXY\)/);
   assert.doesNotMatch(refusal, /secret/);
 });
 
@@ -82,4 +83,25 @@ test("download: checks the server's certificate inside the proxy's tunnel", asyn
   const https_proxy = proxy('http');
   assert.match(await get('file', { https_proxy }, 'https://localhost'), /does not match certificate/);
   assert.match(await get('file', { https_proxy, NODE_EXTRA_CA_CERTS: undefined }), /\$NODE_EXTRA_CA_CERTS can name/);
+});
+
+test('download: an abort closes the connection to a proxy that has fallen silent', async (t) => {
+  for (const answer of ['', 'HTTP/1.1 200 OK\r\n\r\n', 'HTTP/1.1 407 No\r\n\r\n']) {
+    const controller = new AbortController();
+    const closed = Promise.withResolvers();
+    const server = createTcpServer((socket) => {
+      socket.on('close', closed.resolve).on('error', closed.resolve);
+      socket.once('data', () => (answer === '' ? controller.abort() : socket.write(answer)));
+      socket.on('data', (data) => !data.includes('CONNECT') && controller.abort());
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await assert.rejects(
+      download(`https://${address}`, { https_proxy: address }, controller.signal),
+      /through the proxy/,
+    );
+    controller.abort();
+    await closed.promise;
+  }
 });

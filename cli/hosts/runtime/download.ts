@@ -1,13 +1,11 @@
 /** An HTTP GET that follows redirects and uses proxies. */
 import { once } from 'node:events';
-import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest, type RequestOptions } from 'node:https';
-import { isIP, type Socket } from 'node:net';
-import { Duplex } from 'node:stream';
-import { connect } from 'node:tls';
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { addAbortSignal } from 'node:stream';
 import { getErrorMessage } from '../../../lib/errors.js';
 import type { Io } from '../../app.js';
-import { getUrlHost, getUrlPort, selectProxy, type HttpProxy } from './proxy.js';
+import { selectProxy, type HttpProxy } from './proxy.js';
 
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 10;
@@ -34,52 +32,22 @@ export async function download(startUrl: string, env: Io['env'], signal: AbortSi
 
 async function get(url: URL, proxy: HttpProxy | undefined, signal: AbortSignal): Promise<IncomingMessage> {
   try {
-    const request = proxy ? await sendThroughProxy(proxy, url, signal) : send(url, { signal, agent: false });
+    const client = url.protocol === 'https:' ? https : http;
+    const agent = new client.Agent({ proxyEnv: { http_proxy: proxy?.url.href, https_proxy: proxy?.url.href } });
+    // The signal of a request does not reach a socket that waits for the proxy's tunnel.
+    const connect = agent.createConnection.bind(agent);
+    agent.createConnection = (options, callback) => {
+      const socket = connect(options, callback);
+      return socket && addAbortSignal(signal, socket).on('error', () => undefined);
+    };
+    // Late errors are ignored here: after the headers, the response body reports them.
+    const request = client.get(url, { agent, signal }).on('error', () => undefined);
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return response;
   } catch (error) {
     const viaProxy = proxy ? ` (through the proxy ${proxy.url.host} of $${proxy.variable})` : '';
     throw new Error(`${describeFailure(error)}${viaProxy}`, { cause: error });
   }
-}
-
-async function sendThroughProxy(proxy: HttpProxy, url: URL, signal: AbortSignal): Promise<ClientRequest> {
-  const sendToProxy = (method: string, path: string, Host: string): ClientRequest =>
-    send(proxy.url, {
-      method,
-      path,
-      headers: { ...proxy.headers, Host },
-      signal,
-      agent: false,
-      ...getTlsPeer(proxy.url),
-    });
-  if (url.protocol === 'http:') return sendToProxy('GET', url.href, url.host);
-
-  const authority = `${url.hostname}:${getUrlPort(url)}`;
-  const tunnel = sendToProxy('CONNECT', authority, authority);
-  const [{ statusCode }, socket] = (await once(tunnel, 'connect')) as [IncomingMessage, Socket];
-  if (statusCode !== 200) {
-    socket.destroy();
-    throw new Error(`the proxy answers with status ${statusCode}`);
-  }
-  // The socket is wrapped, since Node.js rejects a socket with unread bytes, and a nearby server may already have
-  // answered the handshake.
-  // @ts-expect-error: @types/node lacks the pair of Node.js streams that `from` accepts.
-  const stream = Duplex.from({ readable: socket, writable: socket });
-  return send(url, {
-    signal,
-    headers: { Host: url.host },
-    createConnection: () => connect({ socket: stream, ...getTlsPeer(url) }),
-  });
-}
-
-/** The host whose certificate TLS expects. SNI cannot carry an IP address. */
-const getTlsPeer = (url: URL) => ({ host: getUrlHost(url), servername: isIP(getUrlHost(url)) ? '' : url.hostname });
-
-function send(url: URL, options: RequestOptions): ClientRequest {
-  const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
-  // Late errors are ignored here: after the headers, the response body reports them.
-  return request.on('error', () => undefined).end();
 }
 
 function describeFailure(error: unknown): string {

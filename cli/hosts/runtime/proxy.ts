@@ -1,19 +1,20 @@
-/** Chooses the HTTP proxy for a URL from the environment, by the conventions of curl. No I/O. */
+/**
+ * Chooses the HTTP proxy for a URL from the environment, by the conventions of curl. No I/O. Node.js's own choice
+ * ignores ALL_PROXY, a proxy without a scheme, and the subnets and subdomains of NO_PROXY.
+ */
 import { BlockList, isIP } from 'node:net';
-import { unescape } from 'node:querystring';
 import type { Io } from '../../app.js';
 
 export interface HttpProxy {
-  /** The proxy's URL without credentials, so messages may show it. */
+  /** It may have a login, so messages show only its host. */
   url: URL;
-  headers: Record<string, string>;
   /** The environment variable that names the proxy. */
   variable: string;
 }
 
 /** Returns the host name, without the brackets of an IPv6 address. */
-export const getUrlHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
-export const getUrlPort = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
+const getUrlHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+const getUrlPort = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
 
 /** Returns undefined if no proxy applies. Throws if the variable's value is not an HTTP proxy. */
 export function selectProxy(target: URL, env: Io['env']): HttpProxy | undefined {
@@ -33,9 +34,7 @@ export function selectProxy(target: URL, env: Io['env']): HttpProxy | undefined 
   const text = value.includes('://') ? value : `http://${value}`;
   if (!/^https?:/i.test(text) || !URL.canParse(text))
     throw new Error(`$${variable} must name an HTTP proxy, such as http://proxy.example.com:3128`);
-  const { origin, username, password } = new URL(text);
-  const login = Buffer.from(unescape(`${username}:${password}`)).toString('base64');
-  return { url: new URL(origin), headers: username ? { 'Proxy-Authorization': `Basic ${login}` } : {}, variable };
+  return { url: new URL(text), variable };
 }
 
 /** An entry of no_proxy is "*", a subnet, or a host with its subdomains and perhaps a port. */
