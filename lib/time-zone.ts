@@ -1,6 +1,6 @@
 /**
  * Time zones, by the rules that are built into Node.js. The code assumes that no zone changes its clocks twice within
- * two days, or by more than a day.
+ * two days, or by more than a day. Temporal cannot serve: Safari and some builds of Node.js 26 lack it.
  */
 import { DAY, formatRfc3339, type Millis } from './clock.js';
 
