@@ -44,10 +44,7 @@ test('text: property: a mark and the line endings change nothing', async () => {
 });
 
 test('text: an edit keeps the mark and the ending of each line', () => {
-  const forms = [
-    (text: string) => Buffer.from(text),
-    (text: string) => Buffer.from(`\uFEFF${text}`),
-  ];
+  const forms = [(text: string) => Buffer.from(text), (text: string) => Buffer.from(`\uFEFF${text}`)];
   for (const encode of forms)
     for (const raw of ['a=1\nb=😀\n', 'a=1\r\nb=😀', 'a=1\rb\r', 'a=1\r\n\nb\r\n\r\n'])
       assert.deepEqual(

@@ -14,8 +14,7 @@ export function decodeText(bytes: Uint8Array, encoding = 'utf-8'): DecodedText {
 }
 
 function explainUndecodable(bytes: Uint8Array): string {
-  if (bytes.includes(0))
-    return `it is binary, or UTF-16 as PowerShell's ">" writes it: save the file as UTF-8`;
+  if (bytes.includes(0)) return `it is binary, or UTF-16 as PowerShell's ">" writes it: save the file as UTF-8`;
   const [validStart = ''] = new TextDecoder().decode(bytes).split('\uFFFD', 1);
   const line = validStart.split(/\r\n?|\n/).length;
   return `line ${line} is not valid UTF-8, but perhaps Latin-1 or Windows-1252: save the file as UTF-8`;

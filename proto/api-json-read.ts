@@ -107,7 +107,7 @@ function readEnum(enumValues: readonly string[], value: unknown, path: string): 
 }
 
 export const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !JSON.isRawJSON(value);
 
 /** Returns the error for a value of the wrong type. */
 export function createInvalidValueError(field: string, value: unknown, expected: string): SwarmError {

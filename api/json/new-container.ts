@@ -31,7 +31,7 @@ const NEW_CONTAINER_SHAPE: JsonShape = {
 };
 
 /**
- * Parses the body so that `stringifyExactJson` can serialize it again without loss. Throws BODY_UNREADABLE if it is not
+ * Parses the body so that `JSON.stringify` can serialize it again without loss. Throws BODY_UNREADABLE if it is not
  * JSON, and REQUEST_UNFIT if a field has the wrong type.
  */
 export const readNewContainer = (bytes: Buffer): NewContainer =>

@@ -1,7 +1,6 @@
 /** Docker API handlers that create, start and locate containers. */
 import { swarmError } from '../../lib/errors.js';
 import { resolveAttachableNetwork } from '../attach.js';
-import { stringifyExactJson } from '../../engine/http/exact-json.js';
 import { readRequestBody } from '../../engine/http/body.js';
 import type { ApiExchange, RouteHandler } from '../exchange.js';
 import { createOkResponse } from '../../engine/http/response.js';
@@ -43,7 +42,7 @@ export const createContainer: RouteHandler = async (exchange) => {
   const hasRenamedNetworks = await rewriteNetworkNames(exchange, body);
   const socketLinks =
     body.HostConfig && usesDockerSocket(engine) ? rewriteSocketMounts(body.HostConfig, socket) : undefined;
-  const forwardedBody = hasRenamedNetworks || socketLinks ? Buffer.from(stringifyExactJson(body)) : bytes;
+  const forwardedBody = hasRenamedNetworks || socketLinks ? Buffer.from(JSON.stringify(body)) : bytes;
   if (!socketLinks?.length) {
     await engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion), forwardedBody);
     return undefined;

@@ -19,7 +19,7 @@ export function checkJsonLimits(text: string): void {
 }
 
 /** Returns the position after the string whose opening quote is at `start`, or the end of a text that is cut off. */
-export function findStringEnd(text: string, start: number): number {
+function findStringEnd(text: string, start: number): number {
   for (let at = start + 1; at < text.length; at++) {
     if (text[at] === '"') return at + 1;
     if (text[at] === '\\') at++;

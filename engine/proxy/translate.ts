@@ -3,7 +3,7 @@
  * instead of the engine's, and to redact what the client must not see.
  */
 import type { ServerResponse } from 'node:http';
-import { parseExactJson, stringifyExactJson } from '../http/exact-json.js';
+import { parseExactJson } from '../http/exact-json.js';
 import { setHeaders } from '../http/headers.js';
 import type { EngineReply } from '../client.js';
 import type { EngineProxy } from './proxy.js';
@@ -36,7 +36,7 @@ export async function forwardTranslated(
   if (reply.status !== 200) return sendEngineReply({ response }, reply);
   const body = parseExactJson(reply.bytes.toString());
   const isChanged = [await translate?.(body), await redact?.(body)].includes(true);
-  const bytes = isChanged ? Buffer.from(`${stringifyExactJson(body)}\n`) : reply.bytes;
+  const bytes = isChanged ? Buffer.from(`${JSON.stringify(body)}\n`) : reply.bytes;
   return sendEngineReply({ response }, { ...reply, bytes });
 }
 

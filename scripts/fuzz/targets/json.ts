@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { parseJsonBody } from '../../../engine/http/body.js';
-import { stringifyExactJson, parseExactJson } from '../../../engine/http/exact-json.js';
+import { parseExactJson } from '../../../engine/http/exact-json.js';
 import { rejectServicePorts } from '../../../api/host-ports.js';
 import { decodeNetworkSpec, parseNewNetwork } from '../../../model/json/network-spec.js';
 import { readNewContainer } from '../../../api/json/new-container.js';
@@ -90,7 +90,7 @@ function normal(text: string, parse: (text: string) => unknown): string | undefi
 }
 
 function checkExact(text: string): void {
-  const again = (): unknown => JSON.parse(stringifyExactJson(parseExactJson(text)));
+  const again = (): unknown => JSON.parse(JSON.stringify(parseExactJson(text)));
   const expected = normal(text, JSON.parse);
   assert.equal(normal(text, parseExactJson) === undefined, expected === undefined, 'valid for only one parser');
   assert.equal(normal(text, again), expected);
@@ -121,7 +121,7 @@ function checkContainer(input: Buffer): void {
   rejectServicePorts({ isPublished: () => false }, body.HostConfig.PortBindings ?? {});
   const { HostConfig: host } = body;
   unlessRefused(['INVALID_FIELD'], () => rewriteSocketMounts(host, '/run/swarm/docker.sock'));
-  JSON.parse(stringifyExactJson(body));
+  JSON.parse(JSON.stringify(body));
 }
 
 export const json: Target = {
