@@ -23,16 +23,14 @@ export class WaitWarningCollector {
   }
 
   async listWarnings(access: ClusterAccess<'findImageVolumes'>): Promise<string[]> {
-    const { services, nodes } = this.#latest;
+    const { nodes } = this.#latest;
     const tasks = listAllTasks(this.#latest);
-    /** Warnings that the leader's Node.js and its host disagree about the time zone of a service's schedule. */
-    const timeZoneWarnings = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
     const fromEngines = listEngineWarnings(tasks, (id) => {
       const node = nodes.get(id);
       return node ? getNodeName(node) : id;
     });
     const stopped = tasks.filter(({ id }) => !this.#alreadyTerminalIds?.has(id));
-    return [...timeZoneWarnings, ...fromEngines, ...(await listStopSignalWarnings(stopped, access))];
+    return [...fromEngines, ...(await listStopSignalWarnings(stopped, access))];
   }
 }
 

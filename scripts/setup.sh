@@ -61,7 +61,6 @@ debian_packages() {
   for pair in "${needed[@]}"; do
     if ! PATH=$PATH:/usr/sbin:/sbin command -v "${pair%%:*}" >/dev/null; then packages+=("${pair#*:}"); fi
   done
-  [ -d /usr/share/zoneinfo/Europe ] || packages+=(tzdata)
   [ ${#packages[@]} -gt 0 ] || return 0
   readarray -t packages < <(printf '%s\n' "${packages[@]}" | sort -u)
   if ! command -v apt-get >/dev/null; then

@@ -28,9 +28,8 @@ import { formatRoute } from '../../model/route/syntax.js';
 
 /**
  * Returns the output of `service inspect --pretty`: Docker's sections, and those of our own features, such as
- * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `zone_warning` is about the
- * time zone of a schedule, and `quorum` is set for members of a clustered database such as etcd, which must stop one at
- * a time.
+ * schedules, autoscaling, canaries and HTTP routes. `networks` maps network ids to names. `quorum` is set for members
+ * of a clustered database such as etcd, which must stop one at a time.
  */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
@@ -45,7 +44,6 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...formatAutoscale(service),
     ...formatAutoUpdate(service),
     ...formatCanary(spec),
-    ...(service.zone_warning === '' ? [] : [`Warning:	${service.zone_warning}`]),
     ...(service.update_status && service.update_status.state !== 'none'
       ? formatUpdateStatus(service, service.update_status, now)
       : []),

@@ -13,7 +13,6 @@ import { buildRevisionedWrites, type ChangeOrigin } from '../rules/specs/service
 import type { CanaryRequestStats } from '../rules/tasks/plan.js';
 import { isOnLostNode } from '../rules/tasks/task.js';
 import { reconcileServiceById } from '../services/orchestrator/reconcile.js';
-import type { GetTimeZoneWarning } from '../services/orchestrator/time-zone-check.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import { fitTransaction } from '../store/transaction.js';
@@ -49,7 +48,6 @@ export class World {
   moves: (task: Task) => boolean = () => true;
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
-  zoneWarning: GetTimeZoneWarning = () => '';
   requestStats: CanaryRequestStats | undefined;
   /** Called after each commit of a decision. */
   afterDecision: () => void = () => undefined;
@@ -144,7 +142,7 @@ export class World {
         newId: () => generateId(this.random),
         requestStats: this.requestStats,
       };
-      const plan = reconcileServiceById(context, id, this.zoneWarning);
+      const plan = reconcileServiceById(context, id);
       if (plan.wakeAt !== undefined) wakes.push(plan.wakeAt);
       if (plan.changes.length === 0) continue;
       changed = true;

@@ -71,10 +71,6 @@ export function computeNextScheduledTime(schedule: string, after: Millis): Milli
   return (isInterval ? findNextIntervalTime : findNextFixedTime)(createCalendar(schedule, fields), zone, after);
 }
 
-/** Returns the name of the schedule's time zone, if it has one. */
-export const parseScheduleZone = (schedule: string): string | undefined =>
-  SCHEDULE_PATTERN.exec(schedule)?.groups?.['zone'];
-
 /**
  * Describes the next run of a scheduled job, as the rest of a sentence that begins with the job's name. `settled` is
  * the time up to which all scheduled runs have been handled.

@@ -28,7 +28,6 @@ import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { reconcileServiceById } from './reconcile.js';
-import { createTimeZoneChecker } from './time-zone-check.js';
 
 /** The first change is decided at once. Those that follow within this time are decided together. */
 export const DEBOUNCE_MS = 10;
@@ -64,7 +63,6 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   #waiters = new ServiceWaitIndex();
   /** The services that run a task on each node. */
   readonly #globalServices = new Set<string>();
-  readonly #checkTimeZone = createTimeZoneChecker(this.options);
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -77,11 +75,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const { store, clock, random, requestStats } = this.options;
     let plan: ReconcilePlan | undefined;
     await commitFirstBatch(store, (view) => {
-      plan = reconcileServiceById(
-        { view, now: clock.now(), newId: () => generateId(random), requestStats },
-        serviceId,
-        this.#checkTimeZone,
-      );
+      plan = reconcileServiceById({ view, now: clock.now(), newId: () => generateId(random), requestStats }, serviceId);
       this.#registerWatches(serviceId, plan);
       return plan.changes;
     });

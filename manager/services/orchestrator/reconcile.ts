@@ -46,18 +46,13 @@ import { requestTmpfsMove } from './tmpfs-moves.js';
 import { countTurnsTaken } from './update-progress.js';
 import { setUpdateStartTime, forgetPreviousSpec, reconcileUpdate } from './update.js';
 import { clearEndedWaits } from './voluntary-stop.js';
-import { syncTimeZoneWarning, type GetTimeZoneWarning } from './time-zone-check.js';
 
 /**
  * Returns a plan with the next changes, which may be only a part. Call it again after each commit, until the plan is
  * empty. A plan holds the writes of one transaction. `plan.waits` is set while new tasks must wait for `depends_on`,
  * and a change of any service in `plan.watchedServices` triggers another reconciliation.
  */
-export function reconcileServiceById(
-  context: ReconcileContext,
-  serviceId: string,
-  getTimeZoneWarning: GetTimeZoneWarning = () => '',
-): ReconcilePlan {
+export function reconcileServiceById(context: ReconcileContext, serviceId: string): ReconcilePlan {
   const { view } = context;
   const service = view.services.get(serviceId);
   const plan = new ReconcilePlan(context, service?.spec.task_template);
@@ -68,7 +63,7 @@ export function reconcileServiceById(
     return plan;
   }
   if (recordUpgradeStart(plan, service)) return plan;
-  if (syncTimeZoneWarning(plan, service, getTimeZoneWarning) || dropPreparedTasks(plan, service)) return plan;
+  if (dropPreparedTasks(plan, service)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);
     return plan;

@@ -67,10 +67,6 @@ function listSettings(spec: ServiceSpec, role: Role): ServiceSetting[] {
     .sort((a, b) => rank(a) - rank(b));
 }
 
-/**
- * Returns the notes about the service's state. `zone_warning` is set while the leader's Node.js and its host disagree
- * about the time zone of a schedule.
- */
 function listNotes(service: Service): string[] {
   const { spec, schedule_status: runs, auto_update_status: checks, autoscale_status: scaling } = service;
   const notes = [
@@ -79,7 +75,6 @@ function listNotes(service: Service): string[] {
     service.run_skipped && 'a rollback restored this version, so the job was not run again',
     spec.auto_update && checks?.problem && `the last check for a newer image has failed: ${checks.problem}`,
     spec.autoscale && scaling?.problem && `autoscaling is currently not working: ${scaling.problem}`,
-    service.zone_warning,
   ];
   return notes.flatMap((note) => note || []);
 }
