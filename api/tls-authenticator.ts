@@ -12,7 +12,6 @@ import type { Log } from '../lib/log.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { sanitizeAuthor } from '../proto/rpc/author.js';
 import type { GrantHolder } from '../proto/rpc/caller.js';
-import { getPeerChain } from '../proto/rpc/peer-chain.js';
 
 const WARNING_INTERVAL: Millis = HOUR;
 
@@ -50,7 +49,7 @@ export class TlsAuthenticator {
   }
 
   async #identify(socket: TLSSocket): Promise<GrantHolder> {
-    const [certificate] = getPeerChain(socket);
+    const certificate = socket.getPeerX509Certificate();
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = readCommonName(certificate);
     const expiresAt = parseTime(certificate.validTo);

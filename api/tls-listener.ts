@@ -15,7 +15,6 @@ import { getConnectionLimit } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
 import type { GrantHolder } from '../proto/rpc/caller.js';
 import { ConnectionLimiter } from '../proto/rpc/connections.js';
-import { getPeerChain } from '../proto/rpc/peer-chain.js';
 import { createNodeCsr, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { TlsAuthenticator } from './tls-authenticator.js';
@@ -117,7 +116,7 @@ export class TlsListener {
    * its first request can be answered with the reason.
    */
   #accept(socket: TLSSocket): void {
-    if (getPeerChain(socket).length === 0) return void socket.destroy();
+    if (!socket.getPeerX509Certificate()) return void socket.destroy();
     // As with local sockets, a client that has closed a program's stdin still waits for the program's output.
     socket.allowHalfOpen = true;
     this.authenticate(socket).then(

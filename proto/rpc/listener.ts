@@ -14,7 +14,6 @@ import { formatAddr, type HostPort } from './address.js';
 import { ConnectionLimiter } from './connections.js';
 import { HandshakeQueue } from './handshake-queue.js';
 import { buildTlsOptions, type LiveIdentity } from './identity.js';
-import { getPeerChain } from './peer-chain.js';
 
 /**
  * The timeout is long, since either side may be overloaded. Clients that send nothing cannot exhaust the port
@@ -123,13 +122,14 @@ export async function listenTls(
       return void socket.destroy();
     }
     handshakingPeers.delete(peer);
-    const [certificate, ...intermediates] = getPeerChain(socket);
+    const certificate = socket.getPeerX509Certificate();
+    const issuer = certificate?.issuerCertificate;
     accept({
       socket,
       ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
       peer,
       certificate,
-      intermediates,
+      intermediates: issuer ? [issuer] : [],
     });
   });
   tlsServer.on('tlsClientError', (error: Error & { reason?: string }, socket) => {

@@ -10,7 +10,6 @@ import { parseAddr } from './address.js';
 import { readNodeCertificate, ROLE_UNITS, type NodeCertificateInfo } from './certificate.js';
 import { checkManagerCertificate } from './client.js';
 import { buildTlsOptions, type LiveIdentity } from './identity.js';
-import { getPeerChain } from './peer-chain.js';
 
 /** Timeout of the handshake. A busy host takes much longer than a network round trip. */
 const TIMEOUT_MS = 3_000;
@@ -69,7 +68,7 @@ export function fetchUnverifiedIdentity(addr: string, clock: Clock): Promise<Nod
       settle();
     });
     socket.on('error', () => settle());
-    socket.once('secureConnect', () => settle(tryReadCertificate(getPeerChain(socket)[0])));
+    socket.once('secureConnect', () => settle(tryReadCertificate(socket.getPeerX509Certificate())));
   });
 }
 
