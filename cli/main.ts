@@ -1,6 +1,5 @@
 #!/usr/bin/env -S node --
-// The "--" in the shebang is needed because Node.js 20 would take `--env-file` as its own flag, even after the script's
-// name.
+// The "--" in the shebang is needed because Node.js takes `--env-file` as its own flag, even after the script's name.
 import { acceptNodejs } from '../host/nodejs-version.js';
 
 // The import is dynamic because an old Node.js would fail to parse or link a static import before the version check has

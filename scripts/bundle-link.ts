@@ -1,9 +1,9 @@
 import { transform } from 'esbuild';
 
 /*
- * esbuild splits a program only into ES modules, whose compiled code Node.js 20 cannot cache. This turns such a module
- * into a function for host/loader/chunks.ts. Imports from other chunks become constants: esbuild's own conversion would
- * call two getters at each use.
+ * esbuild splits a program only into ES modules, which `vm.Script` cannot run. This turns such a module into a function
+ * for host/loader/chunks.ts. Imports from other chunks become constants: esbuild's own conversion would call two getters
+ * at each use.
  */
 
 const IMPORT = /^import (?:\{([^}]*)\} from )?("\.\/[^"]+");$/gm;

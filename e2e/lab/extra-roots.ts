@@ -1,7 +1,6 @@
 /*
- * Behind a proxy, NODE_EXTRA_CA_CERTS names the root certificates that downloads need. With that variable, Node.js 20
- * parses all roots at its start, which takes twice as long as the rest of the start. Tests start thousands of processes
- * and few of them download, so the value travels under another name.
+ * Behind a proxy, NODE_EXTRA_CA_CERTS names the root certificates that downloads need. swarmd reads that variable
+ * too, and a test must not depend on the roots of the machine that runs it. So the value travels under another name.
  */
 
 const NAME = 'NODE_EXTRA_CA_CERTS';

@@ -103,7 +103,7 @@ export function install(lab: string, host: string, release?: string): void {
   const dir = hostDir(lab, host);
   const node = existsSync(join(dir, 'sbin/node')) ? realpathSync(join(dir, 'sbin/node')) : process.execPath;
   for (const [program, main, flags, prelude] of [
-    // Without the dashes, Node.js 20 would treat the command's `--env-file` as its own option.
+    // Without the dashes, Node.js would treat the command's `--env-file` as its own option.
     ['swarm', mainFile('cli', release), ['--'], ''],
     // The shell sets PWD, which a service does not have.
     ['swarmd', mainFile('node', release), DAEMON_FLAGS, 'unset PWD\n'],

@@ -60,8 +60,8 @@ export class BackgroundJobs {
   }
 
   /**
-   * Runs the work with its own signal, which is aborted when the loop stops. This avoids `AbortSignal.any`, which in
-   * Node.js 20 leaks some memory for each call on a long-lived signal.
+   * Runs the work with its own signal, which is aborted when the loop stops. A signal of `AbortSignal.any` would live
+   * as long as the loop, if the work left a listener on it.
    */
   async run<Result>(work: Work<Result>, controller = new AbortController()): Promise<Result> {
     const abort = (): void => controller.abort(this.signal.reason);
