@@ -74,7 +74,7 @@ test('download: goes through a proxy, also after a redirect, and only the proxy 
     `proxied http://127.0.0.1:${port}/file`,
   );
   const refusal = await get('file', { HTTPS_PROXY: proxy('http', 'secret') });
-  assert.match(refusal, /407 .*\(through the proxy 127.0.0.1:\d+ of \$HTTPS_PROXY\)/);
+  assert.match(refusal, /status 407 \(through the proxy 127.0.0.1:\d+ of \$HTTPS_PROXY\)/);
   assert.doesNotMatch(refusal, /secret/);
 });
 

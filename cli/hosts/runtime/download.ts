@@ -53,7 +53,9 @@ async function get(url: URL, proxy: HttpProxy | undefined, signal: AbortSignal):
 function describeFailure(error: unknown): string {
   // For a host with several addresses, only the errors of the single attempts have messages.
   if (error instanceof AggregateError) return describeFailure(error.errors[0]);
-  const { code = '' } = error as NodeJS.ErrnoException;
+  const { code = '', statusCode } = error as NodeJS.ErrnoException & { statusCode?: number };
+  // In Node.js 26.1, the message of a refused tunnel has the proxy's password.
+  if (statusCode !== undefined) return `the proxy answers with status ${statusCode}`;
   const isUnknownCa = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code);
   return `${getErrorMessage(error)}${isUnknownCa ? '; $NODE_EXTRA_CA_CERTS can name the file of a private CA' : ''}`;
 }

@@ -14,6 +14,11 @@ test('proxy: the variable of the scheme comes first, in lower case first, and an
     assert.throws(() => chosen({ ALL_PROXY }), /\$ALL_PROXY must name an HTTP proxy/);
 });
 
+test('proxy: a password may have a "%" that is not escaped', () => {
+  const proxy = selectProxy(new URL('https://dist.example.com'), { https_proxy: 'ana:100%p%40@a:1' });
+  assert.equal(decodeURIComponent(proxy?.url.password ?? ''), '100%p@');
+});
+
 test('proxy: no_proxy names domains, ports, addresses and subnets', () => {
   const isDirect = (NO_PROXY: string, url?: string): boolean => !chosen({ https_proxy: 'a:1', NO_PROXY }, url);
   for (const list of ['*', 'x, Example.com', '.example.com', '*.example.com', 'dist.example.com:443'])

@@ -34,7 +34,8 @@ export function selectProxy(target: URL, env: Io['env']): HttpProxy | undefined 
   const text = value.includes('://') ? value : `http://${value}`;
   if (!/^https?:/i.test(text) || !URL.canParse(text))
     throw new Error(`$${variable} must name an HTTP proxy, such as http://proxy.example.com:3128`);
-  return { url: new URL(text), variable };
+  // Node.js refuses a login with a "%" that begins no escape.
+  return { url: new URL(text.replace(/%(?![\da-f]{2})/gi, '%25')), variable };
 }
 
 /** An entry of no_proxy is "*", a subnet, or a host with its subdomains and perhaps a port. */
