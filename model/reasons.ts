@@ -5,8 +5,7 @@
  * A status has a message for people, and a code for programs. Programs decide only by the code, so that a message can
  * be reworded. Codes are stored, and other versions read them: add new codes, but never rename one.
  *
- * Every write that changes a message also sets its code. If a stored status lacks its code, readers derive it from the
- * message, using the tables at the end of this file.
+ * Every write that changes a message also sets its code.
  */
 import { isErrorCode, type ErrorCode } from '../lib/errors.js';
 import type { NodeStatus, TaskStatus, UpdateStatus } from '../proto/types.js';
@@ -93,34 +92,22 @@ export interface UpdateMessage {
 export const NO_ERROR: TaskError = { err: '', reason_code: '' };
 export const NO_MESSAGE: NodeMessage = { message: '', reason_code: '' };
 
-type TaskStatusFields = Pick<TaskStatus, 'state' | 'message' | 'err' | 'reason_code'>;
-type StatusFields = Pick<NodeStatus | UpdateStatus, 'message' | 'reason_code'>;
+type StatusFields = Pick<TaskStatus | NodeStatus | UpdateStatus, 'reason_code'>;
 
 /**
  * Returns undefined if the task has no reason code, or a code that only a newer version knows. The functions for nodes
  * and updates do the same.
  */
-export function getTaskReason(status: TaskStatusFields): TaskReason | undefined {
-  return status.reason_code === '' ? inferLegacyTaskReason(status) : findKnownCode(TASK_REASONS, status.reason_code);
-}
-export function getNodeReason({ message, reason_code: code }: StatusFields): NodeReason | undefined {
-  return code === '' ? findCodeByMessage(LEGACY_NODE_MESSAGES, message) : findKnownCode(NODE_REASONS, code);
-}
-export function getUpdateReason(status: StatusFields | null): UpdateReason | undefined {
-  if (!status) return undefined;
-  const { message, reason_code: code } = status;
-  return code === '' ? findCodeByMessage(LEGACY_UPDATE_MESSAGES, message) : findKnownCode(UPDATE_REASONS, code);
-}
+export const getTaskReason = ({ reason_code }: StatusFields): TaskReason | undefined =>
+  findKnownCode(TASK_REASONS, reason_code);
+export const getNodeReason = ({ reason_code }: StatusFields): NodeReason | undefined =>
+  findKnownCode(NODE_REASONS, reason_code);
+export const getUpdateReason = (status: StatusFields | null): UpdateReason | undefined =>
+  findKnownCode(UPDATE_REASONS, status?.reason_code ?? '');
 
 /** Whether the task waits because its start would put data at risk. Only a user can end the wait. */
-export const isHeldForData = ({ reason_code }: Pick<TaskStatusFields, 'reason_code'>): boolean =>
+export const isHeldForData = ({ reason_code }: StatusFields): boolean =>
   reason_code === 'directory_in_use' || reason_code === 'older_data';
-
-/** Returns the names of the services that a task or an update with the reason `awaits_dependencies` waits for. */
-export function listAwaitedServices(status: TaskStatus | UpdateStatus): readonly string[] {
-  if (status.reason_code !== '') return status.awaited_services;
-  return [...status.message.matchAll(LEGACY_DEPENDENCY)].map(([, name = '']) => name);
-}
 
 /**
  * Returns the error code with which a swarmd has refused an HTTP request. Returns undefined if an engine refused the
@@ -131,43 +118,3 @@ export const getRefusalCode = ({ swarmCode: code }: { swarmCode: string | undefi
 
 const findKnownCode = <Code extends string>(codes: readonly Code[], code: string): Code | undefined =>
   codes.find((known) => known === code);
-
-/*
- * The messages that versions without reason codes write, and that programs must recognize. They describe released
- * versions: keep them when a message is reworded. New codes need no row.
- */
-
-type MessagePatterns<Code> = readonly (readonly [RegExp, Code])[];
-
-const LEGACY_TASK_ERRORS: ReadonlyMap<string, TaskReason> = new Map([
-  ['its node is down, and no other may run it', 'node_down'],
-  ['its node is down: waiting up to a minute for it, since its volume would be empty elsewhere', 'awaits_node'],
-  ['its node is down: waiting up to a minute for it, since the task may still run there', 'awaits_node'],
-  ['stopped first: its successor needs its place', 'stopped_first'],
-  ['its container has ended', 'container_ended'],
-]);
-const LEGACY_OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
-const LEGACY_NODE_MESSAGES: MessagePatterns<NodeReason> = [
-  [/^its daemon restarts$/, 'restarting'],
-  [/^not alone: /, 'copied'],
-  [/^refused: /, 'refused'],
-  [/^in another swarm: /, 'in_another_swarm'],
-];
-const LEGACY_UPDATE_MESSAGES: MessagePatterns<UpdateReason> = [
-  [/^update waits for /, 'awaits_dependencies'],
-  [/the version before has failed too$/, 'previous_failed_too'],
-];
-const LEGACY_DEPENDENCY = /\bservice (\S+) to be /g;
-
-function inferLegacyTaskReason({ state, message, err }: TaskStatusFields): TaskReason | undefined {
-  const reason = LEGACY_TASK_ERRORS.get(err);
-  if (reason) return reason;
-  if (state === 'failed' && message === 'starting') return 'start_failed';
-  if (state === 'failed' && LEGACY_OUT_OF_MEMORY.test(err)) return 'out_of_memory';
-  if (state !== 'new') return undefined;
-  if (message === 'created') return 'awaits_addresses';
-  return message.startsWith('waiting') ? 'awaits_dependencies' : undefined;
-}
-
-const findCodeByMessage = <Code>(messages: MessagePatterns<Code>, message: string): Code | undefined =>
-  messages.find(([pattern]) => pattern.test(message))?.[1];

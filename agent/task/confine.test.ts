@@ -43,7 +43,6 @@ test('a task starts on a volume that its holder may use', async () => {
     'made by hand': setUp(undefined, {}),
     shared: setUp('shop_db', { volumes: ['shop_db_data'] }),
     inherited: setUp('shop_db', { inherited_volumes: ['shop_db_data'] }),
-    'confined by an earlier version': setUp('shop_db', { stacks: [] }),
     'not confined': setUp('shop_db', null),
   };
   for (const [name, steps] of Object.entries(cases)) for (const step of steps) await assert.doesNotReject(step(), name);

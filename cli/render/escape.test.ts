@@ -14,7 +14,7 @@ const ESCAPE = '\x1b[2J\x1b[8m\x9b0m';
 test('text from nodes and files is escaped for terminals, and unchanged for programs', async () => {
   const description = makeNodeDescription({ hostname: `h${ESCAPE}`, engine: { labels: { a: ESCAPE } } });
   const message = `refused: invalid hostname "${ESCAPE}": text without control characters`;
-  fake.nodes.set('n2', makeNode({ id: 'n2', status: { state: 'down', message }, description }));
+  fake.nodes.set('n2', makeNode({ id: 'n2', status: { state: 'down', message, reason_code: 'refused' }, description }));
   fake.explains = () => ({ summary: ESCAPE });
   fake.refusesPreview = swarmError('INVALID_SPEC', { problem: ESCAPE });
   const commands = [
@@ -39,14 +39,17 @@ test('text from nodes and files is escaped for terminals, and unchanged for prog
 test('node ls warns of nodes that the managers refuse', async () => {
   const why = 'refused: invalid data_path_addr "::": an address at which other nodes reach this one';
   const description = { hostname: 'host-2' };
-  fake.nodes.set('n2', makeNode({ id: 'n2', status: { state: 'down', message: why }, description }));
+  fake.nodes.set(
+    'n2',
+    makeNode({ id: 'n2', status: { state: 'down', message: why, reason_code: 'refused' }, description }),
+  );
   assert.equal((await fake.swarm(['node', 'ls'])).err, `Warning: host-2 is ${why}\n`);
   for (const more of [['-q'], ['--format', 'json']]) assert.equal((await fake.swarm(['node', 'ls', ...more])).err, '');
 });
 
 test('a line break in a field does not begin another line', async () => {
   const forged = 'x\nForged: yes';
-  const status = { state: 'down', message: `refused: ${forged}` } as const;
+  const status = { state: 'down', message: `refused: ${forged}`, reason_code: 'refused' } as const;
   fake.nodes.set(
     'n2',
     makeNode({ id: 'n2', spec: { labels: { a: forged } }, status, description: { hostname: forged } }),

@@ -120,10 +120,14 @@ test("nodes are listed with a star at this host's node", () => {
 });
 
 test('a node is shown as busy while its daemon is late, but not because it has been copied', () => {
-  const statusOf = (message: string): string =>
-    renderList([makeNode({ status: { state: 'ready', message } })], buildNodeColumns(''), table).replace(/\s+/g, ' ');
-  assert.match(statusOf('busy: its host answers, but its daemon is late'), /Ready \(busy\)/);
-  assert.doesNotMatch(statusOf('not alone: another machine, at 10.0.0.7, also runs as this node'), /busy/);
+  const statusOf = (reason_code: string): string =>
+    renderList(
+      [makeNode({ status: { state: 'ready', message: 'text', reason_code } })],
+      buildNodeColumns(''),
+      table,
+    ).replace(/\s+/g, ' ');
+  assert.match(statusOf('busy'), /Ready \(busy\)/);
+  assert.doesNotMatch(statusOf('copied'), /busy/);
 });
 
 test("--pretty shows a node and a service in Docker's form", () => {

@@ -74,7 +74,7 @@ export function findReservedRoute(
   stored: Service | undefined,
   revisions: RevisionTable,
 ): SwarmError | undefined {
-  if (!confinement?.stacks.length || spec.routes.length === 0) return undefined;
+  if (!confinement || spec.routes.length === 0) return undefined;
   const allowed = new Set([...confinement.routes, ...(stored?.spec.routes.map(getRouteKey) ?? [])]);
   const gained = new Set(spec.routes.map(getRouteKey).filter((key) => !allowed.has(key)));
   if (gained.size === 0) return undefined;

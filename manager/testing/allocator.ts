@@ -27,7 +27,7 @@ export async function allocateAll(store: Store, now: Millis = 0): Promise<boolea
         services: ids(view.services.values()),
         tasks: ids(view.tasks.values()),
       };
-      const { changes } = allocate({ view, now, newId: () => `made-${view.index}` }, tableOf(view), due);
+      const { changes } = allocate({ view, now }, tableOf(view), due);
       written = changes.length;
       return fitTransaction(changes);
     });

@@ -28,12 +28,7 @@ export function computeNextConfinement(
   if (!confinement || listAdded(listServiceViolations(spec), listServiceViolations(next)).length > 0) return null;
   const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
   const withAddedSources = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
-  /**
-   * The volumes that the service may mount although another stack has created them. `stacks` lists the stacks of the
-   * user who has deployed the service. It is empty if an older version of swarm-ts has stored the confinement, and then
-   * neither volume owners nor route reservations are checked.
-   */
-  const inherited_volumes = confinement.stacks.length > 0 ? withAddedSources(confinement.inherited_volumes) : [];
+  const inherited_volumes = withAddedSources(confinement.inherited_volumes);
   return allowAddedRoutes(
     { ...confinement, volumes: withAddedSources(confinement.volumes), inherited_volumes },
     spec,
@@ -50,7 +45,6 @@ export function allowAddedRoutes(
   before: ServiceSpec | undefined,
   next: ServiceSpec,
 ): Confinement {
-  if (confinement.stacks.length === 0) return confinement;
   const addedRoutes = listAdded(before?.routes.map(getRouteKey) ?? [], next.routes.map(getRouteKey));
   return { ...confinement, routes: [...new Set([...confinement.routes, ...addedRoutes])] };
 }

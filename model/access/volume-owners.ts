@@ -31,14 +31,12 @@ export const listVolumeSources = ({ task_template }: ServiceSpec): string[] =>
 
 /**
  * Returns the volume sources that the service may keep mounting, whichever stack created them. These are the volumes
- * that an administrator has added to it, and those that a user with the role `deploy` added before the cluster checked
- * the owners of volumes (feature level 21). A service's `confinement` records its restrictions, and lists the deploying
- * user's `stacks`. In a confinement from before that level, `stacks` is empty.
+ * that it had before a user with the role `deploy` took it over, and those that an administrator has added since.
  */
 export function listInheritedVolumes(stored: Service | undefined): string[] {
   if (!stored) return [];
   const { confinement, spec } = stored;
-  return confinement?.stacks.length ? confinement.inherited_volumes : [...new Set(listVolumeSources(spec))];
+  return confinement?.inherited_volumes ?? [...new Set(listVolumeSources(spec))];
 }
 
 /**
@@ -50,7 +48,7 @@ export function isForeignVolume(
   confinement: Confinement | null,
   serviceLabels: Record<string, string>,
 ): boolean {
-  if (!confinement?.stacks.length || creator === '') return false;
+  if (!confinement || creator === '') return false;
   // When a stack's backup is restored under another stack name, its services keep their `confinement`, whose `stacks`
   // may lack the new name.
   if (creator === serviceLabels[STACK_LABEL] || coversStack(confinement.stacks, creator)) return false;

@@ -8,8 +8,8 @@ import { createObservedState, applyWatchEvent, type ConvergenceVerdict } from '.
 type Phase = ConvergenceVerdict['phase'] | 'loops';
 
 /**
- * Takes services as `[name, dependencies, phase, message of its task, message of its update]`, and returns their
- * verdicts.
+ * Takes services as `[name, dependencies, phase, what its task waits for, what its update waits for]`, and returns
+ * their verdicts.
  */
 function look(
   ...rows: [name: string, on: string[], phase: Phase, task?: string | undefined, update?: string][]
@@ -23,10 +23,10 @@ function look(
           state: 'updating',
           started_at: '',
           completed_at: '',
-          message: update,
+          message: '',
           undated: false,
-          reason_code: '',
-          awaited_services: [],
+          reason_code: 'awaits_dependencies',
+          awaited_services: [update],
           canary: null,
         }
       : null;
@@ -38,7 +38,7 @@ function look(
     const made = makeTask({ id: `${name}.1`, service_id: name, desired_state: 'running' });
     applyWatchEvent(seen, {
       action: 'update',
-      task: { ...made, status: { ...made.status, state: 'new', message: task ?? '' } },
+      task: { ...made, status: { ...made.status, state: 'new', awaited_services: task ? [task] : [] } },
     });
   }
   const verdicts = rows.map(([, , phase]): ConvergenceVerdict => {
@@ -51,11 +51,7 @@ function look(
 
 test('services that wait for a failed service, directly or through others, have failed too', () => {
   assert.deepEqual(
-    look(
-      ['web', ['api'], 'waiting', 'waiting for service api to be started (0 of 1 tasks)'],
-      ['api', ['setup'], 'waiting', 'waiting for service setup to be completed (0 of 1 tasks)'],
-      ['setup', [], 'failed'],
-    ),
+    look(['web', ['api'], 'waiting', 'api'], ['api', ['setup'], 'waiting', 'setup'], ['setup', [], 'failed']),
     [
       'failed it waits for service api, which has failed',
       'failed it waits for service setup, which has failed',
@@ -65,16 +61,13 @@ test('services that wait for a failed service, directly or through others, have 
 });
 
 test('a delayed update waits as its tasks would', () => {
-  const rows = look(
-    ['api', ['setup'], 'waiting', undefined, 'update waits for service setup to be completed'],
-    ['setup', [], 'failed'],
-  );
+  const rows = look(['api', ['setup'], 'waiting', undefined, 'setup'], ['setup', [], 'failed']);
   assert.deepEqual(rows[0], 'failed it waits for service setup, which has failed');
 });
 
 test('a service that does not wait for the failed one has not failed', () => {
   const rows = look(
-    ['api', ['db', 'setup'], 'waiting', 'waiting for service db to be healthy (0 of 1 tasks)'],
+    ['api', ['db', 'setup'], 'waiting', 'db'],
     ['db', [], 'waiting'],
     ['setup', [], 'failed'],
     ['web', ['setup'], 'waiting'],
@@ -93,10 +86,7 @@ test('a service whose tasks fail repeatedly has failed when there is nothing els
   assert.deepEqual(look(['shop_web', [], 'loops']), [
     `failed it fails. Swarm keeps trying. Change the stack file and deploy it again, or use "swarm stack rm shop" to remove the stack. ${atOnce('shop_web')}`,
   ]);
-  const front = look(
-    ['db', [], 'loops'],
-    ['web', ['db'], 'waiting', 'waiting for service db to be healthy (0 of 1 tasks)'],
-  );
+  const front = look(['db', [], 'loops'], ['web', ['db'], 'waiting', 'db']);
   assert.deepEqual(front, [loops('db'), 'failed it waits for service db, which has failed']);
 });
 
@@ -121,13 +111,18 @@ test('only a new attempt shows that a service still fails', () => {
 });
 
 test('logs are only recommended if a container has run', () => {
-  const advice = (state: TaskState, message: string, version = 7): string => {
+  const advice = (state: TaskState, reason_code = '', version = 7): string => {
     const seen = createObservedState();
     applyWatchEvent(seen, {
       action: 'create',
       service: makeService({ id: 's', spec: { name: 'web' }, spec_version: { index: 7 } }),
     });
-    const task = makeTask({ id: 't', service_id: 's', spec_version: { index: version }, status: { state, message } });
+    const task = makeTask({
+      id: 't',
+      service_id: 's',
+      spec_version: { index: version },
+      status: { state, reason_code },
+    });
     applyWatchEvent(seen, { action: 'create', task });
     const verdict: ConvergenceVerdict = {
       phase: 'waiting',
@@ -139,10 +134,10 @@ test('logs are only recommended if a container has run', () => {
     };
     return failStuckServices(seen, ['s'], [{ ...verdict, loop: 'it fails' }])[0]?.message ?? '';
   };
-  assert.match(advice('failed', 'started'), /Swarm keeps trying\. "swarm service logs web" may show the cause\. Use/);
-  assert.doesNotMatch(advice('rejected', 'preparing'), /logs/);
-  assert.doesNotMatch(advice('failed', 'starting'), /logs/, 'its program does not exist');
-  assert.doesNotMatch(advice('running', 'started', 3), /logs/, 'this task runs the previous version of the service');
+  assert.match(advice('failed'), /Swarm keeps trying\. "swarm service logs web" may show the cause\. Use/);
+  assert.doesNotMatch(advice('rejected'), /logs/);
+  assert.doesNotMatch(advice('failed', 'start_failed'), /logs/, 'its program does not exist');
+  assert.doesNotMatch(advice('running', '', 3), /logs/, 'this task runs the previous version of the service');
 });
 
 test('a service of a stack whose tasks succeed is told how to run once', () => {

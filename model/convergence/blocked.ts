@@ -8,7 +8,6 @@ import { isDesiredToRun } from '../task/state.js';
 import type { Service } from '../../proto/types.js';
 import { findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
 import { STACK_LABEL } from '../labels.js';
-import { listAwaitedServices } from '../reasons.js';
 import { hasRun, type ObservedState, type ConvergenceVerdict } from './observed.js';
 import { adviseOnRollback } from './paused.js';
 
@@ -132,7 +131,7 @@ export function failStuckServices(
 function listAwaitedDependencies(observed: ObservedState, { id, spec, update_status }: Service): string[] {
   const tasks = [...(observed.tasks.get(id)?.values() ?? [])].filter(isDesiredToRun);
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
-  const awaited = new Set(statuses.flatMap((status) => (status ? listAwaitedServices(status) : [])));
+  const awaited = new Set(statuses.flatMap((status) => status?.awaited_services ?? []));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
   /**
    * The members of a clustered data store (such as etcd) stop one at a time. This is the member that must be available
@@ -145,5 +144,5 @@ function listAwaitedDependencies(observed: ObservedState, { id, spec, update_sta
       : [];
   // `awaited_services` may name more than the direct dependencies: when stopped services are started again, a task also
   // waits for the dependencies of the jobs that it depends on.
-  return [...new Set([...direct, ...brokenPeers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
+  return [...new Set([...direct, ...brokenPeers, ...awaited])];
 }

@@ -349,21 +349,21 @@ test('a service whose tasks exit with 0 each time is in a loop too', () => {
 });
 
 test('the progress does not blame a lack of room if a task that writes data stops first', () => {
-  const err = 'stopped first: its successor needs its place';
+  const status = { err: 'stopped first', reason_code: 'stopped_first' };
   const { spec: template } = makeTask({ spec: { container_spec: { mounts: [{ type: 'volume', source: 'db' }] } } });
   const world = new World().service(1).synced();
-  world.task('old', 1, 'running', { version: 5, desired: 'shutdown', err }).task('new', 1, 'ready', { template });
+  world.task('old', 1, 'running', { version: 5, desired: 'shutdown', status }).task('new', 1, 'ready', { template });
   assert.deepEqual(listSlotErrors(world.verdict), ['the old task stops first: both cannot run at once']);
 });
 
 test('while an old task stops to make room for its successor, the progress says so', () => {
-  const err = 'stopped first: its successor needs its place';
+  const status = { err: 'stopped first', reason_code: 'stopped_first' };
   const world = new World().service(1).synced();
   world
-    .task('old', 1, 'running', { version: 5, desired: 'shutdown', err })
+    .task('old', 1, 'running', { version: 5, desired: 'shutdown', status })
     .task('new', 1, 'pending', { err: 'no room' });
   assert.deepEqual(listSlotErrors(world.verdict), ['the old task stops first: no node has room for both']);
-  world.task('old', 1, 'shutdown', { version: 5, desired: 'shutdown', err }).task('new', 1, 'starting');
+  world.task('old', 1, 'shutdown', { version: 5, desired: 'shutdown', status }).task('new', 1, 'starting');
   assert.deepEqual(listSlotErrors(world.verdict), []);
 });
 

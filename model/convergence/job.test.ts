@@ -112,7 +112,11 @@ test('a job that has not started, and one that waits for other services', () => 
   const world = new World(three, null);
   assert.equal(world.verdict.phase, 'waiting');
   const gated = new World(three).task('a', 1, 'new', {
-    status: { state: 'new', message: 'waiting for service db to be healthy (0 of 1 tasks)' },
+    status: {
+      state: 'new',
+      message: 'waiting for service db to be healthy (0 of 1 tasks)',
+      reason_code: 'awaits_dependencies',
+    },
   });
   assert.deepEqual(listSlotErrors(gated.verdict), ['waiting for service db to be healthy (0 of 1 tasks)']);
 });

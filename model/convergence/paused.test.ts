@@ -12,9 +12,8 @@ test('a rollback is suggested if there is a version to return to', () => {
     steps({ state: 'paused', message: 'update paused' }) ?? '',
     /service ps --no-trunc web".*service logs web".*service rollback web"/,
   );
-  const failed = 'update paused due to failure; the version before has failed too';
   for (const next of [
-    steps({ state: 'paused', message: failed }),
+    steps({ state: 'paused', reason_code: 'previous_failed_too' }),
     steps({ state: 'paused' }, null),
     steps({ state: 'rollback_paused' }),
   ])

@@ -19,9 +19,8 @@ export const isSameRegistry = (image: string, other: string): boolean => getImag
 
 /**
  * Returns the container's login if it is for the registry of `image`, and otherwise "". A login is for the registry in
- * its `serveraddress`. That may differ from the registry of the container's image, since managers of older versions
- * keep the login when an update changes the image. A login that names no registry is for the registry of the
- * container's image.
+ * its `serveraddress`. That may differ from the registry of the container's image, since a client may send any login
+ * with any image. A login that names no registry is for the registry of the container's image.
  */
 export function selectRegistryLogin(image: string, container: Pick<ContainerSpec, 'image' | 'pull_options'>): string {
   const login = container.pull_options?.registry_auth ?? '';

@@ -11,10 +11,7 @@ export const isJobService = ({ spec }: Service): boolean => isJob(spec);
 export const isGlobal = ({ spec }: Service): boolean =>
   getServiceMode(spec) === 'global' || getServiceMode(spec) === 'global_job';
 
-/**
- * Returns the number of the job's current run. Returns 0 if the service is not a job, or was stored before runs were
- * counted.
- */
+/** Returns the number of the job's current run, or 0 if it has had none. */
 export const getCurrentIteration = ({ job_status }: Service): number => job_status?.job_iteration?.index ?? 0;
 
 export const isInCurrentRun = (task: Task, job: Service): boolean =>

@@ -49,22 +49,17 @@ const listTargetVolumes = (view: PasswordView, target: BackupTarget): Volume[] =
     (volume) => volume.policy.backup?.target === target.spec.name || hasUsedTarget(volume, target),
   );
 
-const hasUsedTarget = ({ backup_status: { repository, restored } }: Volume, { spec }: BackupTarget): boolean =>
+export const hasUsedTarget = ({ backup_status: { repository, restored } }: Volume, { spec }: BackupTarget): boolean =>
   restored?.target === spec.name ||
   (repository !== '' && extractTargetAddress(repository) === parseTargetAddress(spec.address).text);
 
 /**
- * Returns which nodes have received the password through this target. Older versions did not record that, so it is
- * inferred from the volumes. The result is 'workers' if a worker has received it, and 'managers' if only managers have.
- * It stays 'unrecorded' (unknown) if the target is for volumes that no worker has backed up so far.
+ * Returns which nodes have received the password through this target. 'unrecorded' means that no worker has so far, but
+ * that the password was never reserved for the managers either. That ends when no volume needs the target.
  */
 function inferTargetExposure(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
   if (target.password_known_to !== 'unrecorded') return target.password_known_to;
-  const volumes = listTargetVolumes(view, target);
-  const wasOnWorker = ({ node_id, copies }: Volume): boolean =>
-    [node_id, ...copies.map((copy) => copy.node_id)].some((id) => id !== '' && !isOrBecomesManager(view.nodes.get(id)));
-  if (volumes.some((volume) => hasUsedTarget(volume, target) && wasOnWorker(volume))) return 'workers';
-  return volumes.length > 0 || isTargetUsedByServices(view, target) ? 'unrecorded' : 'managers';
+  return listTargetVolumes(view, target).length > 0 || isTargetUsedByServices(view, target) ? 'unrecorded' : 'managers';
 }
 
 /** Returns which nodes have received the target's password, through any target that has this password. */
@@ -75,8 +70,8 @@ export function getPasswordExposure(view: PasswordView, target: BackupTarget): B
 
 /**
  * Returns the target with the managers' backups for which the password of `target` is reserved. Returns undefined if
- * workers may get the password. That is also the case if an older version has used it for both purposes, since an
- * upgrade must not break any backups.
+ * workers may get the password. That is also the case if it serves both purposes already, since its backups must go
+ * on.
  */
 export function findReservingTarget(view: PasswordView, target: BackupTarget): BackupTarget | undefined {
   const reservingTarget = listTargetsWithSamePassword(view, target).find(holdsManagersBackups);

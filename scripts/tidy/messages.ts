@@ -7,7 +7,8 @@ import { isForTests, isGenerated, isTypeScript, getLineNumber, parse, walk } fro
  * Tools, and the one file that knows the messages of older versions. lib/suggestion.ts recognizes its own suggestions,
  * which only decides which of two errors a user sees.
  */
-const EXEMPT = /^((e2e|history|bench|scripts|sim|stackfiles\/examples)\/|(model\/reasons|lib\/suggestion)\.ts$)/;
+const EXEMPT =
+  /^((e2e|history|bench|scripts|sim|stackfiles\/examples)\/|(manager\/cluster\/migrations\/steps\/statuses|lib\/suggestion)\.ts$)/;
 
 /** Names of variables and fields with text for people. */
 const MESSAGE = /^(message|err|why|said|absence|notice|problem|warning|waits_for)$/;

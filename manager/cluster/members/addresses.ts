@@ -25,10 +25,7 @@ export function findManagerAddr(view: StoreView, id: string | undefined): string
   return (id !== undefined && view.nodes.get(id)?.manager_status?.addr) || undefined;
 }
 
-/**
- * Compares two host:port addresses. An IPv6 address can be written in many ways, and earlier versions store it as it
- * was typed.
- */
+/** Compares two host:port addresses. An IPv6 address can be written in many ways. */
 export function isSameAddr(first: string, second: string): boolean {
   const [a, b] = [parseAddr(first), parseAddr(second)];
   return a.port === b.port && canonicalizeAddress(a.host) === canonicalizeAddress(b.host);

@@ -1,9 +1,22 @@
 /** The migrations of the cluster's state, in the order in which they run. README.md says how to add one. */
+import { CONFINED_STACKS } from '../../../model/migrations/services.js';
 import type { Migration } from './migration.js';
-import { CLUSTER_DEFAULTS } from './steps/cluster.js';
+import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
+import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
+import { toStateMigration } from './steps/services.js';
+import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
 
 export const MIGRATIONS: readonly Migration[] = [
   // 0.25.0, at once
+  INGRESS_NETWORK,
+  REASON_CODES,
+  STATUS_LENGTHS,
+  DOWN_TIMES,
+  INCIDENT_TITLES,
+  toStateMigration(CONFINED_STACKS),
+  FOLDER_VERSIONS,
+  FORMER_STANDBYS,
+  PASSWORD_EXPOSURES,
 
   // 0.25.0, at level 24
   CLUSTER_DEFAULTS,

@@ -4,7 +4,6 @@
  * folders that a deploy uploads from the user's machine, for tasks to mount. A container's `variables` are environment
  * values that are stored as secrets. These stay until the task is removed, since the node redacts them from its log.
  */
-import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFolderMounts } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
@@ -92,7 +91,7 @@ const usesSecretsOrConfigs = ({ spec: { container_spec: spec } }: Task): boolean
  */
 export function listAffectedNodes(event: StoreEvent): readonly string[] | 'all' {
   if (event.kind === 'secret' || event.kind === 'config') return event.action === 'update' ? 'all' : [];
-  if (event.kind === 'stack_revision') return getFolderVersions(event.object).length > 0 ? 'all' : [];
+  if (event.kind === 'stack_revision') return event.object.folders.length > 0 ? 'all' : [];
   if (event.kind === 'service_revision')
     return listFolderMounts(event.object.spec.task_template).length > 0 ? 'all' : [];
   if (event.kind !== 'task') return [];

@@ -147,7 +147,7 @@ function explainNewerCopy(
 
 /** Whether the node is not down, or has been for less than `wait`, as during a reboot. */
 const mayReturn = ({ status: { state, down_since } }: Node, wait: Millis, now: Millis): boolean =>
-  state !== 'down' || (down_since !== '' && now - parseTime(down_since) < wait);
+  state !== 'down' || now - parseTime(down_since) < wait;
 
 /**
  * Returns why the newest data that could replace the volume's is too old. The age counts up to `lostAt`, since the wait

@@ -1,5 +1,4 @@
 /** Decides which filesets the managers must keep, and which of them a node may read. */
-import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { listFilesetRefs } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ServiceSpec, StackBackup, StackRevision } from '../../../proto/types.js';
@@ -29,7 +28,7 @@ export function listNeededFilesets(view: StoreView): FilesetRef[] {
  * `volume`, returns only the filesets for that volume.
  */
 const listFolderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
-  getFolderVersions(revision)
+  revision.folders
     .filter((folder) => folder.volume === (volume ?? folder.volume))
     .flatMap(({ digest, former_digest }) => [digest, former_digest].filter(Boolean))
     .map((digest) => ({ stack: revision.stack, digest }));

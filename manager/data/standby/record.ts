@@ -15,7 +15,6 @@ import {
   markStale,
   withFilledCopy,
   withNextGeneration,
-  withoutStandby,
   type CloneDisposition,
 } from '../../../model/volume/copies.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
@@ -90,10 +89,7 @@ function withPairInStatus(volume: Volume, { epoch, standby, phase }: StandbyPair
  * Resets the pair after a restore, a move or a user's choice of a copy. The new true copy gets a higher epoch than any
  * that the pair has had.
  */
-export function withPairResetForNewData(stored: Volume, { now }: StandbyContext): Volume {
-  // A stored status may still have a standby of the former data.
-  const volume =
-    getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
+export function withPairResetForNewData(volume: Volume): Volume {
   const foundEpoch = parseMarkEpoch(volume.mark);
   /** Skips one epoch, which a delayed promotion may still take. */
   const epoch = Math.max(foundEpoch, getStandbyStatus(volume).epoch) + 2;

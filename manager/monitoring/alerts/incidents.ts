@@ -159,8 +159,7 @@ function computeEndTime(
   problems: readonly HealthProblem[],
   { problemTracker, now }: IncidentContext,
 ): string {
-  // A leader of an older version does not store `titled`, the keys of the problems in the title.
-  const keys = incident.titled.length > 0 ? incident.titled : incident.problems;
+  const keys = incident.titled;
   const active = problems.filter(({ key }) => keys.includes(key));
   if (active.length === 0)
     return incident.until || (keys.some((key) => problemTracker.isUnsettled(key)) ? '' : formatRfc3339(now));

@@ -7,7 +7,7 @@ import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.j
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import type { ServiceInput } from '../../../proto/gen/swarm/v1/Service.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
-import { makeCluster, makeNetwork, makeNode, makeService, makeTask } from '../../../proto/objects.js';
+import { makeNetwork, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Network, Node, Service, Task } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import { allocateAll } from '../../testing/allocator.js';
@@ -53,7 +53,7 @@ class Scene {
       spec_version: service.spec_version,
       ports: service.spec.endpoint_spec?.ports ?? [],
       desired_state: 'running',
-      status: { state: 'new', message: 'created' },
+      status: { state: 'new', message: 'created', reason_code: 'awaits_addresses' },
       ...input,
     });
     const object = { ...task, spec: service.spec.task_template };
@@ -212,7 +212,9 @@ test('a task that also waits for other services keeps showing that', async () =>
   await scene.network('a', { ipam: { configs: [{ subnet: '172.20.0.0/29' }] } });
   await scene.service('s', inNetworks('a'));
   const message = 'waiting for service db to be healthy (0 of 1 tasks)';
-  const task = await scene.task('t1', 's', { status: { state: 'new', message, err: message } });
+  const task = await scene.task('t1', 's', {
+    status: { state: 'new', message, err: message, reason_code: 'awaits_dependencies' },
+  });
   assert.deepEqual([addresses(task).length, task.status.err], [1, message]);
 });
 
@@ -242,15 +244,9 @@ test('a subnet that contains a node’s address is not given to a network', asyn
   assert.equal((await scene.network('a')).state?.ipam[0]?.subnet, '10.237.2.0/24');
 });
 
-test('a cluster that is older than the mesh gets its network once, and not again after a user has removed it', async () => {
-  const scene = new Scene();
-  await scene.store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) }]);
-  await allocateAll(scene.store);
-  const ingress = must(scene.view.networks.byName('ingress'), 'ingress');
-  assert.deepEqual([ingress.spec.ingress, ingress.state?.ipam[0]?.subnet], [true, '10.255.0.0/16']);
-  await scene.store.update(() => [{ action: 'remove', kind: 'network', object: ingress }]);
-  assert.equal(await allocateAll(scene.store), false);
-  assert.equal(scene.view.networks.size, 0);
+test('the ingress network gets a subnet at the end of the pool', async () => {
+  const ingress = await new Scene().network('ingress', { ingress: true });
+  assert.equal(ingress.state?.ipam[0]?.subnet, '10.255.0.0/16');
 });
 
 test('a network whose subnet is taken says so, and gets the subnet when it becomes free', async () => {

@@ -25,6 +25,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { allocateAll, tableOf } from '../../testing/allocator.js';
 import { localStore } from '../../testing/store.js';
 import { Allocator } from './allocator.js';
+import { planNewCluster } from './ingress.js';
 
 const NETWORKS = ['a', 'b', 'c'];
 const SERVICES = ['s0', 's1', 's2'];
@@ -158,7 +159,11 @@ function taskOf(service: Service, id: string): Task {
     desired_state: 'running',
   });
   const state = needsAddresses({ ...task, spec: service.spec.task_template }) ? 'new' : 'pending';
-  return { ...task, spec: service.spec.task_template, status: { ...task.status, state, message: 'created' } };
+  return {
+    ...task,
+    spec: service.spec.task_template,
+    status: { ...task.status, state, message: 'created', reason_code: 'awaits_addresses' },
+  };
 }
 
 /**
@@ -227,7 +232,7 @@ test('nothing is assigned twice, what is freed is assigned again, and the loop c
       const clock = new SimClock();
       const store = localStore(clock);
       const cluster = makeCluster({ id: 'c', default_addr_pool: ['10.0.0.0/26'], subnet_size: 28 });
-      await store.update(() => [{ action: 'create', kind: 'cluster', object: cluster }]);
+      await store.update(() => planNewCluster(cluster, new SeededRandom(1), { ipv6: false }));
       let loop = loopOn(store, clock);
       loop.start();
       let violation: Error | undefined; // thrown at the end, since a listener of the store must not throw

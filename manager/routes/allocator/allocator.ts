@@ -1,17 +1,15 @@
 /**
  * The allocator: the leader's loop that gives networks, services, tasks and nodes their IP addresses.
  *
- * It writes `state` of networks, `endpoint` of services, `networks` of tasks and `attachments` of nodes, and creates
- * the ingress network once. A task that waited only for addresses becomes `pending` in the same write. A task for which
- * no address is left gets `status.err`. The allocator never moves an address, takes one from an existing object, or
- * changes a user's specification.
+ * It writes `state` of networks, `endpoint` of services, `networks` of tasks and `attachments` of nodes. A task that
+ * waited only for addresses becomes `pending` in the same write. A task for which no address is left gets `status.err`.
+ * The allocator never moves an address, takes one from an existing object, or changes a user's specification.
  *
  * An object that lacks a resource (a subnet, a port, an address) waits in the queue until `wake` is called for that
  * resource. Events keep a table of all addresses up to date (address-table.ts). That table is loaded from the cluster
  * store at each start, so that a new leader assigns nothing twice.
  */
 import { SwarmError } from '../../../lib/errors.js';
-import { generateId } from '../../../lib/id.js';
 import { runInSlices } from '../../../lib/slices.js';
 import { holdsAddresses, isNetworkUsable, usesMesh } from '../../../model/network/needs.js';
 import { isSameMessage } from '../../../proto/objects.js';
@@ -67,13 +65,13 @@ export class Allocator extends KeyedLoop {
    * not block the others. A single refused object waits for the next change of any service or network (ANY_CHANGE).
    */
   async #allocateBatch(batch: AllocationBatch): Promise<number> {
-    const { store, clock, random, log } = this.options;
+    const { store, clock, log } = this.options;
     let written = 0;
     try {
       await commitFirstBatch(store, (view) => {
         // The cluster store's whole content was replaced meanwhile, so all objects have been queued again.
         if (!this.#table.isLoaded) return [];
-        const result = allocate({ view, now: clock.now(), newId: () => generateId(random) }, this.#table, batch);
+        const result = allocate({ view, now: clock.now() }, this.#table, batch);
         written = result.changes.length;
         // Record the shortages in the same tick as the decision, so that no address that is freed afterwards goes
         // unnoticed.
@@ -113,7 +111,7 @@ export class Allocator extends KeyedLoop {
   protected readonly watches: StoreEventHandlers = {
     cluster: () => {
       this.#queue.wake(FREE_SUBNET); // its address pools may have changed
-      this.enqueue(WORK_QUEUE_KEY); // it may lack the ingress network
+      this.#enqueueIfDue();
     },
     network: (event) => this.#handleEvent(event, () => this.#handleNetworkEvent(event)),
     node: (event) => this.#handleEvent(event, () => this.#handleNodeEvent(event)),

@@ -10,11 +10,9 @@ import { isNetworkUsable } from '../../../model/network/needs.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Endpoint, Service } from '../../../proto/types.js';
 import { allocateNetworkState, getAllocatedClaim, computeLookalikeClaim } from '../../rules/networks/network-state.js';
-import type { ReconcileContext } from '../../rules/tasks/plan.js';
-import type { StoreChange, StoreView } from '../../store/types.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
 import { findPoolSubnet, type AddressTable } from './address-table.js';
 import { AddressDraft } from './draft.js';
-import { planIngressCreation } from './ingress.js';
 import { NodeAttachmentAllocator } from './nodes.js';
 import { PortSearch } from './port-search.js';
 import { allocateEndpoint, isEndpointAllocated } from './services.js';
@@ -38,13 +36,8 @@ export interface AllocationResult {
   outOfRanges: string[];
 }
 
-export function allocate(
-  { view, now, newId }: ReconcileContext,
-  table: AddressTable,
-  batch: AllocationBatch,
-): AllocationResult {
+export function allocate({ view, now }: StoreMoment, table: AddressTable, batch: AllocationBatch): AllocationResult {
   const pass = new AllocationPass(view, table);
-  pass.changes.push(...planIngressCreation(view, newId));
   pass.checkNetworks(batch.networks);
   pass.checkNodes(batch.nodes);
   pass.checkServices(batch.services);

@@ -118,7 +118,7 @@ export function createPendingRemovalError(view: StoreView, network: Network, now
 
 function isDownForLong({ status }: Node, now: Millis): boolean {
   if (status.state !== 'down') return false;
-  return status.down_since === '' || computeWaitEnd(parseTime(status.down_since), LOST_AFTER, now) <= now;
+  return computeWaitEnd(parseTime(status.down_since), LOST_AFTER, now) <= now;
 }
 
 /**

@@ -7,7 +7,6 @@
  */
 import { findLastAdmittedRevision } from '../../../model/app-upgrade/state.js';
 import { readStackLabel } from '../../../model/labels.js';
-import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { findFolderMount, listFolderMounts } from '../../../model/project/mounts.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import { isMigration } from '../../../model/service/migration.js';
@@ -37,7 +36,7 @@ export function listDesiredFolders(view: StoreView, stack: string): DesiredFolde
   if (!lastRevision) return [];
   const services = [...view.services.byStack(stack)];
   const isMounted = ({ volume }: FolderVersion): boolean => services.some(({ spec }) => findFolderMount(spec, volume));
-  return getFolderVersions(lastRevision)
+  return lastRevision.folders
     .filter(isMounted)
     .map((stored) => ({ stack, ...computeDesiredFolder(view, lastRevision, stored) }));
 }

@@ -1,8 +1,6 @@
 /**
  * Removes the parts of stored objects that no user may see. Every API response and every watch uses these functions.
  */
-import { truncateToBytes } from '../../../lib/truncate.js';
-import { limits } from '../../../lib/limits.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type {
   AlertChannel,
@@ -79,21 +77,9 @@ export function redactService(service: Service): Service {
   };
 }
 
-/**
- * Removes the registry credentials, and truncates a long status. Earlier versions of swarm-ts stored status texts of
- * any length, so a dozen such tasks could exceed the size limit of a message.
- */
-export function redactTask(task: Task): Task {
-  const { message, err } = task.status;
-  const isLong = Math.max(message.length, err.length) > limits.status_text_bytes_max;
-  if (!isLong && !hasCredentials(task.spec)) return task;
-  const truncate = (text: string): string => truncateToBytes(text, limits.status_text_bytes_max);
-  return {
-    ...task,
-    spec: redactTaskSpec(task.spec),
-    status: { ...task.status, message: truncate(message), err: truncate(err) },
-  };
-}
+/** Removes the registry credentials. */
+export const redactTask = (task: Task): Task =>
+  hasCredentials(task.spec) ? { ...task, spec: redactTaskSpec(task.spec) } : task;
 
 /** Removes the registry credentials. */
 export const redactServiceRevision = (revision: ServiceRevision): ServiceRevision => ({

@@ -131,7 +131,7 @@ export function computeNodeWaitDeadline(
 
 /** Returns until when a down node is expected back, or undefined if it is not down or has been down for too long. */
 export function computeNodeReturnDeadline({ status, reboot }: Node, now: Millis): Millis | undefined {
-  if (status.state !== 'down' || status.down_since === '') return undefined;
+  if (status.state !== 'down') return undefined;
   const defaultDeadline = computeWaitEnd(parseTime(status.down_since), limits.node_patience_ms, now);
   const until = reboot ? Math.max(defaultDeadline, parseTime(reboot.until)) : defaultDeadline;
   return until > now ? until : undefined;

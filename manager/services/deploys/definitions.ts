@@ -3,7 +3,6 @@
  * a rollback or a change of variables inherits the files together with the other sources. Pure.
  */
 import { limits } from '../../../lib/limits.js';
-import { getFolderVersions } from '../../../model/project/folder-versions.js';
 import { selectUploadedMounts, type UploadedMount } from '../../../model/project/mounted-files.js';
 import { withFolderVersions } from '../../../model/project/mounts.js';
 import { findDeploySources, toStorableSources } from '../../../model/revision/sources.js';
@@ -58,7 +57,7 @@ export function findRevisionFiles(view: StoreView, stack: string, number: number
     listStackServices(view, stack)
       .toSorted((a, b) => b.spec_version.index - a.spec_version.index)
       .map(({ spec }) => spec);
-  const folders = revision ? getFolderVersions(revision) : listDesiredFolderVersions(view, stack);
+  const folders = revision?.folders ?? listDesiredFolderVersions(view, stack);
   return {
     definition: { ...definition, files: withoutStoredValues(view, stack, definition.files) },
     isFromCheckout: !sources?.is_from_web_ui,

@@ -8,7 +8,7 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
-import { getFolderVersions, deriveFolderVersions } from '../../../model/project/folder-versions.js';
+import { deriveFolderVersions } from '../../../model/project/folder-versions.js';
 import { findFolderMount } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
@@ -52,7 +52,7 @@ export function withFolders(
     const { version: before, is_due: isInEffect } =
       current.find(({ version }) => version.volume === requested.volume) ?? {};
     const steps = updates.filter((step) => findFolderMount(getStepSpec(revision, step), requested.volume));
-    const restored = target && getFolderVersions(target).find(({ volume }) => volume === requested.volume);
+    const restored = target?.folders.find(({ volume }) => volume === requested.volume);
     const { digest, is_data } = restored ?? (steps.length === 0 ? before : undefined) ?? requested;
     if (!before || before.is_data || lost.includes(requested.volume))
       return { ...requested, digest, is_data, is_first: true };

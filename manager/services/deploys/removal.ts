@@ -10,6 +10,7 @@
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { deriveFolderVersions } from '../../../model/project/folder-versions.js';
 import {
   isRevisionInProgress,
   findRemovalAfter,
@@ -85,7 +86,8 @@ function recordStackRemoval(
   const foundState = captureFoundState(moment, history, services, (candidate) =>
     removed.some(({ service, ran_well }) => service === candidate && ran_well),
   );
-  const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, foundState)] : [];
+  const folders = deriveFolderVersions(foundState?.services ?? [], formatRfc3339(moment.now));
+  const foundStateRevisions = foundState ? [createStackRevision(stack, nextNumber, { ...foundState, folders })] : [];
   /** The last deploy has only stopped services (`untried`), and none was started since. */
   const awaitsStart = last?.state === 'untried' && services.every(({ stopped }) => stopped);
   /**

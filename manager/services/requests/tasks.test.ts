@@ -1,27 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
-import { limits } from '../../../lib/limits.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeService, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
 import { TaskApi } from './tasks.js';
-
-test('tasks: long errors that an earlier version stored are shortened, so that an answer has room for all tasks', async () => {
-  const status = { state: 'failed', err: 'x'.repeat(1_400_000), message: 'started' } as const;
-  const store = await storeWith(new SimClock(), [
-    { action: 'create', kind: 'service', object: makeService({ id: 'web', spec: { name: 'web' } }) },
-  ]);
-  for (let i = 0; i < 12; i++)
-    await store.update(() => [
-      { action: 'create', kind: 'task', object: makeTask({ id: `t${i}`, service_id: 'web', status }) },
-    ]);
-  const tasks = [...new TaskApi(store).list({ filters: {} })];
-  assert.equal(tasks.length, 12);
-  assert.ok(JSON.stringify(tasks).length < limits.message_bytes_max / 100);
-  assert.match(tasks[0]?.status.err ?? '', /^x+…$/);
-});
 
 test('tasks: those that need no replacement after a change of their service count as up to date', async () => {
   const template = (image: string) => ({ container_spec: { image } });

@@ -14,3 +14,19 @@ test('migrations: the defaults of a cluster change only at level 24, and a chose
     assert.deepEqual([spec?.defaults, spec?.on_loss], expected);
   }
 });
+
+test('migrations: a cluster from before the mesh gets its network, but not after a user has removed it', async () => {
+  for (const [ingress_made, expected] of [
+    [false, [['ingress', true]]],
+    [true, []],
+  ] as const) {
+    const view = await migrateObjects([
+      { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', ingress_made }) },
+    ]);
+    assert.deepEqual(
+      [...view.networks.values()].map(({ spec }) => [spec.name, spec.ingress]),
+      expected,
+    );
+    assert.equal(view.cluster()?.ingress_made, true);
+  }
+});

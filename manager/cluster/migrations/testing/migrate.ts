@@ -12,7 +12,11 @@ import { runMigrations } from '../run.js';
  * Stores the objects, with a cluster of the last release unless they have one, and returns the state after all
  * migrations that the cluster's level allows. Fails if a second run would write anything.
  */
-export async function migrateObjects(changes: readonly StoreChange[], level = FEATURE_LEVEL - 1): Promise<StoreView> {
+export async function migrateObjects(
+  changes: readonly StoreChange[],
+  level = FEATURE_LEVEL - 1,
+  migrations = MIGRATIONS,
+): Promise<StoreView> {
   const clock = new SimClock();
   const cluster: StoreChange = {
     action: 'create',
@@ -23,11 +27,11 @@ export async function migrateObjects(changes: readonly StoreChange[], level = FE
     clock,
     changes.some(({ kind }) => kind === 'cluster') ? changes : [cluster, ...changes],
   );
-  const options = { migrations: MIGRATIONS, store, clock, log: silentLog };
+  const options = { migrations, store, clock, log: silentLog };
   await runMigrations(options);
   const { index } = store.view;
   // A stored number would hide a migration that cannot be repeated.
-  await runMigrations({ ...options, migrations: [...MIGRATIONS, ...MIGRATIONS] });
+  await runMigrations({ ...options, migrations: [...migrations, ...migrations] });
   assert.ok(store.view.index <= index + (store.view.cluster()?.migrations ? 1 : 0), 'a second run changes objects');
   return store.view;
 }
