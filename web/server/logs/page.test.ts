@@ -115,21 +115,6 @@ test('log pages: a task of a removed service has its lines and its names, and an
   assert.deepEqual([title, service, stack, isRemoved], ['web.1', 'web', 'shop', true]);
 });
 
-test("log pages: with an older manager they have the engines' last lines, and say so", async () => {
-  const cluster = new LogCluster();
-  cluster.isOld = true;
-  const texts = Array.from({ length: 2_500 }, (_, ms) => `line ${ms}`);
-  for (const [ms, text] of texts.entries()) cluster.print(ms % 2 ? 'a' : 'b', ms, text);
-  assert.deepEqual((await pagesOf(cluster, 'earlier', null, ALL_OF_WEB)).reverse().flat(), texts);
-  const page = await latest(cluster, { ...ALL_OF_WEB, pattern: 'LINE 249', until: timeAt(2_492) });
-  assert.deepEqual(textsOf(page), ['line 249', 'line 2490', 'line 2491']);
-  assert.match(page.notices?.[0] ?? '', /older version.* only the last 20,000 lines/);
-  await assert.rejects(latest(cluster, { ...ALL_OF_WEB, pattern: '(a+)+$' }), { code: 'PAGE_SEARCH_TOO_NEW' });
-  const coloured = '\x1b[31mERROR\x1b[0m payment';
-  cluster.print('a', 2_499, coloured);
-  assert.deepEqual(textsOf(await latest(cluster, { ...ALL_OF_WEB, pattern: 'ERROR payment' })), [coloured]);
-});
-
 test('log counts: without a range they reach from the first match to now, and without a match there are none', async () => {
   const cluster = new LogCluster();
   for (const [ms, text] of [

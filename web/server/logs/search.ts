@@ -3,7 +3,6 @@
  * about PAGE_LINES lines. The nodes evaluate the pattern, since doing that here could block this thread for seconds.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
@@ -12,7 +11,6 @@ import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsR
 import type { PageDirection, LogLine, LogQuery, LogViewTimeRange } from '../../protocol/logs.js';
 import type { WebUiCallContext } from '../context.js';
 import { LINE_BYTES_MAX, LinePositioner } from './entries.js';
-import { searchEngines } from './older-manager.js';
 
 export const PAGE_LINES = 1_000;
 const PAGE_BYTES = 1024 * 1024;
@@ -32,8 +30,7 @@ export interface SearchMetadata {
 
 /**
  * Passes each response to `onResponse`, until that returns false. `spans` asks for the number of matches in that many
- * time buckets. A `limit` of 0 means no limit. If the managers are too old to search, the logs are read from the
- * engines instead.
+ * time buckets. A `limit` of 0 means no limit.
  */
 export async function searchLogs(
   query: LogQuery,
@@ -67,12 +64,8 @@ export async function searchLogs(
       { ...call, signal: AbortSignal.any([call.signal, stop.signal]) },
       { write: (message) => write(message as Partial<SearchLogsResponse>), onDrain: (listener) => listener() },
     )
-    .catch(async (error: unknown) => {
-      if (stop.signal.aborted) return;
-      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-      if (options.spans) throw swarmError('PAGE_SEARCH_TOO_NEW', {}, { cause: error });
-      const { lines, notes } = await searchEngines(query, context);
-      write({ lines: (options.newest_first ? lines.reverse() : lines).slice(0, options.limit || Infinity), notes });
+    .catch((error: unknown) => {
+      if (!stop.signal.aborted) throw error;
     });
   call.signal.throwIfAborted();
   return metadata;

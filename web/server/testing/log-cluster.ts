@@ -1,6 +1,5 @@
 /** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
 import { parseTime, SimClock } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
 import { makeTimelineEntry } from '../../../manager/monitoring/timeline/entry.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { parseLogTimeRange } from '../../../model/logs/filter.js';
@@ -38,8 +37,6 @@ export class LogCluster {
   readonly mirror = Object.assign(new ClusterMirror(), { waitUntilLoaded: () => Promise.resolve() });
   /** What the managers say instead of the lines of a task. "": nothing at all. */
   readonly troubles = new Map<string, string>();
-  /** Whether the manager is too old to search. */
-  isOld = false;
   readonly gaps: LogGap[] = [];
   readonly #logs = new Map<string, LogLine[]>();
   readonly #entries: TimelineEntry[] = [];
@@ -88,7 +85,6 @@ export class LogCluster {
 
   /** It has the lines of tasks that the state has forgotten, too. */
   readonly #searchLogs: ClusterApi['searchLogs'] = ({ filter, newest_first, limit = 0, spans = 0 }, _, sink) => {
-    if (this.isOld) return Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'h1', method: 'SearchLogs' }));
     const { since, until } = parseLogTimeRange({ since: filter?.since ?? '', until: filter?.until ?? '' });
     const pattern = new RegExp(filter?.pattern ?? '');
     const found = [...this.#logs]
