@@ -30,7 +30,7 @@ export async function ruleTests(t: TestContext, it: ProxyStage, { keepsLineEnds 
   const serve = (routes: readonly string[], file = USERS_FILE): void => {
     const read = parseHtpasswd({ text: file });
     const user_lists = 'users' in read ? [{ secret_id: '', users: read.users }] : [];
-    it.route('app', routes, { key: 'app.guarded', guarded_id: 'app', user_lists });
+    it.route('app', routes, { user_lists });
   };
   const statuses = async (url: string, times: number, visit?: Visit, from = visitor): Promise<number[]> => {
     const all: number[] = [];

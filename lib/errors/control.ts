@@ -41,10 +41,6 @@ export const controlErrors = {
     'the ingress network cannot grow, because no subnet of {pools} is free: give one with --subnet',
     'FAILED_PRECONDITION',
   ),
-  NODES_TOO_OLD: defineError(
-    'the ingress network cannot grow, because these nodes could not reach tasks at the new addresses: {nodes}. Upgrade swarm-ts there, or remove them',
-    'FAILED_PRECONDITION',
-  ),
   PORT_IN_USE: defineError("port '{port}' is already in use by service '{name}' ({id}) as {how}", 'INVALID_ARGUMENT'),
   PORT_RESERVED: defineError(
     "port '{port}' cannot be published in ingress mode: the cluster uses it for {use}",

@@ -22,7 +22,6 @@ import { AddressTable } from './address-table.js';
 import { AllocationQueue, splitBatch } from './allocation-queue.js';
 import { allocate, ALLOCATION_KINDS, type AllocationBatch } from './decide.js';
 import { AddressDraft } from './draft.js';
-import { supportsExtensions } from './nodes.js';
 import { needsAddresses } from './tasks.js';
 import { ANY_CHANGE, getAddressResource, INGRESS_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
 
@@ -150,12 +149,7 @@ export class Allocator extends KeyedLoop {
     if (event.action === 'remove') {
       this.#queue.setAwaited('nodes', node.id, []);
       this.#queue.wake(FREE_SUBNET); // its address may have blocked a subnet
-    } else if (
-      event.action === 'create' ||
-      hasLostAttachment(event.old, node) ||
-      supportsExtensions(event.old) !== supportsExtensions(node)
-    )
-      this.#queue.add('nodes', [node.id]);
+    } else if (event.action === 'create' || hasLostAttachment(event.old, node)) this.#queue.add('nodes', [node.id]);
   }
   #handleServiceEvent(event: EventOf<'service'>): void {
     const { id } = event.object;

@@ -6,11 +6,9 @@ import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { EXTENSIONS_LEVEL } from '../../../model/features/levels.js';
 import { computeAddressUsage } from '../../../model/health/networks.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork, makeNode, makeService, makeTask } from '../../../proto/objects.js';
-import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { NetworkRemover } from '../../services/cleanup/network-remover.js';
 import type { StoreChange } from '../../store/types.js';
 import { localStore } from '../../testing/store.js';
@@ -41,12 +39,12 @@ async function fullSwarm(t: TestContext, ingress: NetworkSpecInput = {}) {
     create: (spec: NetworkSpecInput) => settled(api.create({ spec: makeNetwork({ spec }).spec })),
     grow: (name: string, spec: NetworkSpecInput = {}) => swarm.create({ name, extension: true, ...spec }),
     remove: (ref: string) => settled(api.remove({ ref, when_unused: false })),
-    node: (id: string, feature_level = EXTENSIONS_LEVEL) => {
+    node: (id: string) => {
       const stored = view.nodes.get(id);
       return write({
         action: stored ? 'update' : 'create',
         kind: 'node',
-        object: makeNode({ ...stored, id, description: { feature_level } }),
+        object: makeNode({ ...stored, id }),
       });
     },
     task: (id: string) =>
@@ -115,28 +113,6 @@ test('extension: if the pools have no subnet left, it is refused unless it bring
   await swarm.create({ name: 'huge', ...subnet('10.0.0.0/8') });
   await assert.rejects(swarm.grow('more'), { code: 'NO_SUBNET_LEFT' });
   await swarm.grow('more', subnet('172.21.0.0/16'));
-});
-
-test('extension: an older node prevents it, and one that joins later takes no part until it is upgraded', async (t) => {
-  const swarm = await fullSwarm(t);
-  await swarm.node('n1', EXTENSIONS_LEVEL - 1);
-  await assert.rejects(swarm.grow('more'), { code: 'NODES_TOO_OLD', message: /: n1\./ });
-  await swarm.node('n1');
-  await swarm.grow('more');
-  await swarm.task('t4');
-  const demandsOf = (id: string): string =>
-    new TaskRequirements(must(swarm.view.tasks.get(id), id), swarm.view.networks).key;
-  assert.deepEqual(
-    ['t1', 't4'].map((id) => demandsOf(id).includes('extension')),
-    [false, true],
-  );
-  await swarm.node('old', EXTENSIONS_LEVEL - 1);
-  await swarm.end('t4');
-  assert.deepEqual(swarm.of('old'), []);
-  await swarm.end('t1');
-  assert.deepEqual(swarm.of('old'), ['ingress 10.0.0.4/29']);
-  await swarm.node('old');
-  assert.deepEqual(swarm.of('old'), ['ingress 10.0.0.4/29', 'more']);
 });
 
 test('extension: once it is removed, it gives out no more addresses, and goes with its last task', async (t) => {

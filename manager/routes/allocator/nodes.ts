@@ -3,17 +3,12 @@
  * networks that only add addresses to it. A node gets one address in the mesh, and an attachment to each extension. In
  * each attachable network, it gets an address range from which its engine assigns addresses to standalone containers.
  */
-import { EXTENSIONS_LEVEL } from '../../../model/features/levels.js';
 import { isNetworkUsable } from '../../../model/network/needs.js';
 import type { Network, NetworkAttachment, Node } from '../../../proto/types.js';
-import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { AddressTable } from './address-table.js';
 import { isClosedExtension, type AddressDraft } from './draft.js';
 import type { AwaitedResource } from './wait-list.js';
-
-/** Checks the node's feature level, since an older node would mistake an extension for the ingress network itself. */
-export const supportsExtensions = (node: Node): boolean => getNodeLevel(node) >= EXTENSIONS_LEVEL;
 
 /** An instance serves the nodes of one pass of the allocator. */
 export class NodeAttachmentAllocator {
@@ -41,8 +36,7 @@ export class NodeAttachmentAllocator {
    * in which it waits for one.
    */
   allocate(node: Node): { attachments: NetworkAttachment[]; awaited: AwaitedResource[] } {
-    const mayJoin = (network: Network | undefined): boolean =>
-      network !== undefined && isNetworkUsable(network) && (!network.spec.extension || supportsExtensions(node));
+    const mayJoin = (network: Network | undefined): boolean => network !== undefined && isNetworkUsable(network);
     const kept = node.attachments.filter(({ network_id }) => mayJoin(this.#view.networks.get(network_id)));
     const addressesByNetwork = new Map(kept.map(({ network_id, addresses }) => [network_id, addresses]));
     // A "closed" extension is being removed, and gives out no addresses. Prefer an address in the ingress network

@@ -3,35 +3,22 @@
  * network grow`).
  */
 import { swarmError } from '../../../lib/errors.js';
-import { formatShortList } from '../../../lib/short-list.js';
-import { EXTENSIONS_LEVEL } from '../../../model/features/levels.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { getAddressPools } from '../../../model/network/pools.js';
 import type { Network } from '../../../proto/types.js';
 import { getAllocatedClaim, getRequestedClaim } from '../../rules/networks/network-state.js';
 import { listHostAddresses } from '../../rules/networks/node-addresses.js';
 import { findIngressSubnet } from '../../rules/networks/subnets.js';
-import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js';
 import { findIngress } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 
-const LISTED_NODES_MAX = 10;
-
 /**
  * Returns the requested network with its own name and subnets, and all other settings of the ingress network. So a task
- * gets the same encryption, MTU and address families wherever its address is. Throws NOT_FOUND, NODES_TOO_OLD.
+ * gets the same encryption, MTU and address families wherever its address is. Throws NOT_FOUND.
  */
 export function toExtension(view: StoreView, requested: Network): Network {
   const ingress = findIngress(view.networks.values());
   if (!ingress || ingress.pending_delete) throw swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
-  // A node without a description has just joined, and has not reported its feature level yet.
-  const outdatedNodes = [...view.nodes.values()].filter(
-    (node) => node.description && getNodeLevel(node) < EXTENSIONS_LEVEL,
-  );
-  if (outdatedNodes.length > 0)
-    throw swarmError('NODES_TOO_OLD', {
-      nodes: formatShortList(outdatedNodes.map(getNodeDisplayName).sort(), LISTED_NODES_MAX),
-    });
   const { [NETWORK_OPTIONS.vxlanId]: _, ...options } = ingress.spec.driver_config?.options ?? {};
   const { name, ipam } = requested.spec;
   return {

@@ -59,8 +59,8 @@ export class NetworkApi {
 
   /**
    * Throws INVALID_SPEC, LIMIT_REACHED, NAME_CONFLICT and INGRESS_EXISTS; NETWORK_GOING and NETWORK_HELD if it
-   * conflicts with a network that is still being removed; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension (a network
-   * that adds addresses to the ingress network).
+   * conflicts with a network that is still being removed; NO_SUBNET_LEFT for an extension (a network that adds
+   * addresses to the ingress network).
    */
   async create(request: CreateNetworkRequest): Promise<Network> {
     const requested = makeNetwork({ id: generateId(this.#random), spec: request.spec });
