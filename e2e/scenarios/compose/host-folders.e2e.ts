@@ -2,13 +2,13 @@
 /** A project whose folders are on one server, deployed there by a release that sent no files. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { containerOf, containersOf, runIn } from './containers.js';
+import { upgradeAllDaemons } from '../upgrades/cold-upgrade.js';
 
 const NODES = ['h1', 'h2', 'h3'];
 const SERVER = 'h2';
@@ -46,15 +46,7 @@ test('the folders of a server stay folders of that host', async (t) => {
 
   await chapter('an upgrade restarts nothing, and neither does the same deploy', async () => {
     const before = await app();
-    for (const host of NODES) {
-      await lab.kill(host, 'swarmd', 'SIGTERM');
-      lab.install(host);
-      await lab.startSwarmd(host);
-      await cluster.agreed(NODES);
-    }
-    await until('the cluster is upgraded', async () =>
-      (await cluster.swarm('info')).includes(`Feature Level: ${FEATURE_LEVEL}`),
-    );
+    await upgradeAllDaemons(cluster);
     await setOthers('active');
     await shell(SERVER, FOLDER, deploy(1));
     assert.deepEqual(await app(), before);

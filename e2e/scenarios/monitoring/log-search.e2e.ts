@@ -2,16 +2,11 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
-import { releaseOf } from '../../lab/release.js';
-import { mainFile } from '../../lab/programs.js';
 import { until } from '../../lab/run.js';
-import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 
-/** The last release that keeps no lines. */
-const OLD = '4d6771e6';
 const ON_BOTH = ['--mode', 'global', '--stop-signal', 'SIGKILL', '--no-resolve-image'];
 
 /** Creates a service that runs `script` on each node, and then stays. */
@@ -109,35 +104,4 @@ test('log search: what it cannot read ends with a message; roles apply, and a pu
     assert.match(after.stderr, /the lines of leak before .* were purged/);
     assert.match(await cluster.swarm('timeline', 'leak'), /ada \(root@h2\) purged the log of leak/);
   });
-});
-
-test('log search: it works with a manager and a worker of the last release, or says why not', async (t) => {
-  const old = await available(t, releaseOf(OLD));
-  if (old === undefined) return;
-  const cluster = await Cluster.up(t, 2, 0);
-  const { lab } = cluster;
-  for (const { name } of lab.hosts) lab.install(name, old);
-  await cluster.form(2, 1);
-  await cluster.waitLongForNodes();
-  await create(cluster, 'web', 'echo hello; echo other');
-  const logs = (release: string | undefined, ...args: string[]) =>
-    lab.exec('h1', [process.execPath, mainFile('cli', release), 'logs', ...args, 'web']);
-  const finds = (note: RegExp): Promise<void> =>
-    until('the lines of both nodes are found', async () => {
-      const { code, stdout, stderr } = await logs(undefined, '--grep', 'h.llo');
-      return code === 0 && nodesIn(stdout).join() === 'h1,h2' && note.test(stderr);
-    });
-
-  await finds(/the manager runs an older version/);
-  assert.match((await logs(undefined, '--requests')).stderr, /too old for --requests/);
-  assert.match((await logs(undefined, '--purge', '--force')).stderr, /too old for --purge/);
-  const before = await logs(old, '--timestamps');
-
-  lab.install('h1');
-  await lab.kill('h1', 'swarmd', 'SIGTERM');
-  await lab.startSwarmd('h1');
-  await finds(/keeps no logs on h2,/);
-  for (const release of [old, undefined])
-    for (const flags of [[], ['--since', '1h']])
-      assert.equal((await logs(release, '--timestamps', ...flags)).stdout, before.stdout);
 });

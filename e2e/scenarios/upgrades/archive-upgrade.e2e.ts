@@ -2,13 +2,13 @@
 /** The WAL archive of 0.12.3 has no positions and no fingerprints, and may have joined two histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { Shop } from '../data/postgres-shop.js';
+import { upgradeAllDaemons } from './cold-upgrade.js';
 
 const NOTES = `SELECT string_agg(note, ' ' ORDER BY note) FROM notes`;
 const note = (text: string): string[] => [`INSERT INTO notes VALUES ('${text}')`, 'SELECT pg_switch_wal()'];
@@ -45,12 +45,7 @@ test('archive upgrade: an old chain restores as far as it is one history, and no
   });
 
   await chapter('this version restores its sound moments, and refuses the later ones', async () => {
-    for (const { name } of cluster.lab.hosts) {
-      cluster.lab.install(name);
-      await cluster.lab.kill(name, 'swarmd', 'SIGTERM');
-      await cluster.lab.startSwarmd(name);
-      await cluster.until(`${name} is upgraded`, () => cluster.node(name).description?.feature_level === FEATURE_LEVEL);
-    }
+    await upgradeAllDaemons(cluster);
     await until('both nodes answer', async () => (await cluster.trySwarm('volume', 'backups', 'shop_db')).code === 0);
     assert.equal(await shop.copy('sound', ['--at', moments.sound], NOTES), 'a');
     const lack = /are missing all commits after .* the replay has ended at/;

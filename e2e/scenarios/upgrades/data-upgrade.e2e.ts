@@ -1,9 +1,8 @@
-// Tier: promises
+// Tier: rest
 /** The state and the backups that a version without marks has written, and its running database. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { loadImage } from '../../images/load.js';
 import { resticImage, resticProgram } from '../../images/restic.js';
 import { releaseOf } from '../../lab/release.js';
@@ -13,6 +12,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Ledger } from '../ledger.js';
+import { upgradeAllDaemons } from './cold-upgrade.js';
 
 const WITHOUT_MARKS = '4d6771e6';
 
@@ -26,8 +26,8 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   await Promise.all([cluster.waitLongForNodes(), loadImage(lab, restic)]);
   const password = folder(t)('password', 'a long password');
   const managers = join(dirname(folder(t)('empty')), 'managers');
-  const create = ['volume', 'target', 'create', '--managers-schedule', '@yearly', '--password-file'];
-  await cluster.swarm(...create, password, 'vault', dirname(password));
+  const create = ['create', '--managers-schedule', '@yearly', '--password-file'];
+  await cluster.swarm('volume', 'target', ...create, password, 'vault', dirname(password));
   const settings = { 'x-backup': { to: 'vault', method: 'live' } };
   const db = await Ledger.start(t, cluster, 'shop', { on: 'h1', settings });
   await cluster.swarm('volume', 'move', db.name, 'h2');
@@ -36,20 +36,16 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   await cluster.swarm('backup', managers);
 
   const chapter = chapters(t);
-  const upgrade = async (host: string): Promise<void> => {
-    lab.install(host);
-    await lab.kill(host, 'swarmd', 'SIGTERM');
-    await lab.startSwarmd(host);
-    await cluster.until(`${host} is upgraded`, () => cluster.node(host).description?.feature_level === FEATURE_LEVEL);
-  };
   const isMarked = async (): Promise<boolean> =>
     (await lab.exec('h2', ['test', '-s', join(dirname(db.folder), 'swarm-mark')])).code === 0;
 
-  await chapter('the new manager restarts the task on the old worker', async () => {
+  await chapter('the volume gets a mark, and no task stops', async () => {
     const before = await cluster.containers('h2', db.name);
-    await upgrade('h1');
+    await upgradeAllDaemons(cluster);
+    await until('the volume has a mark', isMarked);
     await db.hasAllOn('h2');
-    assert.deepEqual(await cluster.containers('h2', db.name), before);
+    assert.deepEqual([await cluster.containers('h2', db.name), await db.status()], [before, '']);
+    assert.match(await cluster.swarm('volume', 'ls'), /^h1 +shop_db .* stale/m);
     await cluster.swarm('service', 'update', '--force', db.name);
     await db.hasAllOn('h2');
   });
@@ -76,10 +72,10 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
     );
 
     const own = folder(t)('password', 'another long password');
-    await cluster.swarm(...create, own, 'managers', dirname(own));
+    await cluster.swarm('backup-target', ...create, own, 'managers', dirname(own));
     await hasBackup('managers');
     assert.match(await status(), /"swarm backup-target update --managers-schedule '' vault"/);
-    await cluster.swarm('volume', 'target', 'update', '--managers-schedule', '', 'vault');
+    await cluster.swarm('backup-target', 'update', '--managers-schedule', '', 'vault');
     const [, left = ''] = /Delete the old backups in (\S+)\. Then run/.exec(await status()) ?? [];
     assert.equal(left, join(dirname(password), id, '_managers'));
     await lab.must('h1', ['rm', '-r', left]);
@@ -89,30 +85,21 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
 
     const since = (await lab.must('h2', ['date', '+%s.%N'])).trim();
     await cluster.trySwarm('volume', 'backups', '--target', 'managers', db.name);
-    const onWorker = await cluster.trySwarm('volume', 'target', 'check', '--node', 'h2', 'managers');
+    const onWorker = await cluster.trySwarm('backup-target', 'check', '--node', 'h2', 'managers');
     const events = 'docker events --since "$1" --until "$(date +%s.%N)" --filter label=com.docker.swarm.backup';
     assert.equal(await lab.must('h2', ['sh', '-c', events, 'sh', since]), '');
     assert.match(onWorker.stderr, /the worker h2 does not get its password/);
-    const again = await cluster.trySwarm('volume', 'target', 'update', '--managers-schedule', '@daily', 'vault');
+    const again = await cluster.trySwarm('backup-target', 'update', '--managers-schedule', '@daily', 'vault');
     assert.match(again.stderr, /a password that workers already know/);
     assert.match((await fetch(own, password)).stderr, /wrong password/);
     assert.ok((await fetch(own, own)).stdout.includes(id));
-  });
-
-  await chapter('the upgraded worker marks the volume, and no task stops', async () => {
-    const before = await cluster.containers('h2', db.name);
-    await upgrade('h2');
-    await until('the volume has a mark', isMarked);
-    await db.hasAllOn('h2');
-    assert.deepEqual([await cluster.containers('h2', db.name), await db.status()], [before, '']);
-    assert.match(await cluster.swarm('volume', 'ls'), /^h1 +shop_db .* stale/m);
   });
 
   await chapter('the old backup of the managers is restored, and the task returns to its data', async () => {
     const ids = cluster.tasks(db.name).map(({ id }) => id);
     await lab.kill('h1', 'swarmd');
     await lab.must('h1', ['rm', '-r', '/var/lib/swarm']);
-    await cluster.swarm('restore', '--advertise-addr', cluster.address('h1'), managers);
+    await cluster.swarm('manager', 'restore', '--advertise-addr', cluster.address('h1'), managers);
     for (const { id, manager_status, description } of cluster.nodes)
       if (description?.hostname === 'h1' && !manager_status) await cluster.swarm('node', 'rm', '--force', id);
     await cluster.until('a new task runs', () => cluster.running(db.name).some(({ id }) => !ids.includes(id)));
@@ -120,7 +107,7 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   });
 
   await chapter('the old backup of the volume is restored', async () => {
-    await cluster.swarm('volume', 'restore', '--replace', db.name);
+    await cluster.swarm('volume', 'restore', '--yes', db.name);
     await db.runsOn('h2');
     const missing = await db.missingOn('h2');
     assert.ok(missing.length > 0 && !missing.some((id) => backedUp.includes(id)));

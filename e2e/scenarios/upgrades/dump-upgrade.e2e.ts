@@ -2,12 +2,11 @@
 /** A dump that 0.8.2 has stored, after its volume has changed to the method postgres. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { releaseOf } from '../../lab/release.js';
-import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { Cluster } from '../cluster.js';
 import { Shop } from '../data/postgres-shop.js';
+import { upgradeAllDaemons } from './cold-upgrade.js';
 
 const LOADING = {
   load: 'pg_restore --username shop --dbname shop --exit-on-error',
@@ -32,16 +31,7 @@ test('dump upgrade: it restores beside base backups, and the error says which ke
   const at = await shop.now();
   await shop.sql(`UPDATE notes SET note = 'later'`);
 
-  for (const { name } of cluster.lab.hosts) {
-    cluster.lab.install(name);
-    await cluster.lab.kill(name, 'swarmd', 'SIGTERM');
-    await cluster.lab.startSwarmd(name);
-    await cluster.until(`${name} is upgraded`, () => cluster.node(name).description?.feature_level === FEATURE_LEVEL);
-  }
-  await until('the swarm has the new level', async () => {
-    const { stderr } = await cluster.trySwarm('volume', 'restore', '--at', '2020-01-01', 'shop_db');
-    return /no complete backup of shop_db from before/.test(stderr);
-  });
+  await upgradeAllDaemons(cluster);
   await shop.deploy();
   await shop.isProtected();
   assert.equal(await shop.copy('latest', [], 'TABLE notes'), 'later');

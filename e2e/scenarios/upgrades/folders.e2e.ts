@@ -2,7 +2,6 @@
 /** Earlier releases write project folders and backup sets, and this version takes them over. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { postgresImage } from '../../images/postgres.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
@@ -13,16 +12,7 @@ import { addTarget, ConvertedShop } from '../compose/older-data.js';
 import { siteWithFolders } from '../compose/site.js';
 import { DatabaseProject, definePostgres, locateVolume } from '../data/database-project.js';
 import { clusterWith } from '../data/postgres-stack.js';
-
-async function upgradeManager(cluster: Cluster): Promise<void> {
-  const { lab } = cluster;
-  lab.install('h1');
-  await lab.kill('h1', 'swarmd', 'SIGTERM');
-  await lab.startSwarmd('h1');
-  await until('the level has risen', async () =>
-    (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
-  );
-}
+import { upgradeAllDaemons } from './cold-upgrade.js';
 
 /** Returns a swarm of one host that runs the release, with the target "vault". */
 async function startRelease(t: TestContext, commit: string): Promise<Cluster | undefined> {
@@ -48,12 +38,12 @@ test('the folders and sets of a78100d7 open whole', async (t) => {
   await until('it knows of the write', async () => /Backups.*\.\/files/i.test(await type('swarm stack plan')));
   await type('swarm stack backup site');
 
-  await chapter('the upgrade restarts nothing, nor does a deploy by either command', async () => {
+  await chapter('the upgrade restarts nothing, nor does a deploy', async () => {
     const containers = () => lab.must('h1', ['docker', 'ps', '--quiet']);
     const before = await containers();
-    await upgradeManager(cluster);
-    await type('swarm stack deploy');
+    await upgradeAllDaemons(cluster);
     lab.install('h2');
+    await type('swarm stack deploy');
     await type('rm files/tls.key; swarm stack deploy');
     assert.equal(await containers(), before);
   });
@@ -97,7 +87,7 @@ test('the databases of 33a02e38 run on, and get the rules for data directories',
 
   await chapter('the upgrade replaces no container, and the status reports two servers on one volume', async () => {
     const before = await cluster.containers('h1');
-    await upgradeManager(cluster);
+    await upgradeAllDaemons(cluster);
     await books.waitForStatus(/books_postgres is a second server on the volume books_db.*--prune/);
     assert.match(await books.type('! swarm status --format json'), /directory_conflict/);
     await shop.deployAndVerify();
@@ -134,7 +124,7 @@ test('the sets, volumes and write records of 2c51e60d4 open whole', async (t) =>
 
   await chapter('the upgrade replaces no container', async () => {
     const before = await cluster.containers('h1');
-    await upgradeManager(cluster);
+    await upgradeAllDaemons(cluster);
     await shop.deployAndVerify();
     assert.deepEqual(await cluster.containers('h1'), before);
   });

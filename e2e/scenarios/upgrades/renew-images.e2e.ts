@@ -6,16 +6,15 @@ import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { packageOf } from '../../lab/packages.js';
 import { Registry } from '../../lab/registry.js';
+import { PREVIOUS_RELEASE } from '../../lab/release.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
 import { available } from '../available.js';
 import { Cluster } from '../cluster.js';
 
 const [NODE, LAPTOP] = ['h1', 'h2'];
-/** 0.22.0 pins the images, and cannot renew them. */
-const BEFORE_RENEWALS = '2c51e60d4';
 
 test('upgrade: the proxy gets the image to which its tag has moved since the last release pinned it', async (t) => {
-  const needed = await available(t, Promise.all([packageOf(BEFORE_RENEWALS), haproxyImage('haproxy:lab')]));
+  const needed = await available(t, Promise.all([packageOf(PREVIOUS_RELEASE.commit), haproxyImage('haproxy:lab')]));
   if (!needed) return;
   const [oldPackage, haproxy] = needed;
   const lab = await Lab.up({ name: `renew-${process.pid}`, hosts: 2, owned: true });

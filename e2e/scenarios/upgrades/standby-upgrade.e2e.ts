@@ -1,9 +1,9 @@
 // Tier: rest
-/** The managers of 0.15.0 are upgraded beside a standby, while a restore and a move are under way on two workers. */
+/** The managers of the last release are upgraded beside a standby, while a restore and a move are under way on two workers. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { releaseOf } from '../../lab/release.js';
+import { PREVIOUS_RELEASE, releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
@@ -27,7 +27,7 @@ const GATED_DUMP = {
 const GATE = '/var/lib/docker/volumes/*/_data/gate';
 
 test('standby upgrade: operations under way end well, and a failover loses no confirmed row', async (t) => {
-  const old = await available(t, releaseOf('a78100d7'));
+  const old = await available(t, releaseOf(PREVIOUS_RELEASE.commit));
   if (old === undefined) return;
   const bank = await Bank.open(t, 15, async () => {
     const cluster = await Cluster.up(t, 5, 0);

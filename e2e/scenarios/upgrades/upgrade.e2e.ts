@@ -11,6 +11,7 @@ import { Lab } from '../../lab/lab.js';
 import { Machine } from '../../lab/machine.js';
 import { ownBuild, packageOf, packageThat, packageWith } from '../../lab/packages.js';
 import { patiently } from '../../lab/patience.js';
+import { PREVIOUS_RELEASE as OLD } from '../../lab/release.js';
 import { asSoonAs, until, type Result } from '../../lab/run.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
 import { loadProbeImage } from '../../load/probe-image.js';
@@ -19,24 +20,21 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { ServiceUnderLoad } from '../under-load.js';
 
-const OLD = { commit: '446f7d0f', version: '0.1.0' };
 const MANAGERS = ['h1', 'h2', 'h3'];
 const WORKER = 'h4';
 const NODES = [...MANAGERS, WORKER];
 const LAPTOP = 'h5';
 const VERSIONS_DIR = '/usr/local/lib/swarm-ts';
 const RATE = 50;
-/** 0.1.0 cannot try its tunnels beforehand. */
-const UNTRIED = ['--accept', 'lost-path'];
 /** Enough for a busy machine. */
-const PATIENT = ['--yes', '--timeout', '5m', ...UNTRIED];
+const PATIENT = ['--yes', '--timeout', '5m'];
 
 const ENDS = `throw new Error('the daemon is broken');`;
 const NEVER_WELL = `const path = '/run/swarm/swarm.sock';
   require('node:fs').rmSync(path, { force: true });
   require('node:net').createServer((socket) => socket.destroy()).listen(path);`;
 
-test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
+test('upgrade: a cluster of the last release with autolock, under load', async (t) => {
   const old = await available(t, packageOf(OLD.commit));
   if (old === undefined) return;
   const build = await ownBuild();
@@ -65,7 +63,7 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
   const fromLaptop = (...args: string[]): Promise<Result> => lab.exec(LAPTOP, [...remote, ...args], { env, input: '' });
   const upgradeTo = async (archive: Buffer, ...flags: string[]): Promise<string> => {
     await lab.must(LAPTOP, ['sh', '-c', 'cat >/run/p.tgz'], { input: archive });
-    const { code, stderr } = await fromLaptop('upgrade', '--yes', ...UNTRIED, ...flags, '/run/p.tgz');
+    const { code, stderr } = await fromLaptop('upgrade', '--yes', ...flags, '/run/p.tgz');
     assert.equal(code, 1, stderr);
     return stderr;
   };
@@ -73,15 +71,15 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     await cluster.caughtUp();
     return NODES.map((host) => cluster.node(host).description?.swarm_version ?? '');
   };
+  const assertAllAreOld = async (): Promise<void> => {
+    for (const version of await versions()) assert.ok(version.startsWith(OLD.version), version);
+  };
   const chapter = chapters(t);
 
   await chapter('a new node gets the version of the managers, which the laptop does not have', async () => {
     const { code, stderr } = await fromLaptop('node', 'add', `ssh://root@${WORKER}`);
     assert.equal(code, 0, stderr);
-    assert.deepEqual(
-      await versions(),
-      NODES.map(() => OLD.version),
-    );
+    await assertAllAreOld();
   });
   await loadProbeImage(lab, NODES);
   const web = await ServiceUnderLoad.create(cluster, LAPTOP, ['--mode', 'global'], RATE);
@@ -96,34 +94,26 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     });
 
   await chapter('the plan changes nothing, nor do a missing answer, a host that refuses, and a full disk', async () => {
-    assert.match((await fromLaptop('upgrade', '--yes')).stderr, /have never tried it.*--accept lost-path/);
-    const { stdout } = await fromLaptop('upgrade', '--dry-run', ...UNTRIED);
-    assert.match(stdout, /manager +0.1.0 +ssh.*\n.* manager .*\n.* leader .*\nh4 +worker +0.1.0 +ssh:\/\/root@h4\n/);
-    assert.match((await fromLaptop('upgrade', ...UNTRIED)).stderr, /Nothing was changed/);
+    const { stdout } = await fromLaptop('upgrade', '--dry-run');
+    assert.match(stdout, /manager +\S+ +ssh.*\n.* manager .*\n.* leader .*\nh4 +worker +\S+ +ssh:\/\/root@h4\n/);
+    assert.match((await fromLaptop('upgrade')).stderr, /Nothing was changed/);
     await cluster.swarm('node', 'update', '--label-add', 'swarm-ts.ssh=ssh://root@h4:23', WORKER);
     assert.match((await fromLaptop('upgrade', ...PATIENT)).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
     await cluster.swarm('node', 'update', '--label-rm', 'swarm-ts.ssh', WORKER);
     await asRoot('h1', ['sh', '-c', `mkdir ${VERSIONS_DIR} && mount -t tmpfs -o size=1m tmpfs ${VERSIONS_DIR}`]);
     assert.match((await fromLaptop('upgrade', ...PATIENT)).stderr, /cannot begin.*\nh1: only 1MiB are free/);
     await asRoot('h1', ['umount', VERSIONS_DIR]);
-    assert.match(await upgradeTo(old), /before 0.7.0/);
-    assert.deepEqual(
-      await versions(),
-      NODES.map(() => OLD.version),
-    );
+    await assertAllAreOld();
   });
   await during('broken packages stop it with all nodes serving', async () => {
     assert.match(await upgradeTo(old.subarray(0, 100_000)), /does not unpack/);
     const unreadable = await packageWith({ [PROGRAMS.swarmd]: 'this is no program' });
     assert.match(await upgradeTo(unreadable), /does not start \(SyntaxError.*\nIts swarmd was not restarted/);
-    assert.match(await upgradeTo(await packageThat(build, ENDS)), /the daemon is broken[^]*back on 0.1.0, and healthy/);
+    assert.match(await upgradeTo(await packageThat(build, ENDS)), /the daemon is broken[^]*back on \S+, and healthy/);
     const unwell = await upgradeTo(await packageThat(build, NEVER_WELL), '--timeout', '2s');
-    assert.match(unwell, /its swarmd does not answer\nIt is back on 0.1.0, and healthy/);
-    assert.deepEqual(
-      await versions(),
-      NODES.map(() => OLD.version),
-    );
-    assert.match(await asRoot(first, ['swarm', '--version']), /0\.1\.0/);
+    assert.match(unwell, /its swarmd does not answer\nIt is back on \S+, and healthy/);
+    await assertAllAreOld();
+    assert.ok((await asRoot(first, ['swarm', '--version'])).includes(OLD.version));
   });
   await during('a command that is killed in the second restart leaves a swarm that works', async () => {
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
@@ -160,7 +150,7 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     await ssh.client(last);
     await byNpm(last, await packageWith());
     const said = await asRoot(last, ['swarm', 'upgrade', ...PATIENT]);
-    assert.match(said, new RegExp(`0.1.0 \\(begun\\).*\n${last} .* this host\nh4 [^]*All nodes run`));
+    assert.match(said, new RegExp(`${OLD.version}\\S* \\(begun\\).*\n${last} .* this host\nh4 [^]*All nodes run`));
     assert.deepEqual(
       await versions(),
       NODES.map(() => build),
@@ -196,7 +186,7 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
   const upgrade = ['npx', '--offline', '--yes', '--package', './new.tgz', 'swarm', 'upgrade', ...PATIENT];
   const broken = await machine.exec([...upgrade, 'broken.tgz']);
   assert.match(broken.stdout, /With one manager, changes of the swarm pause/, broken.stderr);
-  assert.match(broken.stderr, /the daemon is broken[^]*back on 0.1.0, and healthy/);
+  assert.match(broken.stderr, /the daemon is broken[^]*back on \S+, and healthy/);
   assert.match(await runs(), both(OLD.version));
   const show = (unit: string, property: string) => machine.must(['systemctl', 'show', '--value', '-p', property, unit]);
   const assertResources = async (): Promise<void> => {
@@ -209,7 +199,6 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
     const weight = `cat /sys/fs/cgroup/${cgroup}/cpu.weight 2>/dev/null || cat /sys/fs/cgroup/cpu/${cgroup}/cpu.shares`;
     assert.match(await machine.must(['sh', '-c', weight]), /^(1000|10240)$/m);
   };
-  assert.doesNotMatch(await machine.must(['systemctl', 'cat', 'swarmd']), /OOMScoreAdjust/);
   await machine.must(upgrade);
   await assertResources();
   await machine.reboot();

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { LAST_RELEASE } from '../../../lib/version.js';
 import { makeCluster, makeNodeDescription, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import { Agent, ADDR, change, cluster, hello, newNode, newTask, report } from '../../testing/dispatcher.js';
@@ -407,4 +408,16 @@ test('dispatcher: an unexpected error is passed on as fatal', async () => {
   agent.session.receive(report(1, ['a', 'running']));
   await clock.advance(3_000);
   assert.deepEqual(fatal, [broken, broken]);
+});
+
+test('dispatcher: a node that returns with a version that is too old gets no tasks, and keeps those that it has', async () => {
+  const { clock, store, join, sessions } = await cluster();
+  await join('n1');
+  const agent = new Agent(sessions, 'n1');
+  const description = makeNodeDescription({ feature_level: LAST_RELEASE.level - 1 });
+  agent.session.receive({ hello: { description, network_position: null, unpacks_records: false } });
+  await clock.advance(600_000);
+  assert.ok(hasCode(agent.ended, 'METHOD_REFUSED'));
+  const { state, message } = store.view.nodes.get('n1')?.status ?? {};
+  assert.deepEqual([agent.got, state, message], [[], 'ready', 'refused until it is upgraded, but it keeps its tasks']);
 });
