@@ -1,8 +1,4 @@
-/**
- * Detects which versioned features a protobuf message uses. Each version of the daemon has a feature level, a number
- * that rises with new versions. A feature is understood only from its own level on, so messages that use it must be
- * kept from older daemons.
- */
+/** Detects which features of table.ts a protobuf message uses, so that it can be kept from the last release. */
 import { isDeepStrictEqual } from 'node:util';
 import { getCodec, getMessageFields } from '../../proto/messages.js';
 import { FEATURES, type Feature } from './table.js';

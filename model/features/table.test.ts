@@ -1,12 +1,12 @@
 /**
  * Compares the .proto files with testdata/released.txt, which lists the kinds of object and the fields of
- * specifications in the last release. For a release, `REWRITE=1 npm run unit -- model/features` writes it again.
+ * specifications in the last release. After a release, `REWRITE=1 npm run unit -- model/features` writes it again.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { FEATURE_LEVEL } from '../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../lib/version.js';
 import { getMessageFields, findEnumValues } from '../../proto/messages.js';
 import { resolveTypeName } from './features.js';
 import { FEATURES, type Feature } from './table.js';
@@ -52,6 +52,8 @@ function withoutRow(table: readonly Feature[], release: Release): string[] {
 
 test('feature table: every new kind, and every new field or value of a specification, has a row', () => {
   const release = released();
+  if (process.env['REWRITE'] !== '1')
+    assert.equal(release.level, LAST_RELEASE.level, 'see "After a release" in CONTRIBUTING.md');
   const advice = `add a row with level ${release.level + 1} to model/features/table.ts for`;
   const missing = withoutRow(FEATURES, release);
   assert.deepEqual(missing, [], `${advice} ${missing.join(', ')}`);

@@ -4,7 +4,6 @@ import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import { findStackBackupPolicy, specUsesBackupTarget } from '../../../model/stack/backup.js';
 import { validateTargetSpec, MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
@@ -16,7 +15,6 @@ import type { UpdateBackupTargetRequest } from '../../../proto/gen/swarm/v1/Upda
 import { makeBackupTarget, isSameMessage } from '../../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactBackupTarget } from '../../rules/objects/redact.js';
 import { getNodeName, resolveBackupTarget, resolveNode } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
@@ -64,7 +62,6 @@ export class BackupTargetApi {
     const object = withRecoveryKey(makeBackupTarget({ id: generateId(this.#random), spec }), recovery_key);
     const { name } = object.spec;
     // These checks come before the test, which takes time and writes to the target.
-    checkFeaturesAvailable(knownFeatures, view, 'Change', { backup_target: object });
     checkBackupTarget(object.spec);
     checkCount('backup targets', [...view.backupTargets.values(), object], limits.backup_targets_max);
     if (view.backupTargets.byName(name)) throw swarmError('NAME_CONFLICT', { kind: 'backup target', name });

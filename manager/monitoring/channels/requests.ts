@@ -5,12 +5,10 @@ import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { AddAlertChannelRequest } from '../../../proto/gen/swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponse } from '../../../proto/gen/swarm/v1/AddAlertChannelResponse.js';
 import type { AlertChannel } from '../../../proto/types.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactAlertChannel } from '../../rules/objects/redact.js';
 import { resolveAlertChannel } from '../../rules/objects/resolve.js';
 import { checkCount, fieldError, isNameComponent, specError } from '../../rules/validate/errors.js';
@@ -65,7 +63,6 @@ export class AlertChannelApi {
       status: { delivered_at: formatRfc3339(clock.now()) },
     });
     // Check before sending the test message, so that nobody gets a message for a channel that is then refused.
-    checkFeaturesAvailable(knownFeatures, store.view, 'Change', { alert_channel: object });
     checkCanAdd(store.view, spec);
     const outcome = await this.#sendTest(spec, signal);
     if (outcome.result !== 'sent') throw swarmError('CHANNEL_NOT_ADDED', { kind: spec.kind, why: outcome.why });

@@ -8,7 +8,6 @@ import type { MethodResponse, ClusterCall } from '../../../model/cluster-api.js'
 import { listProxyNodeAddresses } from '../../../model/dns/addresses.js';
 import { findDnsZone } from '../../../model/dns/names.js';
 import { toDnsRecordKey } from '../../../model/dns/records.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { normalizeHost } from '../../../model/route/syntax.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
@@ -17,7 +16,6 @@ import type { TakeDnsNameRequest } from '../../../proto/gen/swarm/v1/TakeDnsName
 import type { TakeDnsNameResponse } from '../../../proto/gen/swarm/v1/TakeDnsNameResponse.js';
 import type { UpdateDnsZoneRequest } from '../../../proto/gen/swarm/v1/UpdateDnsZoneRequest.js';
 import type { DnsZone, DnsZoneSpec } from '../../../proto/types.js';
-import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { redactDnsZone } from '../../rules/objects/redact.js';
 import { resolveDnsZone } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
@@ -76,7 +74,6 @@ export class DnsZoneApi {
       if (dnsZones.byName(object.spec.name)) throw swarmError('DNS_ZONE_EXISTS', { zone: object.spec.name });
       checkCount('DNS zones', [...dnsZones.values(), object], limits.dns_zones_max);
     };
-    checkFeaturesAvailable(knownFeatures, store.view, 'Change', { dns_zone: object });
     checkCanAdd(store.view);
     await this.#verifyAccess(object.spec, signal);
     await store.update(
