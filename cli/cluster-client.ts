@@ -142,8 +142,8 @@ const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method>
 
 /**
  * Functions that fill in default values, by message type. A `Grant` is a user's certificate or sign-in, and a `Silence`
- * mutes alerts. An older manager omits the fields that it does not know. Nodes, services and tasks are left out:
- * managers have always sent all their fields, and filling them in would take half the time of a short command.
+ * mutes alerts. A manager of the last release omits the fields that are new in this one. Nodes, services and tasks are
+ * left out, since filling them in would take half the time of a short command.
  */
 const DEFAULT_FILLERS: Partial<Record<string, (message: object) => object>> = {
   AlertChannel: makeAlertChannel,

@@ -14,7 +14,7 @@ const at = (node_id: string, held: number, lost: number, waiting = 0, cut = 0) =
   lost,
   waiting,
   cut,
-  service_name: '',
+  service_name: 'web',
   errors: 0,
   waits: {} as Record<string, number>,
 });
@@ -22,7 +22,7 @@ const at = (node_id: string, held: number, lost: number, waiting = 0, cut = 0) =
 async function between(...answers: ReturnType<typeof at>[][]) {
   const countDisruptions = () => {
     const disruptions = answers.shift();
-    return disruptions ? Promise.resolve({ disruptions, proxies: 3 }) : Promise.reject(new Error('too old'));
+    return disruptions ? Promise.resolve({ disruptions, proxies: 3 }) : Promise.reject(new Error('no leader'));
   };
   const clock = new SimClock();
   const context = {

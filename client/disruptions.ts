@@ -6,8 +6,6 @@
 import { sleep, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { subtractDisruptions } from '../model/route/disruption-counts.js';
-import { getServedRoutes } from '../model/route/hosts.js';
-import { leadsToTasks } from '../model/route/ports.js';
 import type { CountDisruptionsRequest } from '../proto/gen/swarm/v1/CountDisruptionsRequest.js';
 import type { Disruption } from '../proto/gen/swarm/v1/Disruption.js';
 import type { DisruptionScope } from '../proto/gen/swarm/v1/DisruptionScope.js';
@@ -34,14 +32,11 @@ export interface DisruptedRequests {
   longestWait: Millis | undefined;
   /** Whether some held requests have no response yet, and so are in neither count. */
   hasWaiting: boolean;
-  /** The number of proxies that are too old to count requests, or have not responded. */
+  /** The number of proxies that have not responded. */
   uncounted: number;
 }
 
-/**
- * What an action stops. `updated` are the services that it replaces, and whose new tasks its command waits for. Managers
- * before 0.23.0 count only for those.
- */
+/** What an action stops. `updated` are the services that it replaces, and whose new tasks its command waits for. */
 export type StopScope = Partial<DisruptionScope> & { updated?: readonly Service[] };
 
 /**
@@ -57,8 +52,7 @@ export function watchDisruptions(
   if (scope.services.length + node_ids.length === 0 && stack === '') return () => Promise.resolve([]);
   const fetchCounts = (request: CountDisruptionsRequest) =>
     cluster.countDisruptions(request, call).catch(() => ({ disruptions: [], proxies: 0 }));
-  const routed = updated.filter((service) => getServedRoutes(service).some(leadsToTasks));
-  const initialCounts = fetchCounts({ service_ids: routed.map(({ id }) => id), scope });
+  const initialCounts = fetchCounts({ service_ids: [], scope });
   return async () => {
     const baseline = new Map((await initialCounts).disruptions.map((counter) => [getCounterKey(counter), counter]));
     if (baseline.size === 0) return [];
@@ -82,7 +76,7 @@ export function watchDisruptions(
     });
     return [...Map.groupBy(increases, ({ service_id }) => service_id)]
       .map(([id, counters]) => ({
-        service: counters[0]?.service_name || (routed.find((service) => service.id === id)?.spec.name ?? id),
+        service: counters[0]?.service_name || id,
         ...sumIncreases(counters),
         uncounted: latest.proxies - counters.length,
       }))

@@ -12,7 +12,6 @@ import { convertProject } from '../stackfiles/convert/convert.js';
 import { loadFiles } from '../stackfiles/testing/files.js';
 import type { DeployContext } from './context.js';
 import { deploy } from './stack/deploy.js';
-import { fetchStackHistory, fetchRevisionNeeds } from './history.js';
 import { planDeploy } from './stack/make-plan.js';
 import { makeRollbackPlan } from './stack/make-rollback.js';
 import { predictPlanImpact } from './stack/impact.js';
@@ -30,7 +29,6 @@ async function start(t: TestContext) {
     clock: new SystemClock(),
     random: new SeededRandom(1),
   };
-  await until('it keeps revisions', async () => (await fetchStackHistory(context, 'shop')).unavailable === undefined);
   const deployed = async (text: string, secret = 0): Promise<void> => {
     const wanted = convertProject(
       loadFiles({ 'a.yml': text }, { toDeploy: true, readData: () => Buffer.from(`hush ${secret}`) }).project,
@@ -52,7 +50,7 @@ test("a deploy's clean-up keeps a secret exactly as long as a kept revision has 
   await deployed(WITH_SECRET.replace('web', 'old'), 1);
   const { id } = must((await secrets())[0], 'the first version');
   const holders = async () =>
-    (await fetchRevisionNeeds(context)).payloads.find((payload) => payload.id === id)?.revisions;
+    (await context.cluster.getRevisionNeeds({}, context.call)).payloads.find((payload) => payload.id === id)?.revisions;
   assert.deepEqual(await holders(), [
     { kind: 'stack', name: 'shop', numbers: [1] },
     { kind: 'service', name: 'shop_old', numbers: [1] },

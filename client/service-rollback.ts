@@ -2,7 +2,7 @@
  * Rolls one service back to an earlier specification: the previous one, or that of a numbered revision in the service's
  * history.
  */
-import { hasCode, swarmError } from '../lib/errors.js';
+import { swarmError } from '../lib/errors.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import { listKeptPolicyWarnings } from '../model/revision/kept-policies.js';
 import { isSameVersion, buildRollbackSpec } from '../model/revision/version.js';
@@ -22,24 +22,6 @@ export interface ServiceRollback {
   isNeedless: boolean;
   /** Warnings about the volume and backup policies, which a rollback does not restore. */
   warnings: Warning[];
-}
-
-/**
- * Returns the service's revisions. If the cluster keeps no revisions, returns an empty list, but throws if the user has
- * asked for a particular revision: an older swarmd would ignore the number, and undo the last change instead.
- */
-export async function fetchRollbackHistory(
-  { cluster, call }: ClusterAccess<'listServiceRevisions'>,
-  { id }: Service,
-  revisionNumber: number | undefined,
-): Promise<ServiceRevision[]> {
-  try {
-    return (await cluster.listServiceRevisions({ ref: id }, call)).revisions;
-  } catch (error) {
-    if (revisionNumber === undefined && (hasCode(error, 'FEATURE_UNAVAILABLE') || hasCode(error, 'UNIMPLEMENTED')))
-      return [];
-    throw error;
-  }
 }
 
 /**

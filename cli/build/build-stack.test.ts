@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { json } from 'node:stream/consumers';
 import test, { afterEach, beforeEach } from 'node:test';
-import { readImageArchive } from '../../engine/images/archive.js';
 import { imageArchive } from '../../engine/testing/archives.js';
 import { swarmError } from '../../lib/errors.js';
+import { LAYERS_PATH, type LoadLayersRequest } from '../../model/image/layers.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { makeNode } from '../../proto/objects.js';
 import { installDocker } from '../testing/fake-docker.js';
@@ -22,17 +22,22 @@ let loaded: string[];
 /** What nodes say about an image that they have, if it is not the local one. */
 let foreign: Record<string, object>;
 
+/** Returns a line of JSON for each node. */
+function loadImage({ names, config, nodes }: LoadLayersRequest): Buffer {
+  const results = nodes.map((node) => {
+    if (node === 'full') return { node, error: 'no space left' };
+    loaded.push(`${node} ${names.map(({ name }) => name).join()} ${/a..64/.exec(config)?.[0]}`);
+    return { node };
+  });
+  return Buffer.from(results.map((result) => `${JSON.stringify(result)}\n`).join(''));
+}
+
 async function answer(request: IncomingMessage): Promise<object | undefined> {
   const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://engine');
   const [, node, path = '', verb] = /^(?:\/node\/(\w+))?\/images\/([^/]+)(?:\/(\w+))?$/.exec(pathname) ?? [];
   const name = decodeURIComponent(path);
-  if (verb === undefined && name === '') return undefined; // a manager that takes only whole images
-  if (node !== undefined && name === 'load') {
-    const [image] = await readImageArchive(request, ({ content }) => text(content));
-    if (node === 'full') return { error: 'no space left' };
-    loaded.push(`${node} ${image?.names.join()} ${/a..64/.exec(image?.config ?? '')?.[0]}`);
-    return {};
-  }
+  if (pathname === `${LAYERS_PATH}/missing`) return { missing: [] };
+  if (pathname === `${LAYERS_PATH}/load`) return loadImage((await json(request)) as LoadLayersRequest);
   if (node !== undefined && foreign[node]) return foreign[node];
   if (node !== undefined) return loaded.some((one) => one.startsWith(`${node} ${name} `)) ? {} : undefined;
   if (name.includes('draft') && !local.has(name)) local.set(name, results.shift() ?? '');

@@ -55,7 +55,7 @@ export class LayerPreloader {
       for await (const { node, error } of this.#layersClient.preload(preload, this.#controller.signal))
         if (error !== undefined) this.#nodes.delete(node);
     } catch {
-      this.#nodes.clear(); // e.g. a manager older than 0.15.0
+      this.#nodes.clear(); // preloading only saves time, and the final load reports errors
     }
   }
 }

@@ -102,15 +102,14 @@ export class ImageSender {
   }
 
   /**
-   * Uploads the layers that the manager lacks. Returns false if the image must be sent whole instead: the manager
-   * cannot accept layers, or a layer is compressed with zstd.
+   * Uploads the layers that the manager lacks. Returns false if the image must be sent whole instead, since a layer is
+   * compressed with zstd.
    */
   async #sendLayers({ image, names: [{ name }], nodes, layers }: ImageTransfer): Promise<boolean> {
     const missing = await this.#managerLayers.listMissing({
       image: name,
       layers: layers ?? (await image.readConfig()).layers,
     });
-    if (!missing) return false;
     if (missing.length === 0) return true;
     const files = await image.readLayers(missing);
     for (const file of files.values()) if (await hasMagic(file, ZSTD_MAGIC)) return false;

@@ -237,11 +237,11 @@ test('node ls warns while nodes run different versions, as in an upgrade', async
   fake.nodes.clear();
   for (const id of ['1', '2', '3', '4', '5', '6']) add(id, '0.2.0');
   assert.equal((await fake.swarm(['node', 'ls'])).err, '');
-  add('7', '');
+  add('7', '0.3.0');
   assert.equal(
     (await fake.swarm(['node', 'ls'])).err,
     'Warning: nodes run different versions of swarm-ts: ' +
-      '0.2.0 (host-1, host-2, host-3, host-4, host-5 and 1 more), an earlier one (host-7)\n',
+      '0.2.0 (host-1, host-2, host-3, host-4, host-5 and 1 more), 0.3.0 (host-7)\n',
   );
   assert.equal((await fake.swarm(['node', 'ls', '--format', '{{.SwarmVersion}}'])).err, '');
 });

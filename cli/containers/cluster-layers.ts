@@ -27,18 +27,10 @@ export class LayersClient {
     this.#headers = buildUserHeader(getUserName(io.env));
   }
 
-  /**
-   * Returns the layers that the manager lacks, without duplicates. Returns undefined if the manager has an older
-   * version, which takes only whole images.
-   */
-  async listMissing(body: MissingLayersRequest): Promise<string[] | undefined> {
-    try {
-      const options = { body, headers: this.#headers };
-      return (await this.#client.post<{ missing: string[] }>(`${LAYERS_PATH}/missing`, options)).missing;
-    } catch (error) {
-      if (isUnknownRequest(error)) return undefined;
-      throw error;
-    }
+  /** Returns the layers that the manager lacks, without duplicates. */
+  async listMissing(body: MissingLayersRequest): Promise<string[]> {
+    const options = { body, headers: this.#headers };
+    return (await this.#client.post<{ missing: string[] }>(`${LAYERS_PATH}/missing`, options)).missing;
   }
 
   /** Uploads a layer, and resolves when the manager has stored it. Destroys `gzipped`. */
@@ -68,15 +60,6 @@ export class LayersClient {
     yield* readJsonLines(response) as AsyncGenerator<NodeLoadResult>;
   }
 }
-
-/**
- * Whether the error comes from an older manager that lacks the layers API. Such a manager forwards the request to its
- * engine, which responds with 404. If the caller is not an `admin`, the manager instead denies the request, like every
- * request that it does not know.
- */
-const isUnknownRequest = (error: unknown): boolean =>
-  error instanceof EngineFailure &&
-  (error.swarmCode === 'ACCESS_REFUSED' || (error.swarmCode === undefined && error.statusCode === 404));
 
 /**
  * Whether `send` or `load` has failed because the manager cannot store the layers. Sending whole images still works

@@ -1,7 +1,6 @@
 /** Helpers for commands that send a request to the engines of many nodes. */
 import { Readable } from 'node:stream';
 import { getHostPlatform, type HostPlatform } from '../../engine/images/platforms.js';
-import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
@@ -58,9 +57,4 @@ export const forEachNode = (
   app: App,
   nodes: readonly NodeTarget[],
   action: (node: NodeTarget) => Promise<void>,
-): Promise<ExitCode> => runForEach(app, nodes, action, formatErrorPrefix);
-
-function formatErrorPrefix({ name }: NodeTarget, error: unknown): string {
-  const namesNode = hasCode(error, 'NODE_TOO_OLD');
-  return namesNode ? '' : `node ${name}: `;
-}
+): Promise<ExitCode> => runForEach(app, nodes, action, ({ name }) => `node ${name}: `);

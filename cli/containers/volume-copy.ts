@@ -154,7 +154,7 @@ export class VolumeCopy {
     const { cause } = error as Error;
     if (cause instanceof EngineFailure && cause.swarmCode === 'VOLUME_NOT_FILLED')
       return 'Copy that volume to its place with "swarm volume cp"';
-    // An older swarmd sends no error code, and neither does an engine.
+    // An error of the engine has no code.
     const isOutcomeKnown =
       cause instanceof EngineFailure && cause.swarmCode !== undefined && !(error instanceof SwarmError);
     return this.#step === 'finish' && !isOutcomeKnown

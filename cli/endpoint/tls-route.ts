@@ -41,8 +41,7 @@ export class TlsRoute implements DaemonRoute {
   async open(api: DaemonApi): Promise<Duplex> {
     const { host, port } = this.#address;
     const { ca, cert, key } = this.#credentials;
-    // Expiry is checked here, since managers before 0.7.0 just close the connection, which a Docker API client could
-    // not tell from a crash.
+    // Expiry is checked here, so that the error can say when it was, and how to get a new certificate.
     const expiresAt = Date.parse(new X509Certificate(cert).validTo);
     if (expiresAt < systemClock.now())
       throw new Error(`the certificate expired at ${formatRfc3339(expiresAt)}. "swarm access add" makes a new one`);
@@ -83,7 +82,7 @@ export class TlsRoute implements DaemonRoute {
 
 function describeFailure(cause: unknown, port: number): string {
   if (cause instanceof EngineFailure && cause.statusCode === 404)
-    return 'it serves only the Docker API there. Upgrade swarm-ts on the manager, or use ssh://';
+    return 'a Docker Engine answers there, and not swarmd';
   const { code = '' } = cause as NodeJS.ErrnoException;
   const message = getErrorMessage(cause).trim();
   if (code === 'ECONNREFUSED') return 'nothing listens at that port. Only managers do, if swarmd runs with --api';

@@ -45,11 +45,7 @@ export function findProblemAfterRestart(
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';
   for (const kind of ['network_problem', 'encryption_problem'] as const) {
     const problem = node.description[kind];
-    // Before version 0.22.0, a kernel without VXLAN was only reported in `shortcomings`, the list of what a node's host
-    // lacks. So such an entry from before the restart also shows that the problem is not new.
-    const wasKnown =
-      before.description?.[kind] || before.description?.shortcomings.some((line) => line.startsWith('vxlan:'));
-    if (problem !== '' && !wasKnown) return `its networks do not work: ${problem}`;
+    if (problem !== '' && !before.description?.[kind]) return `its networks do not work: ${problem}`;
   }
   return undefined;
 }

@@ -6,23 +6,19 @@ import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { NO_SUCH_PROGRAM, TRY_SUDO } from './script.js';
 import type { SshHost } from './ssh.js';
 
-/** The script's exit code if the host's `swarm` is too old to have the subcommand. */
-const NO_SUCH_COMMAND = 126;
-
 /**
  * `--host` overrides the remote account's contexts and variables, which might select another daemon. PATH is passed on,
  * since sudo resets it, and it may contain the user's Node.js.
  */
 const SCRIPT = `command -v swarm >/dev/null || exit ${NO_SUCH_PROGRAM}
 socket=$1; shift
-swarm help "$1" >/dev/null 2>&1 || exit ${NO_SUCH_COMMAND}
 [ "$(id -u)" != 0 ] && ${TRY_SUDO} &&
   exec $sudo env PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin" swarm --host "$socket" "$@"
 exec swarm --host "$socket" "$@"`;
 
 /**
  * Runs `swarm ARGS` for the daemon at `socket`, and prints its output. The arguments appear in the host's process list,
- * so they must contain no secret. Throws NOT_INSTALLED_THERE, TOO_OLD_THERE, and the errors of `SshHost`.
+ * so they must contain no secret. Throws NOT_INSTALLED_THERE, and the errors of `SshHost`.
  */
 export async function runRemoteSwarm(io: Io, ssh: SshHost, socket: string, args: readonly string[]): Promise<ExitCode> {
   const { stdin, stdout, stderr, exitCode } = await ssh.start(SCRIPT, [socket, ...args]);
@@ -32,6 +28,5 @@ export async function runRemoteSwarm(io: Io, ssh: SshHost, socket: string, args:
   const [code] = await Promise.all([exitCode, finished(stdout), finished(stderr)]);
   const host = ssh.address.text;
   if (code === NO_SUCH_PROGRAM) throw swarmError('NOT_INSTALLED_THERE', { host });
-  if (code === NO_SUCH_COMMAND) throw swarmError('TOO_OLD_THERE', { host, command: args[0] ?? '' });
   return code === 0 ? exitCodes.done : exitCodes.failed;
 }

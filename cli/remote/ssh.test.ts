@@ -94,15 +94,6 @@ test('ssh: join starts the daemon on the other host, and its token is in no comm
   assert.doesNotMatch(calls, /secret/);
 });
 
-test('ssh: a deploy warns if the managers are too old to take the files of a relative bind mount', async () => {
-  const readStdin = () => Promise.resolve('services: {web: {image: nginx, volumes: ["./conf:/a", "/srv:/b"]}}');
-  const plan = async (host: string): Promise<string[]> => {
-    const { out } = await fake.swarm(['-H', host, 'stack', 'plan', '-c', '-', 'shop'], { env: ssh.env, readStdin });
-    return out.match(/\S+ cannot be sent/g) ?? [];
-  };
-  assert.deepEqual([await plan(there), await plan(fake.host)], [['./conf cannot be sent'], []]);
-});
-
 test('macOS: every command loads without native code and /proc, and one works through ssh', async () => {
   const url = (path: string): string => new URL(path, import.meta.url).href;
   const node = async (...argv: string[]): Promise<string> => {

@@ -92,8 +92,8 @@ export function renderNodePretty(node: Node): string {
     }
     if (description.proxy) lines.push(...formatProxy(description.proxy));
     lines.push(...formatPlugins(engine.plugins), `Engine Version:		${engine.engine_version}`);
-    if (description.swarm_version) lines.push(`Swarm Version:		${description.swarm_version}`);
-    if (description.feature_level > 0) lines.push(`Feature Level:		${description.feature_level}`);
+    if (description.swarm_version)
+      lines.push(`Swarm Version:		${description.swarm_version}`, `Feature Level:		${description.feature_level}`);
     lines.push(...formatLabels('Engine Labels:', engine.labels));
   }
   return joinLines(lines);

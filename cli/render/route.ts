@@ -1,8 +1,7 @@
 /**
  * Renders HTTP routes and the state of the nodes' reverse proxies, for `swarm route ls` and the end of a deploy. A
- * route maps a host name and URL path to a service or a redirect. A route is closed if proxies refuse its requests:
- * `closed` is the reason if that applies everywhere, and `closed_on` names the nodes that answer 503 because their
- * version is too old. A route's "rules" are options such as allowed networks.
+ * route maps a host name and URL path to a service or a redirect. A route is closed if proxies refuse its requests,
+ * and `closed` is the reason. A route's "rules" are options such as allowed networks.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatHumanDuration } from '../../lib/human.js';
@@ -90,16 +89,6 @@ export const listMaintenanceNotes = (maintenance: RouteList['maintenance'], now:
     return `${host} has been in maintenance for ${time}. To end it: swarm route maintenance off ${host.replace(/^\*.*/, "'$&'")}`;
   });
 
-/** Names the services whose routes are closed on nodes with an older version. */
-export function listClosedRouteNotes(routes: readonly RouteState[]): string[] {
-  const closed = routes.filter(({ closed_on }) => closed_on.length > 0);
-  const [nodes, services] = [closed[0]?.closed_on, new Set(closed.map(({ service_name }) => service_name))];
-  const reason = 'swarm-ts is too old there for rules and maintenance pages. Use "swarm upgrade"';
-  return nodes
-    ? [`On ${formatShortList(nodes)}, all routes of ${formatShortList([...services])} answer 503: ${reason}`]
-    : [];
-}
-
 /** Returns one line for each distinct problem, with the nodes that have it. */
 export function listProxyNotes(proxies: readonly ProxyReport[]): string[] {
   return [...Map.groupBy(proxies, describeProxyProblem)].flatMap(([problem, nodes]) =>
@@ -137,14 +126,10 @@ export function listDeployRouteNotes(
       maintenance.filter(({ host }) => hosts.has(host)),
       now,
     ),
-    ...listClosedRouteNotes(routes),
     ...listProxyNotes(proxies),
   ];
   if (onlyIfPending && pendingNotes.length === 0) return [];
-  const serving = proxies.filter(
-    ({ status, node_name }) =>
-      status?.state === 'serving' && !routes.some(({ closed_on }) => closed_on.includes(node_name)),
-  );
+  const serving = proxies.filter(({ status }) => status?.state === 'serving');
   return [
     ...listed.map((row) => `Route ${formatRouteUrl(row.route)} -> ${formatTarget(row)}`),
     ...(omittedCount > 0 ? [`… and ${omittedCount} more`] : []),

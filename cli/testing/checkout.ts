@@ -4,8 +4,7 @@ import type { TestContext } from 'node:test';
 import { buildTaskFiles } from '../../agent/dependencies/task-files.js';
 import { resolveVariableValues, withVariableValues } from '../../agent/dependencies/variables.js';
 import { must } from '../../lib/assert.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
-import { ENV_FILE_DIALECT_LEVEL } from '../../model/features/levels.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import type { TemplateContext } from '../../model/template/template.js';
 import type { Task } from '../../proto/types.js';
 import type { Io } from '../app.js';
@@ -28,14 +27,11 @@ export async function teamSwarm(t: TestContext, createApi?: Parameters<typeof li
       transcript.push(text);
       return text;
     };
-  /** Runs the work as in a swarm whose managers cannot record a dialect, so that new stacks get Docker's. */
-  const runAsOlderSwarm = async <T>(work: () => Promise<T>): Promise<T> => {
-    const setLevel = (feature_level: number) =>
-      world.store.update((view) => [
-        { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level } },
-      ]);
-    await setLevel(ENV_FILE_DIALECT_LEVEL - 1);
-    return work().finally(() => setLevel(FEATURE_LEVEL));
+  /** Creates the service `web` as `docker stack deploy` would, so that the stack has Docker's dialect of env files. */
+  const createDockerStack = async (stack = 'shop'): Promise<void> => {
+    const flags = `--detach --no-resolve-image --name ${stack}_web --label ${STACK_LABEL}=${stack}`;
+    const { code, err } = await run(`swarm service create ${flags} web:1`);
+    assert.equal(code, 0, err);
   };
   const taskOf = (service: string): Task =>
     must(
@@ -56,5 +52,5 @@ export async function teamSwarm(t: TestContext, createApi?: Parameters<typeof li
     const files = buildTaskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
     return { id: task.id, env, args, files, image: spec.image };
   };
-  return { runAsOlderSwarm, world, api, run, env, folder, containerOf, transcript };
+  return { createDockerStack, world, api, run, env, folder, containerOf, transcript };
 }

@@ -14,6 +14,7 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { suggestWord } from '../../lib/suggestion.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { MissingLogs } from '../../proto/gen/swarm/v1/MissingLogs.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
@@ -70,6 +71,27 @@ const newServer = (): RpcServer => new RpcServer({ clock: new SystemClock(), log
 type Handlers = Record<string, (request: never) => object>;
 type WatchCall = ServerWritableStream<WatchRequest, WatchEventInput>;
 
+/**
+ * The fake keeps none of these records. Nothing in it would carry out a revision, so it takes no stack as one, and the
+ * command applies each change itself. `liveSwarm` has the real managers.
+ */
+const UNKEPT_RECORDS: Handlers = {
+  ListVolumes: () => ({}),
+  ListBackupTargets: () => ({}),
+  ListServiceRevisions: () => ({}),
+  ListStackRevisions: () => ({}),
+  ListStackVariables: () => ({}),
+  ListStackFollows: () => ({}),
+  GetStackDefinition: () => ({}),
+  GetRevisionNeeds: () => ({}),
+  DeployStack: ({ stack }: { stack: string }) => {
+    throw swarmError('STACK_TOO_LARGE', { stack, bytes: 1, limit: 0 });
+  },
+};
+
+/** Left out of results, since it is about the fake, and not about the command under test. */
+const NO_REVISION_WARNING = /^Warning: this deploy has no revision.*the limit is 0\..*\n/m;
+
 export class FakeSwarm {
   readonly dir: string;
   readonly requests: { method: string; request: object }[] = [];
@@ -78,6 +100,7 @@ export class FakeSwarm {
   readonly nodes = new Map<string, Node>();
   cluster = makeCluster({
     id: 'c1',
+    feature_level: FEATURE_LEVEL,
     version: { index: 7 },
     root_ca: { worker_join_token: 'SWMTKN-1-d-w', manager_join_token: 'SWMTKN-1-d-m' },
   });
@@ -116,10 +139,8 @@ export class FakeSwarm {
   /** Whether this host is already in the cluster that it joins. */
   isMember = false;
   logs: ServiceLogsResponseInput[] = [];
-  /** Undefined: the daemon is too old to have one. */
-  timeline: ((request: TimelineRequest) => TimelineResponseInput) | undefined;
-  /** Undefined: the daemon is too old to keep lines. */
-  search: ((request: SearchLogsRequest) => SearchLogsResponseInput[]) | undefined;
+  timeline: (request: TimelineRequest) => TimelineResponseInput = () => ({});
+  search: (request: SearchLogsRequest) => SearchLogsResponseInput[] = () => [];
   /** The nodes that do not confirm a purge. */
   unpurged: MissingLogs[] = [];
   /** The error that ends a stream of logs after `logs`. */
@@ -237,7 +258,7 @@ export class FakeSwarm {
       ...more,
     });
     const code = await run(argv, io);
-    return { code, out: Buffer.concat(out).toString(), err };
+    return { code, out: Buffer.concat(out).toString(), err: err.replace(NO_REVISION_WARNING, '') };
   }
 
   sent(method: string): object[] {
@@ -312,7 +333,7 @@ export class FakeSwarm {
         await this.onAnswer(method);
         return answer;
       });
-    const others = { ...this.payloads.handlers(), ...this.networks.handlers() };
+    const others = { ...UNKEPT_RECORDS, ...this.payloads.handlers(), ...this.networks.handlers() };
     const notedOthers = Object.entries({ ...others, ...this.#own }).map(([method, handle]) => [
       method,
       noted(method, handle),
@@ -384,13 +405,11 @@ export class FakeSwarm {
         return task;
       }),
       Timeline: (call: ServerWritableStream<TimelineRequest, TimelineResponseInput>) => {
-        if (!this.timeline) return endWithError(call, swarmError('UNIMPLEMENTED', { addr: 'it', method: 'Timeline' }));
         call.write({ ...this.timeline(call.request), synced: true });
         call.end();
       },
       Watch: (call: WatchCall) => this.#watch(call),
       SearchLogs: (call: ServerWritableStream<SearchLogsRequest, SearchLogsResponseInput>) => {
-        if (!this.search) return endWithError(call, swarmError('UNIMPLEMENTED', { addr: 'it', method: 'SearchLogs' }));
         this.requests.push({ method: 'SearchLogs', request: call.request });
         for (const response of this.search(call.request)) call.write(response);
         call.end();

@@ -5,8 +5,6 @@
  */
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import { describeUpgradeBackup } from '../../model/app-upgrade/text.js';
-import { ensureRehearsalsAvailable } from '../../model/app-upgrade/rehearsal.js';
-import { ensureRollbackWithinSupported } from '../../model/revision/rollback-within.js';
 import {
   findLastGoodStackRevision,
   isRevisionInProgress,
@@ -62,7 +60,7 @@ export async function deploy(
   options: DeployOptions,
   report: DeployReporter,
 ): Promise<DeployResult> {
-  const { plan, history } = planned;
+  const { plan } = planned;
   const remarks: DeployProgress[] = [{ type: 'checked', ...(await checkPlan(context, planned, options)) }];
   if (plan.orphans)
     remarks.push({ type: 'orphans', services: plan.orphans, ...(plan.inactive && { inactive: plan.inactive }) });
@@ -70,9 +68,8 @@ export async function deploy(
   await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
   const result =
-    (history.unavailable === undefined
-      ? await deployThroughLeader(context, planned, operations, options, report)
-      : undefined) ?? (await deployFromClient(context, operations, options, report));
+    (await deployThroughLeader(context, planned, operations, options, report)) ??
+    (await deployFromClient(context, operations, options, report));
   const isStored = result.revision ? result.isStored : !result.interrupted;
   if (isStored) await removeUnusedSecretsAndConfigs(context, plan, report);
   return result;
@@ -87,11 +84,7 @@ export async function checkPlan(
   planned: PlannedDeploy,
   options: DeployOptions,
 ): Promise<{ warnings: readonly string[]; downtimes: readonly ServiceDowntime[]; notes: readonly string[] }> {
-  const { unavailable } = planned.history;
   if (!planned.unchanged && planned.plan.restores === undefined) checkNetworksInternal(planned);
-  if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
-  if (options.rehearse) ensureRehearsalsAvailable(await context.cluster.getCluster({}, context.call));
-  if (options.rollbackWithin) ensureRollbackWithinSupported(await context.cluster.getCluster({}, context.call));
   const {
     warnings,
     downtimes = [],

@@ -6,7 +6,6 @@ import { getPublishedPorts } from '../../model/network/needs.js';
 import { getNodeName } from '../../model/node/name.js';
 import { formatConsentFlag, isAnswered } from '../../model/questions/consent.js';
 import { mergeQuestions, type Question } from '../../model/questions/question.js';
-import { ensureRoutesSupported } from '../../model/route/available.js';
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
@@ -75,8 +74,6 @@ export async function predictPlanImpact(
   });
   // A plan without sources only rolls out stored variables, which does not pause the following of a branch.
   const forecast = sources || is_rollback ? fetched : { ...fetched, followWarning: '' };
-  const routes = specs.flatMap((spec) => spec.routes);
-  if (routes.length > 0) ensureRoutesSupported(await access.cluster.getCluster({}, access.call), routes);
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );

@@ -31,7 +31,7 @@ import { listEnvFileWarnings } from './env-file-syntax.js';
 import { hasOtherImageThanFile, listKeptImageWarnings, listUnstoredFileWarnings } from './file-warnings.js';
 import { withFileChanges } from './filesets.js';
 import { withFindings } from './findings.js';
-import { fetchStackHistory, fetchRevisionNeeds, type StackHistory } from '../history.js';
+import { fetchStackHistory, type StackHistory } from '../history.js';
 import { checkLocalValues } from './local-values.js';
 import { isUnchangedRedeploy } from './unchanged.js';
 import { checkNoValuesLost, withLatestVariables } from './variables.js';
@@ -118,13 +118,13 @@ export async function planDeploy(
   const configs = await withConfigData(context, listedConfigs, request);
   /**
    * The plan must not remove secrets and configs that live tasks or stored revisions still use, so both are fetched
-   * below. `ofRevisions` has the ids that revisions use. `history.unavailable` is set if the revisions cannot be read.
+   * below. `ofRevisions` has the ids that revisions use.
    */
   const hasPayloads = secrets.length + configs.length > 0;
   const [sameSecrets, tasks, ofRevisions, images, failedJobs, earlierBackups] = await Promise.all([
     matchSecrets(context, listSecretsToMatch(wanted, stack, secrets)),
     hasPayloads ? fetchLiveTasks(context, stack, services) : [],
-    hasPayloads && history.unavailable === undefined ? fetchRevisionPayloadIds(context) : undefined,
+    hasPayloads ? fetchRevisionPayloadIds(context) : [],
     resolveImages(context, request, services, report),
     findFailedMigrations(context, stack, services),
     findOtherClusterBackups(context, request, services),
@@ -210,8 +210,8 @@ function withConfigData(
   );
 }
 
-const fetchRevisionPayloadIds = async (context: DeployContext): Promise<string[]> =>
-  (await fetchRevisionNeeds(context)).payloads.map(({ id }) => id);
+const fetchRevisionPayloadIds = async ({ cluster, call }: DeployContext): Promise<string[]> =>
+  (await cluster.getRevisionNeeds({}, call)).payloads.map(({ id }) => id);
 
 /** Returns the ids of the secrets that already have the given data. Only the managers can compare it. */
 async function matchSecrets(

@@ -58,10 +58,9 @@ export async function makeRollbackPlan(
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // A revision without services is the state before the stack's first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
-  const { feature_level: level } = await context.cluster.getCluster({}, context.call);
   const plan = await withFileChanges(
     context,
-    planRollback({ ...objects, ...history, target, level }),
+    planRollback({ ...objects, ...history, target }),
     {},
     getFolderVersions(target),
   );

@@ -16,7 +16,6 @@ import {
 import { withIds } from '../../stackfiles/plan/plan.js';
 import type { DeployContext, DeployReporter } from '../context.js';
 import { retryUntilNetworkRemoved, createNetwork } from '../create-network.js';
-import { fetchRevisionNeeds } from '../history.js';
 import type { RegistryAuthLookup, PlannedDeploy } from './make-plan.js';
 
 type SecretOrConfigOperation = ObjectOperation<'secret'> | ObjectOperation<'config'>;
@@ -88,7 +87,7 @@ export async function removeUnusedSecretsAndConfigs(
     (operation): operation is SecretOrConfigOperation => operation.kind !== 'service' && operation.action === 'remove',
   );
   if (removals.length === 0) return;
-  const neededIds = new Set((await fetchRevisionNeeds(context)).payloads.map(({ id }) => id));
+  const neededIds = new Set((await context.cluster.getRevisionNeeds({}, context.call)).payloads.map(({ id }) => id));
   for (const operation of removals.filter(({ current }) => !neededIds.has(current?.id ?? ''))) {
     report({ type: 'step', step: toPlanStep(operation) });
     await applySecretOrConfigOperation(context, operation, report);

@@ -1,7 +1,5 @@
 /** Fetches the files that the managers have stored with a stack's revisions. */
-import { swarmError } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
-import { DEFINITIONS_LEVEL, EDITS_LEVEL } from '../../model/features/levels.js';
 import { toStackContent, type StackContent } from '../../model/stack/edit.js';
 import type { MountedFile } from '../../proto/gen/swarm/v1/MountedFile.js';
 import type { StackEdit } from '../../proto/gen/swarm/v1/StackEdit.js';
@@ -23,14 +21,10 @@ const NO_EDIT: StackEdit = { originals: [], variables: [], author: '' };
 
 /** Returns undefined if the files are not stored. `revision` 0 is the stack's present version. */
 export async function fetchStoredFiles(
-  { cluster, call }: ClusterAccess<'getCluster' | 'getStackDefinition'>,
+  { cluster, call }: ClusterAccess<'getStackDefinition'>,
   stack: string,
   { revision = 0, withMountedFiles = true } = {},
 ): Promise<StoredStackFiles | undefined> {
-  const { feature_level: level } = await cluster.getCluster({}, call);
-  if (level < DEFINITIONS_LEVEL) return undefined;
-  // An older manager would ignore the number, and answer with the present files.
-  if (revision > 0 && level < EDITS_LEVEL) throw swarmError('REVISION_FILES_TOO_NEW', {});
   const response = await cluster.getStackDefinition({ stack, revision, with_mounted_files: withMountedFiles }, call);
   const definition = response.definition as StackDefinition | null;
   if (!definition) return undefined;

@@ -2,7 +2,7 @@
  * The planning steps of a deploy that concern stored variables: the values that the cluster keeps for a stack, and that
  * its stack files refer to as `${NAME}`. `wanted` are the specifications that the stack files describe.
  */
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { swarmError } from '../../lib/errors.js';
 import { findDeploySources } from '../../model/revision/sources.js';
 import type { Warning } from '../../model/warnings/warning.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
@@ -13,22 +13,13 @@ import { findLostValues } from '../../stackfiles/plan/lost-values.js';
 import type { DeployPlan } from '../../stackfiles/plan/operations.js';
 import { listWordSplitWarnings } from '../../stackfiles/plan/variables.js';
 import type { StackSpecs } from '../../stackfiles/stack-specs.js';
-import { NO_VARIABLES } from '../../stackfiles/variables/stored.js';
 import type { DeployContext } from '../context.js';
 import type { StackHistory } from '../history.js';
 
-/** Returns an empty list if the manager runs an older swarmd, which stores no variables. */
-export async function fetchStoredVariables(
+export const fetchStoredVariables = (
   { cluster, call }: DeployContext<'listStackVariables'>,
   stack: string,
-): Promise<VariableList> {
-  try {
-    return await cluster.listStackVariables({ stack }, call);
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return NO_VARIABLES;
-    throw error;
-  }
-}
+): Promise<VariableList> => cluster.listStackVariables({ stack }, call);
 
 /** Returns the variables as they would be after a deploy that sets the values in `set`. Changes nothing. */
 export const previewVariableChanges = (

@@ -12,7 +12,10 @@ export const cliErrors = {
   STACK_FILE_INVALID: defineError('{problems}', 'INVALID_ARGUMENT'),
   SECRET_NOT_FOUND: defineError('secret not found: {name}', 'NOT_FOUND'),
   CONFIG_NOT_FOUND: defineError('config not found: {name}', 'NOT_FOUND'),
-  NO_HISTORY: defineError('stack {stack} has no history: {why}', 'FAILED_PRECONDITION'),
+  NO_HISTORY: defineError(
+    'stack {stack} has no history: it begins with the next "swarm stack deploy" that changes something',
+    'FAILED_PRECONDITION',
+  ),
   STACK_REVISION_NOT_FOUND: defineError(
     'stack {stack} has no revision {number}. Available revisions: {kept}',
     'NOT_FOUND',
@@ -76,14 +79,6 @@ export const cliErrors = {
   UPLOAD_BROKEN: defineError(
     'the upload was interrupted after {kept} of {all}: {why}. Run the command again: the cluster keeps finished layers',
     'UNAVAILABLE',
-  ),
-  NO_TIMELINE: defineError(
-    'swarmd on this host is too old to have a timeline: upgrade swarm-ts on all managers, and run "swarm restart-daemon" on each. Until then, "swarm events" shows the last changes',
-    'UNIMPLEMENTED',
-  ),
-  NO_KEPT_LOGS: defineError(
-    'this manager is too old for {what}: upgrade swarm-ts on all nodes with "swarm upgrade"',
-    'UNIMPLEMENTED',
   ),
   NODE_TOO_OLD: defineError('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: defineError('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),

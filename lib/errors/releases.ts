@@ -57,10 +57,6 @@ export const releaseErrors = {
     'it is not known how the files of {what} differ from a checkout, so there is no patch. To get the files, use --output',
     'FAILED_PRECONDITION',
   ),
-  REVISION_FILES_TOO_NEW: defineError(
-    'the files of earlier revisions cannot be fetched until all managers are upgraded ("swarm upgrade")',
-    'FAILED_PRECONDITION',
-  ),
   VARIABLE_CONFLICT: defineError(
     'the shell environment conflicts with stored variables of stack {stack}. {remedy}. The variables:{values}',
     'FAILED_PRECONDITION',
@@ -92,10 +88,6 @@ export const releaseErrors = {
     'FAILED_PRECONDITION',
   ),
   RUN_FAILED: defineError('the command {what}: {why}', 'ABORTED'),
-  RUN_TOO_NEW: defineError(
-    '"swarm run" needs swarm-ts 0.10 or later on the managers. Use "swarm upgrade", or "swarm exec" in a running task',
-    'UNIMPLEMENTED',
-  ),
   NO_CANARIES: defineError('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
   CANARIES_NOT_UP: defineError(
     'not all canaries of service {name} are serving. Use "swarm service ps {name}" to see why, and promote them when they are',

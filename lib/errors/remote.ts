@@ -23,10 +23,6 @@ export const remoteErrors = {
     '{host} has no swarm command in the PATH of commands that ssh runs. Install swarm-ts there',
     'FAILED_PRECONDITION',
   ),
-  TOO_OLD_THERE: defineError(
-    'the swarm command of {host} is too old for "swarm {command}". Upgrade swarm-ts there, or log in and run your command there',
-    'FAILED_PRECONDITION',
-  ),
   NOT_STARTED_THERE: defineError('swarmd did not start on {host}: the lines above tell why', 'FAILED_PRECONDITION'),
   HOST_NOT_ONE: defineError(
     '"swarm {command}" acts on one host, but {source} names several: {hosts}. Name the one that you mean: swarm -H ssh://USER@HOST {command}',

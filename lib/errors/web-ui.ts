@@ -28,10 +28,6 @@ export const webUiErrors = {
     'the manager runs an older version of swarm-ts, whose log search lacks regular expressions, counts and request logs: upgrade the cluster',
     'UNIMPLEMENTED',
   ),
-  PAGE_DAEMON_TOO_OLD: defineError(
-    'swarmd on this host is too old for the web UI. Run "swarm restart-daemon", so that it has the version of this command',
-    'UNIMPLEMENTED',
-  ),
   PAGE_PLAN_CHANGED: defineError('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
   NO_SHELL: defineError(
     'cannot start a shell in {task}: a terminal needs "sh" in the image. Use "swarm exec" for other programs ({detail})',

@@ -35,7 +35,6 @@ export const COMMAND_WARNING_REASONS = {
     task_report: 'A list repeats what an engine or a readiness check says about a task. It changes nothing.',
     max_snapshots_ignored: '`--max-snapshots` has no effect. The state is as safe as without it.',
     timeline_outdated: 'A manager without a majority shows its own copy of the timeline. It changes nothing.',
-    timeline_incomplete: 'Older managers record fewer details. It changes nothing.',
     acme_email_missing:
       'An authority may refuse an account without an address. `status` then has the missing certificates.',
     encryption_unavailable:

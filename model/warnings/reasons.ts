@@ -153,7 +153,6 @@ export const WARNING_REASONS = {
     parent_stays_on_host: 'Tasks that mount a parent folder go on using the files on their host.',
     other_checkout: 'Tasks get the files of one checkout. The other checkout is not changed.',
     folder_stays_on_host: 'Tasks go on using a folder of their host, which a deploy does not overwrite.',
-    managers_too_old_for_files: 'The managers cannot take uploads yet. Nodes mount their own paths, as before.',
   },
   'Stack files': {
     ignored_options: 'Keys for development on one host, such as `develop`, are ignored, as in Docker Swarm.',

@@ -158,7 +158,7 @@ function convertService(
   };
 }
 
-/** An older client may replace only a service whose values it would read alike. */
+/** `compose_unused` records the stack's dialect in a service whose values do not depend on it. */
 const convertEnvFileDialect = ({ env_file = [] }: ServiceConfig): ServiceSpec['env_file_dialect'] =>
   env_file.some((file) => typeof file === 'string') ? 'compose' : 'compose_unused';
 

@@ -31,8 +31,8 @@ export interface PlanInput {
   sameSecrets: ReadonlySet<string>;
   /** Tasks that run or will run. The versions of secrets and configs that they use are kept. */
   tasks: readonly Task[];
-  /** Ids of the secrets and configs that stored revisions refer to. Undefined if the cluster keeps no revisions. */
-  ofRevisions?: readonly string[] | undefined;
+  /** Ids of the secrets and configs that stored revisions refer to. */
+  ofRevisions?: readonly string[];
   images: ResolvedImages;
   /** Names of the database migration jobs whose last execution has failed. */
   failedJobs?: ReadonlySet<string>;
@@ -110,15 +110,15 @@ function throwAll(errors: readonly SwarmError[]): void {
  * specifications that a rollback would need, by stored revisions, or by tasks.
  */
 function collectUsedSecretAndConfigIds(
-  { services, tasks, ofRevisions }: PlanInput,
+  { services, tasks, ofRevisions = [] }: PlanInput,
   operations: readonly ServiceOperation[],
 ): ReadonlySet<string> {
   const planned = new Map(operations.map((operation) => [operation.current?.id, operation]));
   const specs = services.flatMap((service) => {
     const operation = planned.get(service.id);
-    // If the cluster keeps revisions, keep the secrets and configs of a removed service. The deploy first stores the
-    // current state as a revision (unless one has it already), and a rollback to that revision needs them.
-    if (operation?.action === 'remove') return ofRevisions ? [service.spec] : [];
+    // Keep the secrets and configs of a removed service. The deploy first stores the current state as a revision
+    // (unless one has it already), and a rollback to that revision needs them.
+    if (operation?.action === 'remove') return [service.spec];
     // An update normally replaces `previous_spec` by the current specification. After an unfinished or failed update,
     // the managers keep the old `previous_spec` for rollbacks instead.
     const { state } = service.update_status ?? { state: 'none' };
@@ -129,7 +129,7 @@ function collectUsedSecretAndConfigIds(
   specs.push(...operations.map(({ spec }) => spec));
   const consumers = [...specs.flatMap((spec) => spec ?? []), ...tasks.map(({ spec }) => ({ task_template: spec }))];
   return new Set([
-    ...(ofRevisions ?? []),
+    ...ofRevisions,
     ...consumers.flatMap((consumer) => [
       ...listSecretRefs(consumer).map(({ secret_id }) => secret_id),
       ...consumer.task_template.container_spec.configs.map(({ config_id }) => config_id),

@@ -4,7 +4,6 @@
  * revision that served until then. Jobs and migrations whose version has already run successfully are skipped. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClusterNetworks } from '../../model/network/needs.js';
 import { listKeptPolicyWarnings } from '../../model/revision/kept-policies.js';
@@ -35,8 +34,6 @@ export interface RollbackInput {
   configs: readonly Config[];
   /** The objects that were removed with the stack, and that the managers can create again. */
   recoverable?: readonly ObjectName[];
-  /** The feature level of the cluster: a number that says which features all its managers support. */
-  level?: number;
 }
 
 /**
@@ -45,7 +42,7 @@ export interface RollbackInput {
  * policies, such as backup settings, and warns about that.
  */
 export function planRollback(input: RollbackInput): DeployPlan {
-  const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
+  const { target, revisions, services, recoverable = [] } = input;
   const { stack, number } = target;
   const neededIds = collectReferencedIds(target.services);
   const objectsToRecreate = recoverable.filter(({ id }) => neededIds.has(id));
@@ -75,7 +72,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
   ];
   const liveSpecs = services.map(({ spec }) => spec);
   const skipped = target.services.filter(
-    (spec) => canSkipOnRollback(target.services, spec, level) && hasVersionSucceeded(spec, target, revisions),
+    (spec) => canSkipOnRollback(target.services, spec) && hasVersionSucceeded(spec, target, revisions),
   );
   /**
    * The skipped jobs whose volumes may hold what another version of the job has written. If the job exists, that is so

@@ -11,7 +11,7 @@ import { limits } from '../../lib/limits.js';
 import { parseManifest } from '../../model/project/manifest.js';
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
+import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { describeHostMounts } from '../plan/project-files.js';
 import { loadFiles, refusal } from '../testing/files.js';
@@ -32,7 +32,6 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
   };
   write({ './': '', ...files });
   const state = {
-    level: 16,
     specs: [] as ServiceSpec[],
     onH1: [] as string[],
     isH1Down: false,
@@ -44,7 +43,6 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
   };
   const manifests = new Map<string, string>();
   const cluster = {
-    getCluster: () => makeCluster({ feature_level: state.level }),
     listServices: () => ({ services: state.specs.map((spec) => ({ service: makeService({ spec }) })) }),
     listVolumes: () => ({ volumes: state.volumes.filter(({ has_data }) => has_data) }),
     listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
@@ -431,14 +429,6 @@ test('project files: past the limit the plan refuses, and .swarmignore helps, ho
     write({ '.swarmignore': saved });
     assert.deepEqual((await deploy(stack)).sent, ['a']);
   }
-});
-
-test('project files: managers of an earlier version get the mounts as before, with a warning', async (t) => {
-  const { deploy, state } = rig(t, { 'html/a': '1' });
-  state.level = 11;
-  const { mounts, warnings } = await deploy({ web: 'volumes: [./html:/html:ro]' });
-  assert.deepEqual(mounts, ['web /html bind $PWD/html ro']);
-  assert.match(warnings, /cannot be sent until all managers are upgraded/);
 });
 
 test('project files: a top-level x-backup finds the folder of PostgreSQL, and x-folder can opt out', async (t) => {

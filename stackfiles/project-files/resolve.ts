@@ -5,15 +5,12 @@
  * - It becomes a volume, for itself and the paths below it (a `VolumeRoot`, or "root"). The volume starts with the
  *   local files, unless it holds only what tasks write (`is_data`).
  * - It is uploaded as a read-only copy.
- *
- * The cluster's feature level says which features all managers support.
  */
 import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { collectItems } from '../../lib/listing.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
-import { CONVERSION_LEVEL, PROJECT_FILES_LEVEL } from '../../model/features/levels.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { getNodeName } from '../../model/node/name.js';
 import { withFolderVersions } from '../../model/project/mounts.js';
@@ -52,14 +49,7 @@ import {
   type MountLayout,
   type VolumeRoot,
 } from './layout.js';
-import {
-  resolveProjectPath,
-  getSubpath,
-  getDeclaredFolders,
-  findInnermost,
-  listMountedPaths,
-  toProjectPath,
-} from './paths.js';
+import { resolveProjectPath, getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
 import type { LocalFileset, ProjectReader } from './reader.js';
 import { getRootKey, withProjectMounts, withRootVolumes } from './rewrite.js';
 
@@ -121,28 +111,20 @@ export async function resolveProjectFiles(
   const files = await resolveProjectPaths(access, input);
   const paths = [...input.project.source.homePaths].filter((path) => !path.includes('{{'));
   if (paths.length === 0) return files;
-  if ((await access.cluster.getCluster({}, access.call)).feature_level < PROJECT_FILES_LEVEL) return files;
   const [deployed, hosts] = await Promise.all([fetchDeployedStack(access, input.stack), fetchHostPaths(access, paths)]);
   return { ...files, convert: (project) => files.convert(withCreatedHomeFolders(project, deployed, hosts)) };
 }
 
 async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectFilesInput): Promise<ProjectFiles> {
   const { stack, project } = input;
-  const withoutUploads = {
-    convert: (target: Project) => convertProject(target, stack),
-    filesets: [],
-    onHosts: new Map(),
-    converted: [],
-    warnings: [],
-  };
-  if (listMountedPaths(project).length === 0) return withoutUploads;
-  const { feature_level: featureLevel } = await access.cluster.getCluster({}, access.call);
-  if (input.convertFolders && featureLevel < CONVERSION_LEVEL)
-    throw swarmError('FOLDER_NOT_CONVERTIBLE', {
-      path: 'a folder',
-      why: 'first upgrade all managers ("swarm upgrade")',
-    });
-  if (featureLevel < PROJECT_FILES_LEVEL) return { ...withoutUploads, warnings: listOldClusterWarnings(input) };
+  if (listMountedPaths(project).length === 0)
+    return {
+      convert: (target: Project) => convertProject(target, stack),
+      filesets: [],
+      onHosts: new Map(),
+      converted: [],
+      warnings: [],
+    };
 
   const deployed = await fetchDeployedStack(access, stack);
   const existsOnThisNode = (source: string): boolean =>
@@ -462,15 +444,4 @@ function listHostMountWarnings(
       `${toProjectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders", first with --dry-run`,
     );
   });
-}
-
-function listOldClusterWarnings({ project, isRemote }: ProjectFilesInput): Warning[] {
-  const paths = listMountedPaths(project).map(({ source }) => toProjectPath(project, source));
-  if (!isRemote && getDeclaredFolders(project).size === 0) return [];
-  return [
-    createWarning(
-      'managers_too_old_for_files',
-      `${formatShortList(paths)} cannot be sent until all managers are upgraded ("swarm upgrade"). The nodes mount their own paths`,
-    ),
-  ];
 }

@@ -5,8 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { createProjectReader } from '../../cli/project/reader.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
-import { makeCluster, makeServiceSpec, makeStackRevision, makeVolume } from '../../proto/objects.js';
+import { makeServiceSpec, makeStackRevision, makeVolume } from '../../proto/objects.js';
 import type { StackRevision } from '../../proto/types.js';
 import { loadFiles } from '../testing/files.js';
 import { resolveProjectFiles } from './resolve.js';
@@ -19,7 +18,6 @@ test('project files: an ignored file stays a file without a service, also in a c
   writeFileSync(join(folder, '.swarmignore'), 'notes.txt');
   const revisions: StackRevision[] = [];
   const cluster = {
-    getCluster: () => makeCluster({ feature_level: FEATURE_LEVEL }),
     listServices: () => ({ services: [] }),
     listVolumes: () => ({ volumes: [makeVolume({ name: 'shop_project.notes.txt', has_data: true })] }),
     findProjectVolumes: () => ({ wanted: [], volumes: [], written_volumes: [] }),

@@ -13,7 +13,7 @@ export interface NodeSummary {
   isUp: boolean;
   availability: 'active' | 'pause' | 'drain';
   labels: Record<string, string>;
-  /** The version of the node's swarmd. "" if the node does not report it. */
+  /** The version of the node's swarmd. "" if the node has never connected. */
   version: string;
   cpus: number;
   memory: number;

@@ -20,10 +20,6 @@ export interface RouteSummary {
   isInMaintenance: boolean;
   /** Why the route rejects all requests. "" if it is open. */
   closed: string;
-  /**
-   * The names of the nodes that respond with 503, since their version is too old for route rules or maintenance mode.
-   */
-  closedOn: string[];
 }
 
 /** `serving` is the number of tasks that get requests, and `wanted` is the desired number. */

@@ -105,8 +105,8 @@ export interface StackCalls {
   'stack.tiers': CallSignature<StackRef, StackMemberSummary[][]>;
   'stack.variables': CallSignature<StackRef, VariableUsage[]>;
   'stack.secrets': CallSignature<StackRef, StackSecretSummary[]>;
-  /** The newest first. `unavailable` says why the cluster keeps no revisions, if that is the case. */
-  'stack.revisions': CallSignature<StackRef, { revisions: StackRevisionSummary[]; unavailable: string }>;
+  /** The newest first. */
+  'stack.revisions': CallSignature<StackRef, { revisions: StackRevisionSummary[] }>;
   /** What each revision up to `last` has changed. A revision is omitted if its predecessor is no longer kept. */
   'stack.changes': CallSignature<StackRef & { last: number }, { number: number; changes: StackServiceChange[] }[]>;
   /** Compares two revisions. `from` 0 means an empty stack, and `to` null means the current services. */

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { swarmError } from '../../lib/errors.js';
 import { VolumeCluster } from '../../manager/testing/volume-cluster.js';
-import { ROUTES_LEVEL } from '../../model/features/levels.js';
 import { makeNetwork, makeNode } from '../../proto/objects.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
-import { apiOf, pageOn } from './testing/twins.js';
+import { pageOn } from './testing/twins.js';
 
 async function withIngress(): Promise<VolumeCluster> {
   const world = await VolumeCluster.start();
@@ -53,7 +51,7 @@ test('routes: a proxy with a problem is outdated, and that of a node that is dow
       version: '',
       obstacle: null,
     };
-    const description = { ...node.description, feature_level: ROUTES_LEVEL, proxy };
+    const description = { ...node.description, proxy };
     await world.change({ action: 'update', kind: 'node', object: makeNode({ ...node, description }) });
   }
   await world.setDown('h3');
@@ -62,12 +60,4 @@ test('routes: a proxy with a problem is outdated, and that of a node that is dow
     proxies.map(({ state }) => state),
     ['serving', 'outdated', 'absent'],
   );
-});
-
-test('routes: a manager that does not know the call has none', async (t) => {
-  const world = await VolumeCluster.start();
-  await world.deploy('db');
-  const listRoutes = () => Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'h1', method: 'ListRoutes' }));
-  const tab = await pageOn(t, world, { ...apiOf(world), listRoutes })('view');
-  assert.deepEqual(await tab.ask('routes', { service: '' }), { routes: [], proxies: [] });
 });

@@ -35,7 +35,7 @@ async function fetchRoutes(
   { service }: { service: string },
   { cluster, call, mirror }: WebUiCallContext,
 ): Promise<RoutesOverview> {
-  // Skip the request if no service has a route. This also covers managers that are too old to know the call.
+  // Skip the request if no service has a route.
   if (![...mirror.state.services.values()].some((service) => getServedRoutes(service).length > 0))
     return { routes: [], proxies: [] };
   const list = await cluster.listRoutes({}, call);
@@ -49,9 +49,7 @@ async function fetchRoutes(
   };
 }
 
-/**
- * `closed` says why the route rejects all requests, or is "". `closed_on` names the nodes that are too old to serve it.
- */
+/** `closed` says why the route rejects all requests, or is "". */
 function toRouteSummary(report: RouteState, inMaintenance: ReadonlySet<string>): RouteSummary {
   const { route, service_name: service, tasks_serving: serving, tasks_wanted: wanted, certificate } = report;
   const { host, port, redirect } = route;
@@ -63,7 +61,6 @@ function toRouteSummary(report: RouteState, inMaintenance: ReadonlySet<string>):
     rules: formatRuleOptions(route),
     isInMaintenance: inMaintenance.has(host),
     closed: report.closed,
-    closedOn: report.closed_on,
     certificate: certificate && {
       state: certificate.state,
       issuer: certificate.issuer,

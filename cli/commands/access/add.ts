@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { Option } from 'commander';
 import { millisToNanos } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { encodeCredentials } from '../../../model/access/credentials.js';
 import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import type { App } from '../../app.js';
@@ -70,9 +70,7 @@ async function issueCertificate(app: App, name: string, options: Options & { exp
   const { addresses, warning } = await findDockerApiAddresses(app);
   const keys = await generateKeys();
   const request = { grant: { name, ...rights, lifetime }, csr: Buffer.from(await createNodeCsr(keys)) };
-  const { grant, certificate, root } = await cluster
-    .addCertificate(request, ACCESS_CALL_OPTIONS)
-    .catch(rethrowWithUpgradeHint);
+  const { grant, certificate, root } = await cluster.addCertificate(request, ACCESS_CALL_OPTIONS);
   const files = {
     ca: root.toString(),
     cert: certificate.toString(),
@@ -92,9 +90,4 @@ async function issueCertificate(app: App, name: string, options: Options & { exp
       : `Keep the files secret. Beside their folder, this lets the docker command use them:\n    ${formatDockerContextCommand(name, addresses[0], folder)}\n`;
   const caution = isAdmin(rights) ? ' That role is root on every node.' : '';
   io.err(`${name} has ${describeRights(rights)} until ${grant?.until.slice(0, 10)}.${caution}\n${usageHint}${warning}`);
-}
-
-function rethrowWithUpgradeHint(error: unknown): never {
-  const why = 'this manager knows no roles yet: run "swarm upgrade"';
-  throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('USAGE', { why }, { cause: error }) : error;
 }

@@ -33,18 +33,9 @@ export async function findDockerApiAddresses(app: App): Promise<DockerApiAddress
   const remedy = `On each manager, run "swarm restart-daemon --api 0.0.0.0:${DEFAULT_API_PORT}".`;
   return {
     addresses: [advertiseAddr ? withDefaultPort(advertiseAddr) : `MANAGER:${DEFAULT_API_PORT}`, ...otherManagers],
-    warning: areManagersUpToDate(nodes, app)
-      ? `No manager serves the Docker API over the network yet. ${remedy}\n`
-      : '',
+    warning: `No manager serves the Docker API over the network yet. ${remedy}\n`,
   };
 }
-
-/**
- * Whether all managers run this version. Earlier versions neither report where they serve the API, nor pass on what
- * other managers report.
- */
-const areManagersUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
-  nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);
 
 const isReady = ({ status }: Node): boolean => status.state === 'ready';
 /** Makes a node that is down look ready, because `listServedAddresses` skips nodes that are not ready. */

@@ -47,9 +47,6 @@ test('api cert: names a manager that serves the API, or says how to serve it', a
   );
   assert.match(none.err, /host=tcp:\/\/10\.0\.0\.1:2376,/, 'the address after that');
 
-  add('old', '', '10.0.0.4:2377', { swarm_version: 'an earlier one' });
-  assert.doesNotMatch((await cert('laptop')).err, /No manager/, 'an earlier version does not tell');
-
   const addressIn = async () => /host=tcp:\/\/([^,]+),/.exec((await cert('laptop')).err)?.[1];
   add('down', ':2300', '10.0.0.3:2377', { isUp: false });
   add('alone', '127.0.0.1:2300', '10.0.0.5:2377');

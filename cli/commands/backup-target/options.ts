@@ -5,8 +5,6 @@
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { BACKUP_SETS_LEVEL } from '../../../model/features/levels.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupCredentials } from '../../../proto/gen/swarm/v1/BackupCredentials.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
@@ -121,15 +119,8 @@ async function readSecret(io: Io, file: string): Promise<string> {
  * Reads the recovery key: a second password of the backup target, which encrypts the secrets in backups of stacks.
  * Returns "" if --recovery-key-file is not given.
  */
-export async function readRecoveryKey(
-  { io, cluster }: App,
-  { recoveryKeyFile: file }: BackupTargetFlags,
-): Promise<string> {
-  if (file === undefined) return '';
-  // An older manager would silently ignore the key, so require a cluster whose version supports backups of whole stacks
-  // ("backup sets").
-  ensureFeatureLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
-  return readSecret(io, file);
+export async function readRecoveryKey({ io }: App, { recoveryKeyFile: file }: BackupTargetFlags): Promise<string> {
+  return file === undefined ? '' : readSecret(io, file);
 }
 
 /** Returns the environment without the AWS keys, unless the target is S3: the keys may be set for another purpose. */

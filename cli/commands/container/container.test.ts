@@ -234,16 +234,6 @@ test('port-forward: a client that leaves early leaves no connection to the conta
   assert.equal((await forwarding).code, 130);
 });
 
-test('top: the error says that swarmd has an earlier version, not that it does not run', async () => {
-  const top = async (): Promise<string> => (await fake.swarm(['top', 'web'])).err;
-  docker.removeAllListeners('request');
-  docker.on('request', (_, response) => response.writeHead(404).end('{"message":"page not found"}'));
-  const earlier = /swarm\.sock does not support this command: it probably runs another version of swarmd\. After an/;
-  assert.match(await top(), earlier);
-  docker.close();
-  assert.match(await top(), earlier);
-});
-
 test('port-forward: with exec=off, the command ends before it listens', async () => {
   answers['GET /containers/where'] = [{ ...place('web.1', 'n1'), closed: 'it is so' }];
   const { code, out, err } = await fake.swarm(['port-forward', 'web.1', '0:80']);

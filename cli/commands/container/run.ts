@@ -4,7 +4,7 @@
  * start. `OneOffTaskFollower` watches the task, and has it stopped when this command ends.
  */
 import { Option } from 'commander';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
@@ -110,11 +110,9 @@ function parseCommandLine(words: string[], flags: readonly Option[]): string[] {
 async function createOneOffTask(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // The call is safe to repeat: if the response is lost, nobody starts the task that it has prepared. In the response,
   // `read_only` lists the mounts that were made read-only because the `writers` may write to them.
-  const { task, read_only, writers, is_earlier_version } = await app.cluster
-    .prepareRun(request, { isIdempotent: true })
-    .catch((error: unknown) => {
-      throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('RUN_TOO_NEW', {}, { cause: error }) : error;
-    });
+  const { task, read_only, writers, is_earlier_version } = await app.cluster.prepareRun(request, {
+    isIdempotent: true,
+  });
   if (is_earlier_version)
     app.io.err(`Using the version of ${task.service_name} that serves. Its last update has not taken effect.\n`);
   if (read_only.length > 0)

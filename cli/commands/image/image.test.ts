@@ -9,6 +9,8 @@ import { DEFAULT_PROXY_IMAGE } from '../../../model/route/settings.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { makeCluster, makeNode, makeService } from '../../../proto/objects.js';
 import { installDocker } from '../../testing/fake-docker.js';
+import { ERROR_CODE_HEADER } from '../../../lib/errors.js';
+import { LAYERS_PATH } from '../../../model/image/layers.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -36,12 +38,17 @@ beforeEach(async () => {
   docker = await fake.serveDocker((request, response) => {
     const answer = answers[`${request.method} ${request.url?.replace(/\?.*/, '')}`];
     if (answer === undefined) response.statusCode = 404;
+    if (request.url?.startsWith(LAYERS_PATH)) response.setHeader(ERROR_CODE_HEADER, 'LAYERS_NO_ROOM');
     request.resume().on('end', () => response.end(answer ?? '{"message":"not found"}'));
   });
 });
 afterEach(() => fake.stop());
 
-const pushed = (...args: string[]) => fake.swarm(['image', 'push', '--quiet', ...args]);
+/** The manager has no room for layers, so the tests see each whole image on its way to a node. */
+async function pushed(...args: string[]) {
+  const result = await fake.swarm(['image', 'push', '--quiet', ...args]);
+  return { ...result, err: result.err.replace(/^Warning: each node gets the whole image.*\n/gm, '') };
+}
 
 test('image push: an engine that has an older image of that name answers with several messages', async () => {
   const load = 'POST /node/n1/images/load';
@@ -220,7 +227,7 @@ test('image push: a node with an emulator gets the image once, and a native buil
   assert.match(asked.join(), /"arm64"/);
 });
 
-test('image push: a node of an older version may have an emulator, so it is not refused', async () => {
+test('image push: a node that cannot list its emulators may have one, so it is not refused', async () => {
   const { image, push } = armNode(null);
   const err = 'Warning: node pi needs an emulator for web:7, and does not say whether it has one\n';
   assert.deepEqual(await push(), { code: 0, out: 'Copied web:7 to pi\n', err });

@@ -10,8 +10,6 @@ import { toImageCopyName } from '../../../model/image/pulled.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { listSystemImageNames } from '../../../model/image/system-images.js';
 import type { App } from '../../app.js';
-import { fetchRevisionNeeds } from '../../../client/history.js';
-import { createClusterContext } from '../../cluster-client.js';
 import { isNotFound, NodeEngineClient } from '../../containers/engine.js';
 import { findReadyNodes, forEachNode } from '../../containers/node-engines.js';
 import { collectValues } from '../../flags/define.js';
@@ -64,7 +62,7 @@ Example: remove images without a container that were created more than a week ag
       const engine = new NodeEngineClient(app);
       const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
-      const needs = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
+      const needs = revisions ? { images: [] } : await app.cluster.getRevisionNeeds({});
       const images = [...needs.images, ...(await fetchSystemImageNames(app))];
       /**
        * An image that was copied from node to node has lost its registry digest, and has a tag derived from that digest

@@ -4,7 +4,6 @@
  * `filter.requests` selects the reverse proxy's access logs instead of the output of tasks.
  */
 import { MINUTE, parseTime, formatRfc3339, sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
 import { parseLogTimeRange } from '../../../model/logs/filter.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { App } from '../../app.js';
@@ -59,12 +58,7 @@ async function printStoredLogs(job: PrintJob): Promise<void> {
   const { filter } = query;
   const search = new StoredLogSearch(app, source.scope, printer);
   const startedAt = app.io.clock.now();
-  try {
-    await search.print(query, signal);
-  } catch (error) {
-    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-    return printWithOldManager(job);
-  }
+  await search.print(query, signal);
   if (signal.aborted) return;
   if (query.follow && filter.requests) return followRequests(job, search, startedAt);
   if (query.follow)
@@ -97,21 +91,6 @@ async function followRequests(
       if (describeTransientError(error) === undefined) throw error;
     }
   }
-}
-
-/** Fallback for an older manager, which cannot search stored logs and can only read the logs of existing containers. */
-function printWithOldManager(job: PrintJob): Promise<void> {
-  const { app, source, query } = job;
-  const { pattern, until, requests } = query.filter;
-  const usesNewFilters = pattern !== '' || until !== '';
-  if (!source.live) throw swarmError('NO_KEPT_LOGS', { what: 'the lines of what was removed' });
-  if (requests) throw swarmError('NO_KEPT_LOGS', { what: '--requests' });
-  // An engine would cut the log to its last lines before this command applies the filters, so fewer lines than
-  // requested would be printed.
-  if (usesNewFilters && query.tail > 0) throw swarmError('NO_KEPT_LOGS', { what: '--tail with --grep or --until' });
-  if (usesNewFilters)
-    app.io.err('Note: the manager runs an older version, so only containers that still exist are searched\n');
-  return printContainerLogs(job);
 }
 
 async function printContainerLogs(job: PrintJob, isNew: (line: LogLine) => boolean = () => true): Promise<void> {

@@ -2,7 +2,6 @@
  * `logs --purge`: deletes the log lines and the HTTP request logs that the nodes store for services. Then explains
  * which copies remain: in the containers' own logs, and in the timeline.
  */
-import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
@@ -29,9 +28,7 @@ export async function purgeLogs(
     return exitCodes.failed;
   }
   const timeoutMs = 2 * limits.log_purge_wait_ms;
-  const { pending } = await app.cluster.purgeLogs({ service_names: names }, { timeoutMs }).catch((error: unknown) => {
-    throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('NO_KEPT_LOGS', { what: '--purge' }) : error;
-  });
+  const { pending } = await app.cluster.purgeLogs({ service_names: names }, { timeoutMs });
   const servicesWithContainers = new Set(
     tasks.filter((task) => task.status.container_status).map((task) => task.service_name),
   );

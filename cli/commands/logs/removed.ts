@@ -23,7 +23,7 @@ export const createLogScope = (fields: Partial<LogScope>): LogScope => ({
 
 const LISTED_REMOVALS_MAX = 1000;
 /** A worker is not allowed to read the timeline, and a manager may have no timeline. */
-const TIMELINE_UNAVAILABLE_CODES = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
+const TIMELINE_UNAVAILABLE_CODES = ['ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
 
 /** Returns the most recent removal first. */
 export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemoval[]> {
@@ -50,13 +50,9 @@ export async function findLogOrigin(app: App, scope: LogScope): Promise<LogOrigi
   const request = { scope, filter: { stdout: true, stderr: true }, newest_first: true, limit: 1 };
   const origins: LogOrigin[] = [];
   const missingNodeMessages: string[] = [];
-  try {
-    for await (const response of app.cluster.stream('SearchLogs', request)) {
-      origins.push(...response.origins);
-      missingNodeMessages.push(...response.missing.map(({ message }) => message));
-    }
-  } catch (error) {
-    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+  for await (const response of app.cluster.stream('SearchLogs', request)) {
+    origins.push(...response.origins);
+    missingNodeMessages.push(...response.missing.map(({ message }) => message));
   }
   if (origins.length === 0 && missingNodeMessages.length > 0) app.io.err(joinLines(missingNodeMessages));
   return origins[0];

@@ -87,17 +87,6 @@ test('search: what the timeline has forgotten is found by its lines, and a wrong
   assert.match((await fake.swarm(['logs', '--grep', 'a', 'nope'])).err, /task or service nope not found/);
 });
 
-test('search: with an older manager, the command filters the live lines, or says why it cannot', async (t) => {
-  const { fake } = await shop(t);
-  fake.search = undefined;
-  fake.logs = [{ lines: [line(1, 'error one'), line(2, 'fine')] }];
-  const { code, out, err } = await fake.swarm(['logs', '--raw', '--grep', 'err.r', 'shop_web']);
-  assert.deepEqual([code, out], [0, 'error one\n']);
-  assert.match(err, /older version, so only containers that still exist/);
-  assert.equal((await fake.swarm(['logs', '--raw', '--since', '1h', 'shop_web'])).err, '');
-  assert.match((await fake.swarm(['logs', '--requests', 'shop_web'])).err, /too old for --requests: .*swarm upgrade/);
-});
-
 test('search: wrong flags are refused before anything is asked', async (t) => {
   const { fake } = await shop(t);
   const refusals = {

@@ -49,7 +49,7 @@ export function addDrainOptions(command: Command): Command {
  * Sets the drain deadline in `spec` from the flags. Without --deadline, clears the deadline of an earlier drain if this
  * command sets the availability.
  * Returns the duration of --deadline, if given, which the managers count on their own clock. The absolute deadline in
- * `spec` is for older managers, which do not support the duration.
+ * `spec` is for the warnings that this command prints before the update.
  */
 export function applyDrainFlags(
   spec: NodeSpec,

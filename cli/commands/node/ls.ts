@@ -95,7 +95,7 @@ function describeVersionSkew(nodes: readonly Node[]): string {
   const byVersion = new Map<string, string[]>();
   for (const node of nodes) {
     if (!node.description) continue; // the node has never connected
-    const version = node.description.swarm_version || 'an earlier one';
+    const version = node.description.swarm_version;
     byVersion.set(version, [...(byVersion.get(version) ?? []), getNodeName(node)]);
   }
   if (byVersion.size < 2) return '';

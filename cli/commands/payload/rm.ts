@@ -5,8 +5,6 @@
  */
 import { pluralize } from '../../../lib/format.js';
 import type { RevisionNumbers } from '../../../proto/gen/swarm/v1/RevisionNumbers.js';
-import { fetchRevisionNeeds } from '../../../client/history.js';
-import { createClusterContext } from '../../cluster-client.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import type { PayloadClient } from './kind.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -16,7 +14,7 @@ export function addPayloadRm(client: PayloadClient): AddCommand {
   return (command, app) => {
     command.argument(`<${client.noun}...>`, 'names, ids or beginnings of ids').action(
       app.action(async (refs) => {
-        const { payloads: payloadsInRevisions } = await fetchRevisionNeeds(createClusterContext(app));
+        const { payloads: payloadsInRevisions } = await app.cluster.getRevisionNeeds({});
         return runForEach(app, refs, async (ref) => {
           const id = payloadsInRevisions.length > 0 ? (await client.get(app, ref)).id : undefined;
           await client.remove(app, ref);

@@ -4,7 +4,7 @@
  * 503), the closed routes (which answer no client), and problems of the nodes' proxies.
  */
 import { renderList } from '../../render/list.js';
-import { listClosedRouteNotes, listMaintenanceNotes, listProxyNotes, buildRouteColumns } from '../../render/route.js';
+import { listMaintenanceNotes, listProxyNotes, buildRouteColumns } from '../../render/route.js';
 import { toRawOutput } from '../../render/escape.js';
 import { isHumanOutput, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
@@ -23,7 +23,7 @@ export const addCommand: AddCommand = (command, app) => {
         if (routes.length === 0) io.err('No service has a route. Add one with "x-route" or --route.\n');
         for (const note of [
           ...listMaintenanceNotes(maintenance, now),
-          ...listClosedRouteNotes(routes),
+
           ...listProxyNotes(proxies),
         ])
           io.err(`${note}\n`);

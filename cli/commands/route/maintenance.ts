@@ -1,18 +1,14 @@
 /**
  * `swarm route maintenance on|off`: has the cluster's reverse proxy answer all requests for some host names with a
- * maintenance page. The command fails if the managers' version is too old for that, which their "feature level" tells.
- * Afterwards it prints the problems of the proxies, and which of the affected services are "closed": they answer 503 on
- * nodes whose version is too old for maintenance pages.
+ * maintenance page. Afterwards it prints the problems of the proxies.
  */
 import { Argument, Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { ROUTE_RULES_LEVEL } from '../../../model/features/levels.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { renderMaintenancePage } from '../../../model/route/maintenance.js';
 import { normalizeHost } from '../../../model/route/syntax.js';
 import type { App } from '../../app.js';
-import { listClosedRouteNotes, listProxyNotes } from '../../render/route.js';
+import { listProxyNotes } from '../../render/route.js';
 import { joinLines } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 
@@ -41,17 +37,9 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<Flags>(async ([state, ...operands], flags) => {
         const [on, hosts] = [state === 'on', [...new Set(operands.map(parseHost))]];
         const page = on ? await loadMaintenancePage(app, flags) : '';
-        ensureFeatureLevel(await app.cluster.getCluster({}), { name: 'maintenance pages', level: ROUTE_RULES_LEVEL });
         await app.cluster.setMaintenance({ hosts, on, page });
         app.io.out(joinLines(hosts.map((host) => `${host} is ${on ? 'in' : 'not in'} maintenance`)));
-        const { routes, proxies } = await app.cluster.listRoutes({});
-        const services = new Set(
-          routes.filter(({ route }) => hosts.includes(route.host)).map((entry) => entry.service_id),
-        );
-        const notes = [
-          ...listClosedRouteNotes(routes.filter((entry) => services.has(entry.service_id))),
-          ...listProxyNotes(proxies),
-        ];
+        const notes = listProxyNotes((await app.cluster.listRoutes({})).proxies);
         if (notes.length > 0) app.io.err(joinLines(notes));
       }),
     );

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { ROUTE_RULES_LEVEL, ROUTES_LEVEL } from '../../../model/features/levels.js';
 import { formatRoute, parseRoute } from '../../../model/route/syntax.js';
 import type { ListRoutesResponseInput } from '../../../proto/gen/swarm/v1/ListRoutesResponse.js';
 import type { UpdateClusterRequest } from '../../../proto/gen/swarm/v1/UpdateClusterRequest.js';
@@ -30,7 +29,6 @@ On n3 (10.0.0.3), no proxy can be relied on: it is down. DNS should not lead the
 async function start(t: TestContext, listed = LISTED) {
   const fake = await FakeSwarm.start({ ListRoutes: () => listed, ListVolumes: () => ({ volumes: [] }) });
   t.after(() => fake.stop());
-  fake.cluster.feature_level = ROUTES_LEVEL;
   return { fake, swarm: (line: string) => fake.swarm(line.split(' ')) };
 }
 
@@ -83,24 +81,10 @@ test('stack deploy: without a change, shows the routes only while something is p
   assert.match(await redeploy((await start(t, { routes, proxies })).fake), /Nothing changed in stack shop\n$/);
 });
 
-test('routes are not sent to an older manager, which would drop them', async (t) => {
-  const { fake, swarm } = await start(t);
-  fake.cluster.feature_level = ROUTES_LEVEL - 1;
-  const results = [
-    await runStack(fake, FILES, ['deploy', '-c', 'a.yml', 'shop']),
-    await swarm('service create --route a.example:80 a'),
-    await swarm('update --proxy-image a'),
-  ];
-  for (const { err } of results) assert.match(err, /cannot use routes: that needs feature level 7/);
-});
-
-test("a route's timeout is shown, and is not sent to a manager that would drop it", async (t) => {
+test("a route's timeout is shown", async (t) => {
   const { fake, swarm } = await start(t);
   const create =
     'service create -d --name api --route c.example:80,timeout=15m -l swarm-ts.route=d.example,timeout=2h a';
-  fake.cluster.feature_level = 8;
-  assert.match((await swarm(create)).err, /cannot use the timeout of a route: that needs feature level 9/);
-  fake.cluster.feature_level = 9;
   await swarm(create);
   assert.match(
     (await swarm('service inspect --pretty api')).out,
@@ -142,11 +126,11 @@ test('swarm update: the settings of routes, with the key from stdin', async (t) 
   assert.match((await update('\n')).err, /it is empty/);
 });
 
-test('route ls: shows rules, maintenance, a closed route and the nodes that are too old', async (t) => {
+test('route ls: shows rules, maintenance and a closed route', async (t) => {
   const rules = 'allow=10.0.0.1,10.0.0.2,10.0.0.3,users=team';
   const { swarm } = await start(t, {
     routes: [
-      { route: parseRoute(`a.example:80,${rules}`), ...owner, closed: 'no users', closed_on: ['n2'] },
+      { route: parseRoute(`a.example:80,${rules}`), ...owner, closed: 'no users' },
       { route: parseRoute('b.example:80'), ...owner },
     ],
     maintenance: [{ host: 'b.example', since: formatRfc3339(NOW - 3 * 3_600_000) }],
@@ -161,17 +145,14 @@ test('route ls: shows rules, maintenance, a closed route and the nodes that are 
       '',
     ],
   );
-  assert.match(err, /^b\.example has been in maintenance for 3 hours\..*\nOn n2, all routes of shop_web answer 503/);
+  assert.match(err, /^b\.example has been in maintenance for 3 hours\./);
 });
 
-test('route maintenance: takes hosts as people write them, and needs managers that know it', async (t) => {
+test('route maintenance: takes hosts as people write them', async (t) => {
   const sent: object[] = [];
   const fake = await FakeSwarm.start({ ListRoutes: () => ({}), SetMaintenance: (request) => (sent.push(request), {}) });
   t.after(() => fake.stop());
   const run = (...args: string[]) => fake.swarm(['route', 'maintenance', ...args]);
-  fake.cluster.feature_level = ROUTE_RULES_LEVEL - 1;
-  assert.match((await run('on', 'a.example')).err, /maintenance pages.*swarm upgrade/s);
-  fake.cluster.feature_level = ROUTE_RULES_LEVEL;
   assert.match((await run('on', 'a.example/api')).err, /without a port or a path/);
   assert.equal((await run('on', 'https://A.example/', 'a.example.')).out, 'a.example is in maintenance\n');
   assert.deepEqual(sent, [{ hosts: ['a.example'], on: true, page: '' }]);

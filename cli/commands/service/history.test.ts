@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
-import { HistoryWorld, image, imageOf, replicas } from '../../../manager/testing/history.js';
+import { HistoryWorld, image, replicas } from '../../../manager/testing/history.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
@@ -14,15 +14,15 @@ import { unary } from '../../../proto/rpc/handlers.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
-async function setUp(t: TestContext, spec: ServiceSpecInput = {}, { revisions = true, isOld = false } = {}) {
-  const w = await HistoryWorld.with(t, spec, { revisions });
+async function setUp(t: TestContext, spec: ServiceSpecInput = {}) {
+  const w = await HistoryWorld.with(t, spec);
   const fake = await FakeSwarm.start();
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
   const { api, store } = w;
   server.addService(Control.service, {
     GetService: unary(({ ref }: GetRequest) => api.get(ref)),
     UpdateService: unary((request: UpdateServiceRequest, { author }) => api.update(request, author)),
-    ...(!isOld && { ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.listRevisions(ref) })) }),
+    ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.listRevisions(ref) })),
     ListServices: unary(() => ({ services: [...api.list({ filters: {} })] })),
     ListTasks: unary(() => ({ tasks: [...store.view.tasks.values()] })),
     ListNetworks: unary(() => ({ networks: [] })),
@@ -99,15 +99,6 @@ test('rollback refuses a revision that is no number, or is not kept', async (t) 
   for (const value of ['0', '-1', 'last', '1.5', ''])
     assert.match((await swarm(`rollback web --to ${value}`)).err, /--to.*a number that "swarm service history" lists/);
   assert.match((await swarm('rollback --to 7 web')).err, /service web has no revision 7/);
-});
-
-test('without a history, --to is refused, and a plain rollback works', async (t) => {
-  for (const options of [{ revisions: false }, { isOld: true }]) {
-    const { w, swarm } = await setUp(t, {}, options);
-    await w.live(image('v2'));
-    assert.deepEqual([(await swarm('rollback -d --to 1 web')).code, imageOf(w.web.spec)], [1, 'v2']);
-    assert.deepEqual([(await swarm('rollback -d web')).code, imageOf(w.web.spec)], [0, 'v1']);
-  }
 });
 
 test('ls shows the image that runs while an update waits, and gives scripts that of the specification', async (t) => {

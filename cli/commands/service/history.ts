@@ -1,6 +1,4 @@
 /** `swarm service history`: lists a service's revisions, the stored versions to which a rollback can return. */
-import type { ServiceRevision } from '../../../proto/types.js';
-import type { App } from '../../app.js';
 import { createShowPasswordsOption } from '../../flags/scripting.js';
 import { renderList } from '../../render/list.js';
 import { buildRevisionColumns } from '../../render/service-history.js';
@@ -37,7 +35,10 @@ Examples:
   );
   command.action(
     app.action<Options>(async ([ref = ''], options) => {
-      const [history, networks] = await Promise.all([listRevisions(app, ref), listNetworks(app)]);
+      const [{ revisions: history }, networks] = await Promise.all([
+        app.cluster.listServiceRevisions({ ref }),
+        listNetworks(app),
+      ]);
       const tasks = await listTasks(app, buildListRequest({}, { service: [history[0]?.service_id ?? ref] }));
       const columns = buildRevisionColumns({
         history,
@@ -51,11 +52,3 @@ Examples:
     }),
   );
 };
-
-/**
- * Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE or UNIMPLEMENTED if the cluster stores no
- * revisions.
- */
-export async function listRevisions({ cluster }: App, ref: string): Promise<ServiceRevision[]> {
-  return (await cluster.listServiceRevisions({ ref })).revisions;
-}

@@ -13,7 +13,7 @@ import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { listAppUpgradeWarnings } from '../../../model/warnings/app-upgrades.js';
 import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import type { ConsentOptions } from '../../../model/questions/consent.js';
-import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
+import { planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -54,7 +54,7 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const service = await app.cluster.getService({ ref });
   const { id, spec } = service;
   const context = createClusterContext(app);
-  const history = await fetchRollbackHistory(context, service, revision);
+  const { revisions: history } = await app.cluster.listServiceRevisions({ ref: service.id });
   const networks = await listNetworks(app);
   const rollback = planServiceRollback(service, history, revision);
   app.warn(rollback.warnings);

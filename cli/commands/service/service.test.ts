@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { must } from '../../../lib/assert.js';
 import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
-import { START_AHEAD_LEVEL } from '../../../model/features/levels.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { Io } from '../../app.js';
@@ -70,7 +69,6 @@ test('create and update set swap and swappiness; swap needs a memory limit', asy
 
 test('create records that no parallelism is written, which lets an update start ahead', async () => {
   const isUnset = async (flags: string): Promise<boolean | undefined> => {
-    fake.cluster = { ...fake.cluster, feature_level: START_AHEAD_LEVEL };
     const { code, err } = await fake.swarm(`service create --detach --update-order ${flags} nginx:1`.split(' '));
     assert.equal(code, 0, err);
     const { spec } = fake.sent('CreateService').at(-1) as { spec: object };
@@ -411,7 +409,7 @@ test('logs mark each line with its task; gaps go to stderr', async () => {
     { lines: [{ task_id: `t1${id}`, node_id: 'n1', data: Buffer.from('hello') }] },
     { notice: 'node host-2 cannot be reached' },
   ];
-  const result = await fake.swarm(['service', 'logs', '-f', '--tail', '5', '--since', '1m', 'web']);
+  const result = await fake.swarm(['service', 'logs', '-f', '--tail', '5', 'web']);
   assert.deepEqual(result, {
     code: 0,
     out: 'web.1.t1web-id0000@host-1    | hello\n',
@@ -420,7 +418,7 @@ test('logs mark each line with its task; gaps go to stderr', async () => {
   assert.deepEqual((fake.sent('ServiceLogs')[0] as { options: object }).options, {
     follow: true,
     tail: 5,
-    since: '2026-01-01T11:59:00.000Z',
+    since: '',
     stdout: true,
     stderr: true,
   });

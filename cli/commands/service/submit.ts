@@ -4,7 +4,6 @@
  */
 import type { SkipBackupOption } from '../../../client/skip-backup.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
-import { ensureRoutesSupported } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { collectWarnings } from '../../../model/warnings/rules.js';
 import type { Warning } from '../../../model/warnings/warning.js';
@@ -46,7 +45,6 @@ export async function submitService(
   const warn = (warnings: readonly Warning[]): void => warnings.forEach((warning) => printWarning(app.io, warning));
   spec.routes = withAllRoutes(spec).routes;
   const context = createClusterContext(app);
-  if (spec.routes.length > 0) ensureRoutesSupported(await app.cluster.getCluster({}), spec.routes);
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
   const imageWarnings = await prepareImage(app, spec, flags);

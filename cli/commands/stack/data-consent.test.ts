@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { callAs, whole } from '../../../manager/testing/roles.js';
-import { EMPTY_DATA_LEVEL } from '../../../model/features/levels.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeWriteRecord } from '../../../proto/blank.js';
 import { makeNode } from '../../../proto/objects.js';
@@ -88,16 +87,13 @@ test('a service of another profile is not replaced by a new one', async (t) => {
   }
 });
 
-test('a command without --accept-empty-data gets an error that it knows, and is told to upgrade', async (t) => {
+test('the managers refuse a renamed volume in a request that has no consent', async (t) => {
   const { world, deploy } = await liveSwarm(t);
   await deploy(file('orders'));
   const { id, version, spec: stored } = world.named('shop_db');
   const spec = JSON.parse(JSON.stringify(stored).replace('shop_orders', 'shop_order')) as ServiceSpec;
-  const update = (featureLevel: number) =>
-    world.api().updateService(whole('UpdateService', { ref: id, version: version.index, spec }), {
-      ...callAs('admin'),
-      featureLevel,
-    });
-  await assert.rejects(update(EMPTY_DATA_LEVEL), { code: 'EMPTY_DATA' });
-  await assert.rejects(update(EMPTY_DATA_LEVEL - 1), { code: 'CALLER_TOO_OLD', message: /starts empty.* Upgrade/ });
+  const request = { ref: id, version: version.index, spec };
+  await assert.rejects(world.api().updateService(whole('UpdateService', request), callAs('admin')), {
+    code: 'EMPTY_DATA',
+  });
 });

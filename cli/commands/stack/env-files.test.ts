@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { ENV_FILE_DIALECT_LEVEL } from '../../../model/features/levels.js';
 import type { FindComposeProjectsResponse } from '../../../proto/gen/swarm/v1/FindComposeProjectsResponse.js';
 import { teamSwarm } from '../../testing/checkout.js';
 
@@ -23,15 +22,15 @@ async function start(t: TestContext, found?: FindComposeProjectsResponse) {
 }
 
 for (const expected of [LITERAL, EXPANDED])
-  test(`${expected === LITERAL ? 'an older' : 'a new'} stack keeps its values through all changes`, async (t) => {
-    const { shop, runAsOlderSwarm, getEnv } = await start(t);
+  test(`${expected === LITERAL ? "Docker's" : 'a new'} stack keeps its values through all changes`, async (t) => {
+    const { shop, createDockerStack, getEnv } = await start(t);
     const checkUnchanged = async () => {
       const plan = await shop()('plan shop');
       assert.doesNotMatch(plan, /environment/);
       assert.deepEqual([getEnv(), WARNING.test(plan)], [expected, expected === LITERAL]);
     };
-    const deploy = () => shop()('deploy shop');
-    await (expected === LITERAL ? runAsOlderSwarm(deploy) : deploy());
+    if (expected === LITERAL) await createDockerStack();
+    await shop()('deploy shop');
     assert.match(await shop()('plan shop'), /Stack shop: \d+ unchanged\n/);
     await checkUnchanged();
 
@@ -48,29 +47,21 @@ for (const expected of [LITERAL, EXPANDED])
     await checkUnchanged();
   });
 
-test('the long form switches an older stack, or keeps its values, and ends the warning', async (t) => {
-  const { shop, runAsOlderSwarm, getEnv } = await start(t);
-  await runAsOlderSwarm(() => shop()('deploy shop'));
+test("the long form switches a stack with Docker's dialect, or keeps its values, and ends the warning", async (t) => {
+  const { shop, createDockerStack, getEnv } = await start(t);
+  await createDockerStack();
+  await shop()('deploy shop');
   assert.doesNotMatch(await shop('env_file: [{path: app.env, format: raw}]')('deploy shop'), WARNING);
   assert.equal(getEnv(), LITERAL);
   assert.doesNotMatch(await shop('env_file: [{path: app.env}]')('deploy shop'), WARNING);
   assert.equal(getEnv(), EXPANDED);
 });
 
-test('a new stack reads a later env file as Compose does, and only then refuses older clients', async (t) => {
-  const { shop, world, getEnv, getSpec } = await start(t);
-  const previewAsOlderClient = () =>
-    world
-      .api()
-      .preview(
-        { specs: [{ ...getSpec(), env_file_dialect: 'docker_stack' }], remove_services: [], networks: [] },
-        { caller: { kind: 'local' }, signal: t.signal, featureLevel: ENV_FILE_DIALECT_LEVEL - 1 },
-      );
+test('a new stack reads a later env file as Compose does', async (t) => {
+  const { shop, getEnv } = await start(t);
   await shop('')('deploy shop');
-  await previewAsOlderClient();
   await shop()('deploy shop');
   assert.equal(getEnv(), EXPANDED);
-  await assert.rejects(previewAsOlderClient(), { code: 'CALLER_TOO_OLD' });
 });
 
 test("stack config has Docker's dialect, and says so", async (t) => {

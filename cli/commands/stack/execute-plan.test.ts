@@ -196,17 +196,6 @@ test('a deploy that can have no revision goes step by step, and refuses --rollba
   assert.deepEqual([made.code, world.serving.length, world.history], [0, 5, []]);
 });
 
-test('so does a deploy to managers that store no revisions', async (t) => {
-  const { world, deploy } = await start(t);
-  const cluster = world.store.view.cluster()!;
-  await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, feature_level: 2 } });
-  assert.match((await deploy(file('1'), '--rollback-on-failure')).err, /cannot use --rollback-on-failure, .*level 3/);
-  assert.deepEqual(
-    [(await deploy(file('1'), '--prune')).code, world.images, world.history],
-    [0, ['db:1', 'web:1'], []],
-  );
-});
-
 test('a deploy fails if the command has seen a task fail right after the success', async (t) => {
   const { world, deploy } = await start(t);
   const unwatch = world.store.watch(() => {

@@ -2,9 +2,7 @@
 import { Option } from 'commander';
 import { fetchStackFollows } from '../../../client/stack/follows.js';
 import { swarmError } from '../../../lib/errors.js';
-import { FOLLOW_LEVEL } from '../../../model/features/levels.js';
 import { describeFollowSource, describeFollowState, getFollowDetails } from '../../../model/follow/state.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { validateStackName } from '../../../model/stack/name.js';
 import type { ControlStackFollowRequest } from '../../../proto/gen/swarm/v1/ControlStackFollowRequest.js';
 import type { StackFollow } from '../../../proto/types.js';
@@ -86,7 +84,6 @@ async function run(
       why: 'name the stack first, as in "swarm stack follow shop git@example.com:acme/shop.git"',
     });
   const stack = validateStackName(operand);
-  ensureFeatureLevel(await app.cluster.getCluster({}), { name: 'following a git branch', level: FOLLOW_LEVEL });
   const [stored] = (await app.cluster.listStackFollows({ stack })).follows;
   app.result.add({ stack });
   if (url !== undefined || (stored && changesSettings)) return configure(app, { stack, url, stored }, flags);

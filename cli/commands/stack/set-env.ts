@@ -5,8 +5,6 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { suggestName } from '../../../lib/suggestion.js';
-import { SET_ENV_FEATURE } from '../../../model/features/table.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { splitVariableName } from '../../../model/variables/names.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { LoadInput } from '../../../stackfiles/load.js';
@@ -37,7 +35,6 @@ export function parseSetEnv(assignments: readonly string[], env: Environment): V
 
 /**
  * Marks as plain the variables that the stack files use where a sealed value is not allowed, as `stack env set` does.
- * Throws FEATURE_UNAVAILABLE.
  */
 export async function resolveSetEnvVisibility(
   app: App,
@@ -46,9 +43,6 @@ export async function resolveSetEnvVisibility(
   settings: VariableSetting[],
 ): Promise<VariableSetting[]> {
   if (settings.length === 0) return settings;
-  // Check that the managers are new enough. An older manager would deploy the services, but silently drop the
-  // variables' values.
-  ensureFeatureLevel(await app.cluster.getCluster({}), SET_ENV_FEATURE);
   // `toDeploy: false` avoids reading the contents of secrets here: they may come from a pipe, which the deploy still
   // has to read.
   const stackInput = { ...input, name: stack, toDeploy: false };

@@ -150,7 +150,7 @@ volumes: {data: {}, other: {}, each: {name: 'node-{{.Task.Slot}}'}}`;
   const warning = 'Warning: shop_db.1 moves away from host-1, but its local volume shop_data stays there\n';
   const update = ['service', 'update', '--detach', '--constraint-add', 'node.hostname==host-2', 'shop_db'];
   files['shop.yml'] = mounting('db:2', 'data');
-  assert.ok((await stack('plan', '-c', 'shop.yml', 'shop')).out.endsWith(warning));
+  assert.ok((await stack('plan', '-c', 'shop.yml', 'shop')).out.includes(warning));
   assert.equal((await fake.swarm(update)).err, warning);
   fake.previews = { services: [{ ...moves, restarted_task_ids: [...fake.tasks.keys()], moved_task_ids: [] }] };
   assert.equal((await deploy()).err, '', 'it stays where it is');

@@ -41,7 +41,7 @@ test('ca shows the root; during a rotation also the nodes that it waits for, and
     err:
       `desired root digest: ${next}\n  rotated TLS certificates:  1/3 nodes\n  rotated CA certificates:   0/3 nodes\n` +
       '  waiting for host-n2, which is down: start it, or run "swarm node rm --force n2" if it is lost\n' +
-      '  waiting for host-n3, whose swarmd is too old: update it\n',
+      '  waiting for host-n3\n',
   });
 });
 

@@ -128,8 +128,7 @@ function describeRotationProgress(cluster: Cluster, nodes: readonly Node[]): Pol
 
 const getDisplayName = ({ id, spec, description }: Node): string => description?.hostname || spec.name || id;
 
-function explainDelay({ id, status, description }: Node): string {
-  if (status.state !== 'ready')
-    return `, which is ${status.state}: start it, or run "swarm node rm --force ${id}" if it is lost`;
-  return description?.tls_info ? '' : ', whose swarmd is too old: update it';
-}
+const explainDelay = ({ id, status }: Node): string =>
+  status.state === 'ready'
+    ? ''
+    : `, which is ${status.state}: start it, or run "swarm node rm --force ${id}" if it is lost`;

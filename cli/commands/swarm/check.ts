@@ -110,24 +110,19 @@ function checkMembership({ error, manager }: LocalStatus): HostCheckFinding[] {
  */
 async function checkBackups(app: App): Promise<HostCheckFinding[]> {
   const subject = 'backups';
-  try {
-    const { states, doubts } = await readBackupStates(app);
-    const findings = [
-      ...doubts.map((doubt): HostCheckFinding => ({ subject: 'volumes', level: 'poor', found: formatDoubt(doubt) })),
-      ...states.flatMap(({ name, problems }) =>
-        problems.map((problem): HostCheckFinding => ({
-          subject,
-          level: 'poor',
-          found: `${name}: ${formatBackupProblem(problem)}`,
-        })),
-      ),
-    ];
-    if (findings.length > 0 || states.length === 0) return findings;
-    return [{ subject, level: 'good', found: 'none has failed or is overdue' }];
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return []; // swarmd is older than this command
-    throw error;
-  }
+  const { states, doubts } = await readBackupStates(app);
+  const findings = [
+    ...doubts.map((doubt): HostCheckFinding => ({ subject: 'volumes', level: 'poor', found: formatDoubt(doubt) })),
+    ...states.flatMap(({ name, problems }) =>
+      problems.map((problem): HostCheckFinding => ({
+        subject,
+        level: 'poor',
+        found: `${name}: ${formatBackupProblem(problem)}`,
+      })),
+    ),
+  ];
+  if (findings.length > 0 || states.length === 0) return findings;
+  return [{ subject, level: 'good', found: 'none has failed or is overdue' }];
 }
 
 /**

@@ -10,7 +10,6 @@ import type { App } from '../../app.js';
 import { toFormatOutput, joinLines } from '../../render/escape.js';
 import { formatSpan } from '../../../lib/format.js';
 import { formatDuration, formatSize } from '../../../lib/units.js';
-import { KEPT_LOGS_LEVEL } from '../../../model/features/levels.js';
 import { resolveLogRetention } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
@@ -72,7 +71,7 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
       ...(plainPairs.length > 0 && { unencrypted: formatShortList(plainPairs.map(formatNodePair).sort()) }),
       on_loss: cluster.spec.on_loss === 'empty' ? 'empty' : 'wait',
       ...(cluster.spec.down_after ? { down_after: formatDuration(cluster.spec.down_after) } : {}),
-      keep_logs: formatLogRetention(cluster.spec.log_retention, feature_level),
+      keep_logs: formatLogRetention(cluster.spec.log_retention),
     };
   } catch (error) {
     // The quorum was lost between the two requests. The node's own status is still shown.
@@ -81,8 +80,8 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
   }
 }
 
-function formatLogRetention(setting: LogRetention | null | undefined, featureLevel: number): string {
-  if (setting?.off || featureLevel < KEPT_LOGS_LEVEL) return 'off';
+function formatLogRetention(setting: LogRetention | null | undefined): string {
+  if (setting?.off) return 'off';
   const { age, bytes } = resolveLogRetention(setting);
   return `${formatSpan(age)}, up to ${formatSize(bytes)} on each node`;
 }

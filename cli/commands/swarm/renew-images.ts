@@ -1,9 +1,7 @@
 /** Renews the pins of HAProxy's and restic's images, for `swarm update --renew-images` and `swarm upgrade`. */
-import { IMAGE_RENEWALS_LEVEL } from '../../../model/features/levels.js';
 import { describeRenewals, describeRunningVersion } from '../../../model/health/system-images.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { findSystemImage, RENEW_COMMAND, resolveSystemImage } from '../../../model/image/system-images.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { createDisplay } from '../../progress/display.js';
@@ -13,7 +11,6 @@ import { joinLines } from '../../render/escape.js';
 /** Waits until the leader has ended the renewals. Passes each line of the result to `print`, and failures to stderr. */
 export async function renewSystemImages(app: App, print: (text: string) => void): Promise<ExitCode> {
   const before = await app.cluster.getCluster({});
-  ensureFeatureLevel(before, { name: '--renew-images', level: IMAGE_RENEWALS_LEVEL });
   const { renewing, skipped } = await app.cluster.renewSystemImages({});
   print(joinLines(skipped.map(describeSkippedImage)));
   if (renewing.length + skipped.length === 0) print('There are no routes or backup targets, so no image is in use.\n');

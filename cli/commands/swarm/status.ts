@@ -4,7 +4,7 @@
  * backup.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { buildStandaloneProblem } from '../../../model/health/standalone-problem.js';
 import { toTemplateValue } from '../../../proto/api-json.js';
 import type { Health } from '../../../proto/gen/swarm/v1/Health.js';
@@ -72,23 +72,10 @@ export async function fetchHealth(app: App): Promise<Health> {
       `No manager runs here. To see the whole cluster, run "swarm status" on a manager${managerList}`,
     );
   }
-  try {
-    const health = await app.cluster.getHealth({});
-    // `is_own_copy`: the manager has no quorum, and answers from its own copy of the state. This node's problem is then
-    // only a symptom, so it is left out.
-    return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
-  } catch (error) {
-    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-    const advice = 'Use "swarm restart-daemon" to start the installed version';
-    troubles.push(
-      buildStandaloneProblem(
-        'daemon_too_old',
-        `swarmd ${localStatus.version} cannot report the cluster's health`,
-        advice,
-      ),
-    );
-    return createLocalHealth('Until then, use "swarm node ls" and "swarm service ls"');
-  }
+  const health = await app.cluster.getHealth({});
+  // `is_own_copy`: the manager has no quorum, and answers from its own copy of the state. This node's problem is then
+  // only a symptom, so it is left out.
+  return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
 }
 
 /** Returns the problem that the daemon reports about its own node, if there is one. */

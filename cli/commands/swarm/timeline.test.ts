@@ -7,10 +7,9 @@ import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 const NIGHT = ['--since', '2026-01-30T00:00:00Z', '--until', '2026-02-01T00:00:00Z'];
 
-async function swarmWith(t: TestContext, notes: TimelineNote[], { level = 3, no_majority = false } = {}) {
+async function swarmWith(t: TestContext, notes: TimelineNote[], { no_majority = false } = {}) {
   const all = notes.map((note, i) => makeTimelineEntry({ ...note, key: String(100 + i) }));
   const fake = await FakeSwarm.start();
-  fake.cluster.feature_level = level;
   fake.timeline = (request) => ({
     entries: all.filter((entry) => matchesQuery(parseTimelineQuery(request), entry)),
     no_majority,
@@ -93,11 +92,7 @@ test('timeline: it says why it has nothing, or may lack something', async (t) =>
   const later = await timeline('--since', '2026-02-01T00:00:00Z', 'h2');
   assert.equal(later.err, 'h2 has no entries since 2026-02-01 01:00:00. Its latest is from 2026-01-31 00:21:00.\n');
   assert.match((await timeline('--since', '1d', '--until', '1d1h')).err, /--since 1d is later than --until 1d1h/);
-  assert.match((await (await swarmWith(t, night, { level: 2 }))(...NIGHT)).err, /level 2.*Upgrade/);
   assert.match((await (await swarmWith(t, night, { no_majority: true }))(...NIGHT)).err, /no contact with a majority/);
-  const old = await FakeSwarm.start();
-  t.after(() => old.stop());
-  assert.match((await old.swarm(['timeline'])).err, /too old to have a timeline/);
 });
 
 test('timeline: text of users is escaped for people, and unchanged for programs', async (t) => {

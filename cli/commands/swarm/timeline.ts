@@ -1,16 +1,12 @@
 /** `swarm timeline`: prints the cluster's event history and audit log. */
 import { DAY, parseTime, formatRfc3339 } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { suggestName } from '../../../lib/suggestion.js';
 import { maskTimelineEntry } from '../../../model/access/passwords.js';
-import { MONITORING_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { ENTRY_KINDS, listEntryTypes } from '../../../model/timeline/kinds.js';
-import { isProblemEntry } from '../../../model/timeline/problems.js';
 import { TimelineGrouper } from '../../../model/timeline/grouping.js';
 import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js';
-import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
-import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { App, Io } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parsePeriod, TIMES_HELP, getTimeZone } from '../../flags/period.js';
@@ -33,8 +29,6 @@ interface Options {
   showPasswords?: boolean;
   format?: string;
 }
-
-type Request = Partial<TimelineRequest>;
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -75,10 +69,8 @@ async function printTimeline(app: App, subjects: string[], options: Options): Pr
   /** True until the response with `synced`, which marks the end of the entries that already existed. */
   let isBacklog = true;
   try {
-    for await (const { entries, synced, no_majority } of streamTimeline(app, request, interrupted.signal)) {
+    for await (const { entries, synced, no_majority } of app.cluster.stream('Timeline', request, interrupted.signal)) {
       for (const entry of entries) {
-        // An older manager ignores the filter, and sends all entries.
-        if (problems && !isProblemEntry(entry)) continue;
         if (isBacklog) for (const name of listEntryNames(entry)) seenNames.add(name);
         printer.add(entry);
       }
@@ -97,19 +89,6 @@ async function printTimeline(app: App, subjects: string[], options: Options): Pr
 function resolvePeriod(io: Io, options: Options): { since: string; until: string } {
   const { since, until } = parsePeriod(io, options);
   return { since: since || formatRfc3339(Math.min(io.clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
-}
-
-/** Ends without an error when `signal` is aborted. */
-async function* streamTimeline(
-  { cluster }: App,
-  request: Request,
-  signal?: AbortSignal,
-): AsyncGenerator<TimelineResponse> {
-  try {
-    yield* cluster.stream('Timeline', request, signal);
-  } catch (cause) {
-    throw hasCode(cause, 'UNIMPLEMENTED') ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
-  }
 }
 
 interface EntryPrinter {
@@ -150,15 +129,12 @@ interface TimelineQuerySummary {
   hasMajority: boolean;
 }
 
-/**
- * Prints why entries may be missing, or why there are none. One reason is a low feature level, the number that says
- * which features all managers support. Throws NOT_FOUND if the user has named an unknown object.
- */
+/** Prints why entries may be missing, or why there are none. Throws NOT_FOUND if the user has named an unknown object. */
 async function explainMissingEntries(app: App, summary: TimelineQuerySummary): Promise<void> {
   const { subjects, types, problems, since, until, seenNames, hasMajority } = summary;
   const printNote = (line: string): void => app.io.err(joinLines([line]));
   const formatTime = (time: string): string => formatLocalTime(parseTime(time), getTimeZone(app.io));
-  if (!hasMajority) {
+  if (!hasMajority)
     printNote(
       formatWarning(
         createWarning(
@@ -167,18 +143,6 @@ async function explainMissingEntries(app: App, summary: TimelineQuerySummary): P
         ),
       ),
     );
-  } else {
-    const { feature_level: featureLevel = 0 } = await app.cluster.getCluster({});
-    if (featureLevel < MONITORING_LEVEL)
-      printNote(
-        formatWarning(
-          createWarning(
-            'timeline_incomplete',
-            `the swarm has feature level ${featureLevel}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
-          ),
-        ),
-      );
-  }
   const period = until === '' ? `since ${formatTime(since)}` : `from ${formatTime(since)} to ${formatTime(until)}`;
   const noEntriesText = `no ${problems ? 'problems' : 'entries'}${types.length > 0 ? ' of this kind' : ''} ${period}`;
   if (subjects.length === 0 && seenNames.size === 0) printNote(`The timeline has ${noEntriesText}.`);
@@ -195,7 +159,7 @@ async function findLastEntry(app: App, name: string, types: string[]): Promise<T
   let last: TimelineEntry | undefined;
   // An entry that marks a gap in the history matches every name. So request several entries, and take the last one that
   // is not a gap.
-  for await (const { entries } of streamTimeline(app, { subjects: [name], types, limit: 20 }))
+  for await (const { entries } of app.cluster.stream('Timeline', { subjects: [name], types, limit: 20 }))
     last = entries.findLast(({ type }) => type !== 'gap') ?? last;
   return last;
 }
@@ -208,7 +172,7 @@ const NAME_SOURCE_TYPES: EntryType[] = ['service.created', 'service.removed', 'n
 
 async function ensureNameExists(app: App, ref: string, hasMajority: boolean): Promise<void> {
   const names = new Set<string>();
-  for await (const { entries } of streamTimeline(app, { types: NAME_SOURCE_TYPES }))
+  for await (const { entries } of app.cluster.stream('Timeline', { types: NAME_SOURCE_TYPES }))
     for (const { stack, service, node } of entries) names.add(stack).add(service).add(node);
   if (hasMajority) {
     const { services } = await app.cluster.listServices(buildListRequest({}));

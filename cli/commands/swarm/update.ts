@@ -5,11 +5,9 @@
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
-import { knownFeatures } from '../../../model/features/features.js';
 import { describeNodesUnableToEncrypt } from '../../../model/health/encryption.js';
 import { validateAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
-import { ensureFeatureLevel, ensureRoutesSupported } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/methods/table.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -115,15 +113,10 @@ async function updateSettings(app: App, command: Command, options: UpdateOptions
   const readFile = (path: string): string =>
     path === '-' && eabKeyFromStdin !== undefined ? eabKeyFromStdin : app.io.readFile(path);
   const cluster = await app.cluster.getCluster({});
-  if (changesRoutes) ensureRoutesSupported(cluster);
   const wasLocked = cluster.spec.encryption_config?.auto_lock_managers === true;
   const wasExecOff = cluster.spec.exec_off;
   applyFlags(command, flags, cluster.spec);
   applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
-  // An older manager would silently drop a setting that it does not know. So reject the settings that need a higher
-  // feature level than the cluster has. That level is a number that says which options all managers support.
-  for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
-    ensureFeatureLevel(cluster, feature);
   warnAboutMaxSnapshots(app, cluster.spec);
   if (externalCa) {
     const root = cluster.root_ca.certificate;

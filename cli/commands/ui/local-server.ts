@@ -1,6 +1,5 @@
 /** The server of `swarm ui`: serves the web UI on the loopback address, for the user who runs the command. */
 import { hostname } from 'node:os';
-import { hasCode, swarmError } from '../../../lib/errors.js';
 import { createLog } from '../../../lib/log.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { buildSignInLink } from '../../../model/access/web-ui-address.js';
@@ -81,13 +80,11 @@ export async function serveLocally(
 }
 
 /**
- * Throws if the daemon runs no manager, or is too old for the web UI (PAGE_DAEMON_TOO_OLD). Uses `getHealth` because,
- * unlike most calls, it needs no quorum: the manager then answers from its own copy of the state (`is_own_copy`).
+ * Throws if the daemon runs no manager. Uses `getHealth` because, unlike most calls, it needs no quorum: the manager
+ * then answers from its own copy of the state (`is_own_copy`).
  */
 async function checkManager({ cluster, io }: App): Promise<void> {
-  const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {
-    throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
-  });
+  const { is_own_copy } = await cluster.getHealth({});
   if (is_own_copy)
     printWarning(
       io,

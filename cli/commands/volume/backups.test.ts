@@ -7,7 +7,6 @@ import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, NEVER } from '../../../manager/data/backups/testing/backup-world.js';
 import { VolumeApi } from '../../../manager/data/volumes/requests.js';
 import { resolveVolume } from '../../../manager/rules/volumes/find.js';
-import { POINT_IN_TIME_LEVEL } from '../../../model/features/levels.js';
 import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';
 import { Control } from '../../../proto/load.js';
@@ -151,12 +150,6 @@ test('volume restore: --at says how it has understood the time, and refuses what
   ];
   for (const [flags, refusal] of refusals)
     assert.match((await swarm(`volume restore ${flags} data`, { env: { TZ: 'UTC' } })).err, refusal);
-});
-
-test('volume restore: a manager that would ignore the moment is not asked', async (t) => {
-  const swarm = await commandsFor(t, await BackupWorld.open(POINT_IN_TIME_LEVEL - 1));
-  for (const flags of ['--at 1h', '--before-revision 2'])
-    assert.match((await swarm(`volume restore ${flags} data`)).err, /point-in-time recovery.*Upgrade/);
 });
 
 test('volume backup: a suspect one ends with 1, and shows in both lists until it is accepted', async (t) => {

@@ -2,7 +2,7 @@
  * Connects `swarm volume cp` with the managers' records of volumes. A local volume may have copies on several nodes.
  * Its record names the node with the true copy (state 'true').
  */
-import { hasCode, getErrorMessage, SwarmError } from '../../../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { involvesNode } from '../../../model/volume/activity.js';
 import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
 import type { App } from '../../app.js';
@@ -53,7 +53,6 @@ export async function recordCopy(
     ];
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    if (hasCode(error, 'UNIMPLEMENTED')) return [];
     return [
       `the managers may not know of this copy: ${getErrorMessage(error)}. To use it, run "swarm volume use ${name} ${node.name}"`,
     ];

@@ -110,7 +110,7 @@ async function queryNodes(app: App, refs: readonly string[], withSizes: boolean)
   return { volumesByNode, anonymous, code };
 }
 
-/** Returns no sizes for a node that is too old or too slow, since the list is useful without them. */
+/** Returns no sizes for a node that does not answer in time, since the list is useful without them. */
 async function fetchVolumeSizes({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
   try {
     const { bytes } = await cluster.measureVolumes({ ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
@@ -121,7 +121,7 @@ async function fetchVolumeSizes({ cluster }: App, nodeId: string): Promise<[stri
   }
 }
 
-/** Returns an empty list on errors, because an older manager does not track anonymous volumes. */
+/** Returns an empty list on errors, since the list of volumes is useful without the tasks that own them. */
 async function fetchAnonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
   try {
     return (await cluster.listAnonymousVolumes({ node_ids })).volumes;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { makeCluster, makeNode, makeTask } from '../../../proto/objects.js';
 import { FakeMoves } from '../../testing/fake-moves.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -15,7 +14,7 @@ let moves: FakeMoves;
 beforeEach(async () => {
   moves = new FakeMoves();
   fake = await FakeSwarm.start(moves.handlers());
-  fake.cluster = makeCluster({ ...fake.cluster, feature_level: VOLUMES_LEVEL, spec: { on_loss: 'wait' } });
+  fake.cluster = makeCluster({ ...fake.cluster, spec: { on_loss: 'wait' } });
   fake.nodes.set('n2', makeNode({ id: 'n2', status: { state: 'ready' }, description: { hostname: 'host-2' } }));
   fake.tasks.clear();
   for (const id of ['db', 'cache']) {

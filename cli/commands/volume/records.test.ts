@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeServiceSpec, makeVolume } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
@@ -81,15 +79,6 @@ test('volume ls: a terminal shows a copy as in use, old or needing a decision, a
   );
 });
 
-test('lists work with a manager that knows nothing of volumes', async () => {
-  fake.onRequest = (method) => {
-    if (method.includes('Volume')) throw swarmError('UNIMPLEMENTED', { addr: 'a', method });
-  };
-  const { code, out } = await swarm('volume ls');
-  assert.deepEqual([code, cells(out)[1]], [0, 'host-1|data|local|db.1|db']);
-  assert.deepEqual(await swarm('service ls').then(({ code, err }) => [code, err]), [0, '']);
-});
-
 test('service ls: tells people, but not scripts, of a task that waits for its data and of a split volume', async () => {
   record(on('n2', 'split'));
   const err = 'waits for its volume data: "swarm volume use"';
@@ -100,15 +89,14 @@ test('service ls: tells people, but not scripts, of a task that waits for its da
   assert.equal((await swarm('service ls -q')).err, '');
 });
 
-test('an upgraded cluster that has never chosen shows that its tasks wait', async () => {
+test('a cluster that has never chosen shows that its tasks wait', async () => {
   record();
-  fake.cluster = makeCluster({ feature_level: 2 });
+  fake.cluster = makeCluster({});
   const { out, err } = await swarm('info');
   assert.deepEqual([/^ On Loss: (.*)$/m.exec(out)?.[1], err], ['wait', '']);
 });
 
 test('update --on-loss: the cluster takes wait or empty, but never restore', async () => {
-  fake.cluster.feature_level = FEATURE_LEVEL;
   await swarm('update --on-loss wait');
   assert.match((await swarm('update --on-loss restore')).err, /Only a volume with x-backup can choose restore/);
   assert.deepEqual(

@@ -2,7 +2,6 @@
  * Reads the managers' records of local volumes. A record says which nodes have a copy of the volume, and which of these
  * copies the tasks use.
  */
-import { hasCode } from '../../../lib/errors.js';
 import { listDoubtKinds, listVolumeDoubts, createDoubtView, type VolumeDoubt } from '../../../model/volume/doubts.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -34,12 +33,4 @@ export async function listAllServices({ cluster }: App): Promise<Service[]> {
   return (await cluster.listServices({})).services.flatMap(({ service }) => service ?? []);
 }
 
-/** Returns an empty list for an older manager, which keeps no records of volumes. */
-export async function listVolumes({ cluster }: App): Promise<Volume[]> {
-  try {
-    return (await cluster.listVolumes({})).volumes;
-  } catch (error) {
-    if (hasCode(error, 'UNIMPLEMENTED')) return [];
-    throw error;
-  }
-}
+export const listVolumes = async ({ cluster }: App): Promise<Volume[]> => (await cluster.listVolumes({})).volumes;

@@ -2,16 +2,12 @@
  * `swarm volume restore`: has the leader restore a volume from a backup, and follows the progress. The stack file's
  * `x-backup` key sets where backups are stored (the target) and how they are taken (the method). PostgreSQL volumes can
  * be restored to a point in time. A backup is "suspect" if it is empty or has shrunk a lot.
- *
- * Some options need a minimum feature level, the number that says which options all managers support.
  */
 import { Option } from 'commander';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
-import { POINT_IN_TIME_LEVEL, WAL_VERIFICATION_LEVEL } from '../../../model/features/levels.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { TIMES_HELP } from '../../flags/period.js';
@@ -86,13 +82,8 @@ Examples:
     .action(
       app.action<Options>(async ([ref = ''], options) => {
         const { node = '', snapshot = '', target = '', cluster = '', from = '', test = false } = options;
-        const { at, before_revision } = await resolveRestorePoint(app, options);
+        const { at, before_revision } = resolveRestorePoint(app, options);
         const { allowPartial: allow_partial = false, alone = false } = options;
-        if (allow_partial)
-          ensureFeatureLevel(await app.cluster.getCluster({}), {
-            name: '--allow-partial',
-            level: WAL_VERIFICATION_LEVEL,
-          });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
         if (!test)
           announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeReplacement({ ref, restore: true })));
@@ -124,16 +115,10 @@ Examples:
  * Returns the request's fields for a point-in-time recovery, and prints how the time of --at was interpreted.
  * `before_revision` is the number of a deploy of the stack. "" and 0 mean that no point was given.
  */
-async function resolveRestorePoint(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
+function resolveRestorePoint(app: App, options: Options): { at: string; before_revision: number } {
   const { io } = app;
   const before_revision = options.beforeRevision === undefined ? 0 : parseRevision(options.beforeRevision);
   const at = options.at === undefined ? undefined : parsePastTime(app, options.at);
-  // An older manager would ignore both fields, and restore the last backup.
-  if (at !== undefined || before_revision > 0)
-    ensureFeatureLevel(await app.cluster.getCluster({}), {
-      name: 'point-in-time recovery',
-      level: POINT_IN_TIME_LEVEL,
-    });
   if (at === undefined) return { at: '', before_revision };
   if (!options.quiet) io.err(`Going back to ${formatWithUtcOffset(app, at)}.\n`);
   return { at: formatRfc3339(at), before_revision };

@@ -102,7 +102,7 @@ async function useVolume(
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
   const preview = app.cluster.previewVolumeReplacement({ ref, node: nodeId });
   announceDowntimes(app, await awaitDowntimes(preview));
-  // An older manager has no preview, and then chooses no other volume either.
+  // If the preview is refused, the request below says why.
   const [outcome] = await Promise.allSettled([preview]);
   const companions = outcome.status === 'fulfilled' ? outcome.value.companions : [];
   if (empty && !(await confirmEmptyVolume(app, ref))) return reportUnconfirmed(app);

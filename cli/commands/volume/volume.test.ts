@@ -121,13 +121,6 @@ test('volume ls: a volume whose name is a template is matched to its task', asyn
   assert.equal(out, 'host-1-data=clu_node.2\nnode-1=clu_node.1\nnode-2=\nplain=clu_node.3\n');
 });
 
-test('volume: for a node that does not know the request, the error says to update it', async () => {
-  answer = refusal(403, 'managers may not call GET /volumes of the Docker API on other nodes');
-  const tooOld = /^Error: host-1 runs an older version of swarm-ts: update it/;
-  assert.match((await fake.swarm(['volume', 'ls', '--node', 'n1'], { terminal })).err, tooOld);
-  assert.match((await fake.swarm(['volume', 'cp', 'n1:db', 'db.tar'], { terminal })).err, tooOld);
-});
-
 test('volume cp: an incomplete archive does not become a file, and its end gives the reason', async () => {
   const file = join(fake.dir, 'db.tar');
   const copy = () => fake.swarm(['volume', 'cp', 'n1:db', file], { terminal });

@@ -46,7 +46,7 @@ test('no host changes if one has an obstacle, or needs a step that nobody has ag
   }
 });
 
-test('a script of an earlier release goes on without the steps that it never needed', async () => {
+test('a script without --yes goes on without the optional steps', async () => {
   const { done, said, error } = await run({ a: { steps: OPEN } });
   assert.deepEqual([done, error], [['install a'], '']);
   assert.match(said, /Open in ufw.*\nWarning: going on without/);

@@ -5,7 +5,6 @@
  * 'preparing' to 'prepared' (the host may reboot) to 'booted'. A step has `isBegun` set if an earlier, interrupted
  * command has left such a record, and `endsCommand` if it reboots the host on which this command runs.
  */
-import { REBOOT_LEVEL } from '../../../model/features/levels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { describeReboot } from '../../../model/node/reboot.js';
 import type { Node } from '../../../proto/types.js';
@@ -33,7 +32,7 @@ export interface RebootPlan extends RollingPlan<RollingStep> {
 }
 
 export interface RebootPlanInput {
-  /** The swarm's nodes and feature level, as the managers see them. */
+  /** The swarm's nodes, as the managers see them. */
   view: SwarmView;
   /** What was found on each host, keyed by node id. Nodes without an entry are not rebooted. */
   inspections: ReadonlyMap<string, HostInspection<BootSetup>>;
@@ -64,14 +63,8 @@ export function planReboots(input: RebootPlanInput): RebootPlan {
   };
 }
 
-/**
- * Returns the node's step, an obstacle as text, or undefined if the node is not to be rebooted. Both the swarm and the
- * node need at least the feature level `REBOOT_LEVEL`; that number says which features a version supports.
- */
-function planNodeStep(
-  node: Node,
-  { view, inspections, localNodeId }: RebootPlanInput,
-): RollingStep | string | undefined {
+/** Returns the node's step, an obstacle as text, or undefined if the node is not to be rebooted. */
+function planNodeStep(node: Node, { inspections, localNodeId }: RebootPlanInput): RollingStep | string | undefined {
   /** Has a `failure` if the host could not be inspected, and otherwise a `survey` with the host's `BootSetup`. */
   const inspection = inspections.get(node.id);
   if (!inspection) return undefined;
@@ -84,9 +77,7 @@ function planNodeStep(
   const problem = inspected.status
     ? (findProblemReportedByNode(inspected.status) ?? findProblemSeenByManagers(node))
     : 'its swarmd does not answer';
-  if (problem !== undefined) return `${problem}.`;
-  if (Math.min(view.level, node.description?.feature_level ?? 0) >= REBOOT_LEVEL) return step;
-  return 'it or a manager runs a version that cannot prepare a reboot. Run "swarm upgrade" first.';
+  return problem === undefined ? step : `${problem}.`;
 }
 
 function listStepWarnings({ node, endsCommand }: RollingStep, { inspections, hasAutolock }: RebootPlanInput): string[] {

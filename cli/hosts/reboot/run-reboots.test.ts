@@ -115,11 +115,10 @@ for (const [what, [prepare, why]] of Object.entries(CALLED_OFF))
     assert.deepEqual([site.rebooted, site.marks.size], [[], 0]);
   });
 
-test('the plan refuses a node that is down, or has an older version', async () => {
+test('the plan refuses a node that is down', async () => {
   const site = new Site('m1 w1 w2');
   site.fleet.host('w1').runs = undefined;
-  site.fleet.host('w2').reported = { build: '0.10.0', level: 9 };
   const { obstacles, warnings } = await site.plan();
-  assert.match(obstacles.join('\n'), /^w1: no route to host[^]*\nw2: .*"swarm upgrade" first.\n.*--skip NODE.$/);
+  assert.match(obstacles.join('\n'), /^w1: no route to host[^]*\n.*--skip NODE.$/);
   assert.match(warnings.join(), /With one manager/);
 });

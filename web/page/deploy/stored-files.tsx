@@ -54,7 +54,7 @@ const NotStored = ({ stack }: { stack: string }) => (
   <Notice tone="idle">
     <strong>The files of stack {stack} are not stored.</strong>{' '}
     <Sentence
-      text={`Run "swarm stack deploy" once in their folder, even without a change, or add them here. They are missing after the restore of an old backup set, if they have more than 256 KiB, or if a version before 0.23 has deployed them. "swarm stack export" gets those of other revisions`}
+      text={`Run "swarm stack deploy" once in their folder, even without a change, or add them here. They are missing if they have more than 256 KiB, or if the last deploy or restore did not include them. "swarm stack export" gets those of other revisions`}
     />
   </Notice>
 );

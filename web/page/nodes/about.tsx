@@ -36,7 +36,7 @@ export const NodeAboutCard = ({ node, details }: { node: NodeSummary; details: C
             ['Status message', data.message],
             ['Went down', data.downSince && <RelativeTime time={data.downSince} />],
             ['Manager address', data.managerAddress],
-            ['swarmd', node.version || <span class="soft">unknown (old version)</span>],
+            ['swarmd', node.version || <span class="soft">unknown</span>],
             ['Engine', data.engineVersion],
             ['Certificate expires', data.certificateEnd && <RelativeTime time={data.certificateEnd} />],
             ['Joined', <RelativeTime time={data.joinedAt} />],

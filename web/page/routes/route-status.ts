@@ -28,16 +28,16 @@ const isNonCertificateRule = (rule: string): boolean => !rule.startsWith('site_c
 
 /**
  * A route is as healthy as the service behind it. A redirect needs no task. `closed` says why the route rejects all
- * requests, and `closedOn` lists the nodes that are too old to serve it.
+ * requests.
  */
-export function getRouteStatus({ service, target, isInMaintenance, closed, closedOn }: RouteSummary): DisplayStatus {
+export function getRouteStatus({ service, target, isInMaintenance, closed }: RouteSummary): DisplayStatus {
   if (isInMaintenance) return { tone: 'idle', word: 'Maintenance' };
   if (closed) return { tone: 'bad', word: 'Closed' };
   if ('redirect' in target) return { tone: 'idle', word: 'Redirects' };
   const problemStatus = findProblemStatusByRule('service', service, isNonCertificateRule);
   if (problemStatus) return problemStatus;
   if (target.serving === 0) return { tone: 'warn', word: 'No task' };
-  return closedOn.length > 0 ? { tone: 'warn', word: 'Partly closed' } : { tone: 'good', word: 'Serving' };
+  return { tone: 'good', word: 'Serving' };
 }
 
 /**

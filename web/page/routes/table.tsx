@@ -6,7 +6,6 @@
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
 import { formatErrorRate, formatLatency } from '../../../lib/response-stats.js';
-import { formatShortList } from '../../../lib/short-list.js';
 import type { RouteSummary } from '../../protocol/routes.js';
 import { urls } from '../router.js';
 import { findServiceByName, traffic, type Answers } from '../link/cluster.js';
@@ -151,17 +150,9 @@ const renderCertificateError = ({ certificate }: RouteSummary) =>
     </>
   );
 
-/**
- * `closed` says why the route rejects all requests, and is "" if it does not. `closedOn` lists the nodes that are too
- * old to serve it.
- */
-function renderRouteNote(route: RouteSummary) {
-  const { closed, closedOn } = route;
-  const tooOld =
-    closedOn.length > 0 && `it answers 503 on ${formatShortList(closedOn)}, where swarm-ts is too old for route rules`;
-  const reason = closed || tooOld;
-  return reason ? <Sentence text={reason} /> : renderCertificateError(route);
-}
+/** `closed` says why the route rejects all requests, and is "" if it does not. */
+const renderRouteNote = (route: RouteSummary) =>
+  route.closed ? <Sentence text={route.closed} /> : renderCertificateError(route);
 
 /** Render it inside a `Card` with `isFlush`. */
 export const RouteTable = ({ routes, hidesService = false }: { routes: RouteSummary[]; hidesService?: boolean }) => (

@@ -38,12 +38,10 @@ export function StackRevisionsCard({
   return (
     <Card title="Revisions" isFlush>
       <WithResponse response={history}>
-        {({ revisions, unavailable }) =>
+        {({ revisions }) =>
           revisions.length === 0 ? (
             <EmptyState icon={History} title="No revisions yet">
-              <p>
-                <Sentence text={unavailable || 'the history begins with the next deploy that changes something'} />
-              </p>
+              <p>The history begins with the next deploy that changes something.</p>
             </EmptyState>
           ) : (
             <ul class="stacks-revisions">

@@ -33,7 +33,6 @@ const route = (
   rules: [],
   isInMaintenance: false,
   closed: '',
-  closedOn: [],
   service,
   target,
   certificate: null,

@@ -29,8 +29,7 @@ async function fetchAccessOverview(context: WebUiCallContext): Promise<AccessOve
     holders.push(...(await fetchClusterGrants(context)));
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    // A daemon that is too old to know the call has no stored sign-ins, so this is no failure.
-    if (error.code !== 'UNIMPLEMENTED') clusterGrantsError = error.message;
+    clusterGrantsError = error.message;
   }
   return {
     holders: holders.sort(compareByName),

@@ -8,7 +8,6 @@ import { AlertWorld } from '../../../manager/testing/alerts.js';
 import { shop } from '../../../manager/testing/deploys.js';
 import { VolumeCluster } from '../../../manager/testing/volume-cluster.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
-import { VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeMount } from '../../../proto/blank.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -126,9 +125,8 @@ const DRAIN = { kind: 'set-availability', node: 'h1', availability: 'drain' } as
 async function crowded(): Promise<VolumeCluster> {
   const world = await VolumeCluster.start();
   for (const node of [...world.view.nodes.values()]) {
-    const description = { ...node.description, feature_level: VOLUMES_LEVEL };
     const spec = { availability: node.id === 'h1' ? 'active' : 'pause' } as const;
-    await world.change({ action: 'update', kind: 'node', object: makeNode({ ...node, description, spec }) });
+    await world.change({ action: 'update', kind: 'node', object: makeNode({ ...node, spec }) });
   }
   await world.deployAll({
     db: { mounts: ['data', 'journal'] },

@@ -2,7 +2,6 @@
  * Describes, for the web UI's confirmation of a drain, what it would do to the node's tasks, based on the scheduler's
  * forecast.
  */
-import { hasCode } from '../../../lib/errors.js';
 import { compareNaturally } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -37,10 +36,7 @@ export async function listDrainEffects(
   node: Node,
   moves: readonly MovePreview[],
 ): Promise<PlannedTaskEffect[]> {
-  const preview = await context.cluster.previewDrain({ ref: node.id }, context.call).catch((error: unknown) => {
-    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-  });
-  if (!preview) return [{ kind: 'note', text: 'swarmd on this host is too old to tell where the tasks would go' }];
+  const preview = await context.cluster.previewDrain({ ref: node.id }, context.call);
   const tasksWithMovedVolumes = new Set(moves.flatMap(({ tasks }) => tasks));
   const tasks = preview.tasks
     .map((task): DrainedTask =>

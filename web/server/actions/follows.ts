@@ -5,11 +5,9 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatDuration } from '../../../lib/units.js';
-import { FOLLOW_LEVEL } from '../../../model/features/levels.js';
 import { computeKeyFingerprint } from '../../../model/follow/remote.js';
 import { describeFollowSource } from '../../../model/follow/state.js';
 import { formatCommit, formatCommitId } from '../../../model/revision/commit.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { makeStackFollow } from '../../../proto/follow-objects.js';
 import type { FollowSpecInput } from '../../../proto/gen/swarm/v1/FollowSpec.js';
 import type { FollowStackRequest } from '../../../proto/gen/swarm/v1/FollowStackRequest.js';
@@ -104,7 +102,6 @@ async function requireFollow(context: WebUiCallContext, stack: string): Promise<
 async function prepareFollow(action: ActionByKind<'follow-stack'>, context: WebUiCallContext): Promise<PreparedAction> {
   const { cluster, call, mirror } = context;
   const { stack } = action;
-  ensureFeatureLevel(await cluster.getCluster({}, call), { name: 'following a git branch', level: FOLLOW_LEVEL });
   const stored = (await fetchStackFollows(context, stack)).find(({ id }) => id === stack);
   const request = buildFollowRequest(action, stored);
   const [planned] = await Promise.all([

@@ -13,7 +13,7 @@ import { isNewRun } from '../../../model/service/mode.js';
 import type { Service } from '../../../proto/types.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { makeRollbackPlan } from '../../../client/stack/make-rollback.js';
-import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
+import { planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { WebUiCallContext } from '../context.js';
 import { nameSchema } from '../call-handler.js';
 import {
@@ -34,7 +34,7 @@ export const rollbackActions: ActionHandlers<'roll-back' | 'roll-back-stack'> = 
       const service = await fetchService(context, action.service);
       const stack = await findDeployingStack(context, service);
       if (stack !== undefined) return prepareDeployAbort(context, stack, service, action.revision);
-      const history = await fetchRollbackHistory(context, service, action.revision);
+      const { revisions: history } = await context.cluster.listServiceRevisions({ ref: service.id }, context.call);
       const rollback = planServiceRollback(service, history, action.revision ?? findPreviousVersion(history)?.number);
       const { number, target: spec } = rollback;
       const command = formatSwarmCommand(

@@ -6,8 +6,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatPausedUpdates } from '../../../model/convergence/paused.js';
-import { REMOVALS_LEVEL, ROUTE_RULES_LEVEL } from '../../../model/features/levels.js';
-import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { getMaintenanceHosts, renderMaintenancePage } from '../../../model/route/maintenance.js';
 import { findDeploySources } from '../../../model/revision/sources.js';
@@ -108,7 +106,6 @@ export const stackActions: ActionHandlers<'stop-stack' | 'start-stack' | 'remove
         cluster.getCluster({}, call),
         mirror.waitUntilLoaded(call.signal),
       ]);
-      ensureFeatureLevel(clusterObject, { name: 'maintenance pages', level: ROUTE_RULES_LEVEL });
       const hosts = listHosts(services).filter((host) => getMaintenanceHosts(clusterObject).has(host) !== on);
       const state = on ? 'on' : 'off';
       if (hosts.length === 0)
@@ -156,14 +153,8 @@ function describeOutage(stack: string, services: readonly Service[]): string {
 }
 
 async function describeRemovalLosses(context: WebUiCallContext, stack: string): Promise<string[]> {
-  const [{ feature_level: level }, { revisions }] = await Promise.all([
-    context.cluster.getCluster({}, context.call),
-    fetchStackHistory(context, stack, { withServices: false }),
-  ]);
-  const undo =
-    level < REMOVALS_LEVEL
-      ? 'That cannot be undone'
-      : `For ${limits.removal_kept_hours} hours, a rollback brings them back`;
+  const { revisions } = await fetchStackHistory(context, stack, { withServices: false });
+  const undo = `For ${limits.removal_kept_hours} hours, a rollback brings them back`;
   return [
     `this deletes the services, secrets, configs and networks of ${stack}. ${undo}`,
     'Data that tasks have written outside of named volumes and host folders is lost',

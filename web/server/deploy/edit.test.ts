@@ -6,7 +6,6 @@ import { must } from '../../../lib/assert.js';
 import { limits } from '../../../lib/limits.js';
 import { shop } from '../../../manager/testing/deploys.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { DEFINITIONS_LEVEL } from '../../../model/features/levels.js';
 import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import { decode, edit, startEditor } from '../testing/editor.js';
@@ -75,22 +74,22 @@ test('edit: the stored files deploy as the checkout does, and hold no secret and
   });
 });
 
-for (const [isOlder, value] of [
+for (const [isFromDocker, value] of [
   [true, '"${DB}"'],
   [false, 'db'],
 ] as const)
-  test(`edit: ${isOlder ? 'an older' : 'a new'} stack keeps its dialect of env files, also in an upload`, async (t) => {
-    const { runAsOlderSwarm, folder, open, plan, deploy, containerOf } = await start(t);
+  test(`edit: ${isFromDocker ? "Docker's" : 'a new'} stack keeps its dialect of env files, also in an upload`, async (t) => {
+    const { createDockerStack, folder, open, plan, deploy, containerOf } = await start(t);
     const compose = 'services: {web: {image: "web:1", env_file: app.env, command: one}}';
-    const create = () => folder({ 'compose.yaml': compose, '.env': 'DB=db', 'app.env': 'HOST="${DB}"' })('deploy shop');
-    await (isOlder ? runAsOlderSwarm(create) : create());
+    if (isFromDocker) await createDockerStack();
+    await folder({ 'compose.yaml': compose, '.env': 'DB=db', 'app.env': 'HOST="${DB}"' })('deploy shop');
     await deploy(edit(await open(), 'one', 'two'));
     const { env, args } = containerOf('shop_web');
     assert.deepEqual([env, args], [[`HOST=${value}`], ['two']]);
     const { base: _base, ...upload } = await open();
     const { changes, warnings } = await plan(upload);
     assert.doesNotMatch(JSON.stringify(changes), /HOST/);
-    assert.equal(/other values than in Compose for HOST/.test(warnings.join()), isOlder);
+    assert.equal(/other values than in Compose for HOST/.test(warnings.join()), isFromDocker);
   });
 
 test('edit: a checkout is told that it replaces an edit, and the files follow rollbacks and removals', async (t) => {
@@ -167,25 +166,15 @@ test('edit: only who may deploy the stack gets its files, and no other answer ha
   }
 });
 
-test('edit: files that are too large, or for older managers, are not stored, and hide earlier ones', async (t) => {
-  const { runAsOlderSwarm, folder, fetchStored, readMode, world } = await start(t);
+test('edit: files that are too large are not stored, and hide earlier ones', async (t) => {
+  const { folder, fetchStored, readMode, world } = await start(t);
   const withMode = (mode: string, more = '') =>
     folder({ 'compose.yaml': SHOP['compose.yaml'].replace('one', mode) + more });
-  await runAsOlderSwarm(() => withMode('one')('deploy shop')); // the test lowers the feature level
+  await withMode('one')('deploy shop');
   await withMode('large', `\n# ${'x'.repeat(limits.stack_files_bytes_max)}`)('deploy shop');
   assert.equal(await fetchStored(), null);
   await withMode('large')('deploy shop');
   assert.deepEqual([await readMode(), world.revisions.length], ['large', 2]);
-
-  await world.store.update((view) => [
-    {
-      action: 'update',
-      kind: 'cluster',
-      object: { ...must(view.cluster(), 'the cluster'), feature_level: DEFINITIONS_LEVEL - 1 },
-    },
-  ]);
-  await withMode('old')('deploy shop');
-  assert.deepEqual([await fetchStored(), world.store.view.stackDefinitions.size, world.revisions.length], [null, 2, 3]);
 });
 
 test('edit: a stack without a history gets its files from a deploy that changes nothing', async (t) => {

@@ -12,12 +12,7 @@ import { groupIntoTiers } from '../../../model/stack/dependency-order.js';
 import { computeVariableUsage } from '../../../model/variables/usage.js';
 import { listNamedVolumeSources, findUntrackedReason } from '../../../model/volume/policy.js';
 import type { Service } from '../../../proto/types.js';
-import {
-  fetchRemovedStacks,
-  fetchRequiredRevisions,
-  fetchStackHistory,
-  getRevisionByNumber,
-} from '../../../client/history.js';
+import { fetchRequiredRevisions, fetchStackHistory, getRevisionByNumber } from '../../../client/history.js';
 import { fetchStoredVariables } from '../../../client/stack/variables.js';
 import { diffWithPreviousRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
 import { canDeployStack } from '../../protocol/roles.js';
@@ -51,7 +46,10 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
     'view',
     emptySchema,
     async (_, context) =>
-      (await fetchRemovedStacks(context)).map(({ name, hours_left }) => ({ name, hoursLeft: hours_left })),
+      (await context.cluster.listRemovedStacks({}, context.call)).stacks.map(({ name, hours_left }) => ({
+        name,
+        hoursLeft: hours_left,
+      })),
     { minMs: 2_000, maxMs: 5_000 },
   ),
   'stack.tiers': defineLiveQuery('view', v.object({ stack: nameSchema }), ({ stack }, { mirror }) =>
@@ -78,8 +76,8 @@ export const stackHandlers: CallHandlerMap<StackCalls> = {
     'view',
     v.object({ stack: nameSchema }),
     async ({ stack }, context) => {
-      const { revisions, unavailable = '' } = await fetchStackHistory(context, stack, WITHOUT_SERVICES);
-      return { revisions: revisions.map(toStackRevisionSummary).reverse(), unavailable };
+      const { revisions } = await fetchStackHistory(context, stack, WITHOUT_SERVICES);
+      return { revisions: revisions.map(toStackRevisionSummary).reverse() };
     },
     { minMs: 300, maxMs: 1_000 },
   ),

@@ -1,6 +1,6 @@
 /** Reads entries of the cluster's event history (the timeline) from the manager, for the web UI. */
 import { formatRfc3339, type Clock } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
+import { swarmError } from '../../../lib/errors.js';
 import { POINT_IN_TIME_FORMS, parsePointInTime } from '../../../lib/moment.js';
 import { maskTimelineEntry } from '../../../model/access/passwords.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
@@ -37,9 +37,7 @@ export async function streamTimeline(
     );
     return true;
   };
-  await cluster.timeline(query, call, { write, onDrain: (listener) => listener() }).catch((cause: unknown) => {
-    throw hasCode(cause, 'UNIMPLEMENTED') ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
-  });
+  await cluster.timeline(query, call, { write, onDrain: (listener) => listener() });
 }
 
 export interface TimelineHistory {

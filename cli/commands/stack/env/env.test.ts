@@ -209,10 +209,11 @@ volumes: {db: {}, html: {}}`,
 });
 
 test('neither an import nor --generate costs a password by a slip', async (t) => {
-  const { runAsOlderSwarm, folder, containerOf } = await teamSwarm(t);
+  const { createDockerStack, folder, containerOf } = await teamSwarm(t);
   const files = one('env_file: .env');
   const ana = folder({ ...files, '.env': 'KEY="quoted"\nMODE=live', 'extra.env': 'NEW=1', 'dev.env': 'KEY=dev' });
-  await runAsOlderSwarm(() => ana('deploy shop'));
+  await createDockerStack();
+  await ana('deploy shop');
   for (const place of [ana, folder({})])
     assert.match(await place('env set --generate shop KEY', 1), /a different value for KEY/);
   assert.match(await ana('env import shop', 1), /a different value for KEY.*--raw/);

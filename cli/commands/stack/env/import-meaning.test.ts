@@ -98,7 +98,7 @@ async function observeDeploy(
 }
 
 test('an import changes nothing of a deploy but what it names', async (t) => {
-  const { world, runAsOlderSwarm, folder } = await teamSwarm(t);
+  const { world, createDockerStack, folder } = await teamSwarm(t);
   const covered = new Set<string>();
   const counts = { named: 0, silent: 0 };
   for (let seed = FIRST_SEED; seed < FIRST_SEED + PROJECTS; seed++) {
@@ -110,9 +110,10 @@ test('an import changes nothing of a deploy but what it names', async (t) => {
     for (const slot of slots) covered.add(slot);
     const [stack, dotenv] = [`s${seed}`, writeDotenv(lines.values())];
     const envFileDialect = seed % 3 === 0 ? 'docker' : 'compose';
-    const stage = () =>
-      folder({ ...OTHER_FILES, 'compose.yaml': compose, '.env': dotenv })(`env import --stage ${stack}`);
-    const output = await (envFileDialect === 'docker' ? runAsOlderSwarm(stage) : stage());
+    if (envFileDialect === 'docker') await createDockerStack(stack);
+    const output = await folder({ ...OTHER_FILES, 'compose.yaml': compose, '.env': dotenv })(
+      `env import --stage ${stack}`,
+    );
     const story = `IMPORT_SEED=${seed}\n${compose.replace(/\n */g, ' ')}\n${dotenv}${output}`;
     const named = Array.from(output.matchAll(/^Warning: (\w+) /gm), ([, name = '']) => name);
     const stored = listVariables(world.store.view, stack);

@@ -132,12 +132,13 @@ test('a service that others call by an imported address still starts first', asy
 });
 
 test('an import names each variable that a task would get differently, and why', async (t) => {
-  const { runAsOlderSwarm, folder } = await startSwarm(t);
+  const { createDockerStack, folder } = await startSwarm(t);
   const files = {
     'compose.yaml': 'services: {web: {image: "web:1", env_file: .env}}',
     '.env': 'QUOTED="pl4nted"\nSLOT={{.Task.Slot}}\nSAME=1\n',
   };
-  const text = await runAsOlderSwarm(() => folder(files)('env import shop'));
+  await createDockerStack();
+  const text = await folder(files)('env import shop');
   assert.match(text, /Warning: QUOTED .*environment\.QUOTED of shop_web.*--raw/);
   assert.match(text, /Warning: SLOT .*environment\.SLOT of shop_web.*template/);
   assert.doesNotMatch(text, /Warning: SAME|pl4nted/);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { must } from '../../../../lib/assert.js';
 import { teamSwarm } from '../../../testing/checkout.js';
 
 const PLANTED = 'pl4nted';
@@ -11,16 +10,11 @@ const DOTENV = `TAG=latest\nKEY=${PLANTED}\nUNUSED=1\n`;
 const QUIET = /^Target: [^\n]*\nStack shop: \d+ unchanged\n(= .*\n)*$/;
 
 /** A stack that runs with the imported `.env`. */
-async function importedShop(
-  t: TestContext,
-  files: Record<string, string> = SHOP,
-  dotenv = DOTENV,
-  { isOlder = false } = {},
-) {
+async function importedShop(t: TestContext, files: Record<string, string> = SHOP, dotenv = DOTENV) {
   const team = await teamSwarm(t);
   const ana = team.folder({ ...files, '.env': dotenv });
   await ana('env import shop');
-  await (isOlder ? team.runAsOlderSwarm(() => ana('deploy shop')) : ana('deploy shop'));
+  await ana('deploy shop');
   const shell = (variables: Record<string, string> = {}, more: Record<string, string> = {}) =>
     team.folder({ ...files, ...more }, { env: { ...team.env, ...variables } });
   const storedTag = async () => /^TAG +(\S+)/m.exec(await ana('env ls shop'))?.[1];
@@ -55,17 +49,6 @@ test('a refused deploy stores nothing of --set-env', async (t) => {
   assert.match(await shell({ TAG: '' })('deploy --set-env TAG shop', 1), /TAG is empty/);
   assert.match(await shell()('deploy --set-env KEY=gr\ufffdn shop', 1), /not valid UTF-8/);
   assert.deepEqual(state(), before);
-});
-
-test('--set-env is refused while a manager is older, which would drop the value', async (t) => {
-  const { shell, world, image } = await importedShop(t, SHOP, DOTENV, { isOlder: true });
-  await world.store.update((view) => [
-    { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level: 20 } },
-  ]);
-  assert.match(await shell()('deploy --set-env TAG=2 shop', 1), /--set-env.*swarm upgrade/s);
-  await shell()('env set shop TAG=2');
-  await shell({ TAG: '2' })('deploy shop');
-  assert.equal(image(), 'web:2');
 });
 
 test('a rollback takes back the values of --set-env, so that the next deploy does not undo it', async (t) => {
