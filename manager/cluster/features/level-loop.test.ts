@@ -112,18 +112,3 @@ test('level loop: an older swarm encrypts where it can once its last node is upg
     assert.equal(getCluster().spec.network_encryption, afterwards);
   }
 });
-
-test('level loop: older clients see the safe settings once no manager can roll back', async (t) => {
-  for (const [stored, afterwards] of [
-    ['inherit', 'wait'],
-    ['empty', 'empty'],
-  ] as const) {
-    const { change, getCluster } = await running(t, { defaults: '0.17', on_loss: stored });
-    const readSettings = () => [getCluster().spec.defaults, getCluster().spec.on_loss];
-    await change('a', at(FEATURE_LEVEL));
-    await change('b', at(FEATURE_LEVEL - 1));
-    assert.deepEqual(readSettings(), ['0.17', stored]);
-    await change('b', at(FEATURE_LEVEL));
-    assert.deepEqual(readSettings(), ['0.24', afterwards]);
-  }
-});

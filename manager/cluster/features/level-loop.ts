@@ -4,12 +4,11 @@
  *
  * - Owns: `feature_level` of the cluster.
  * - Watches: the levels, roles and states of nodes.
- * - Writes: the cluster's level, and with it the default encryption and the settings that older clients go by.
+ * - Writes: the cluster's level, and with it the default encryption.
  * - Never: lowers the cluster's level, or raises it from that of the last release while a manager is down.
  */
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { LAST_DEFAULTS, getClusterLevel, computeNextClusterLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel, computeNextClusterLevel } from '../../rules/objects/levels.js';
 import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -36,7 +35,6 @@ export class FeatureLevelLoop extends KeyedLoop {
     const { store, log } = this.options;
     const before = getClusterLevel(store.view);
     await store.update(planLevelRaise);
-    await store.update(planSafeSettings);
     const level = getClusterLevel(store.view);
     if (level > before) log.info({ loop: this.name, feature_level: level }, 'the feature level has risen');
   }
@@ -53,17 +51,4 @@ function planLevelRaise(view: StoreView): StoreChange[] {
   if (feature_level === cluster.feature_level && network_encryption === cluster.spec.network_encryption) return [];
   const spec = { ...cluster.spec, network_encryption };
   return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level, spec } }];
-}
-
-/**
- * Returns the write that shows clients of 0.24.0 how the swarm behaves. It waits until no manager can return to that
- * version, since `swarm upgrade` checks the earlier values, and a rollback must find them.
- */
-function planSafeSettings(view: StoreView): StoreChange[] {
-  const cluster = view.cluster();
-  if (!cluster || cluster.feature_level < FEATURE_LEVEL) return [];
-  const { defaults, on_loss } = cluster.spec;
-  if (defaults === LAST_DEFAULTS && on_loss !== 'inherit') return [];
-  const spec = { ...cluster.spec, defaults: LAST_DEFAULTS, on_loss: on_loss === 'inherit' ? 'wait' : on_loss };
-  return [{ action: 'update', kind: 'cluster', object: { ...cluster, spec } }];
 }

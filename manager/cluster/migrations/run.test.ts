@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
 import type { StoreView } from '../../store/types.js';
 import { bytesOf } from '../../testing/store.js';
 import { MIGRATIONS } from './list.js';
@@ -64,6 +64,12 @@ test('migrations: while the last release may lead, only those without a level ru
     await runMigrations({ ...options, migrations: [EARLY] });
     assert.equal(store.view.cluster()?.migrations, 0);
   }
+});
+
+test('migrations: on an older state, those of the last release do not wait for the stored level', async () => {
+  const { store, options } = await MigrationWorld.create(0);
+  await runMigrations({ ...options, migrations: [{ ...EARLY, level: LAST_RELEASE.level }] });
+  assertEvery([...store.view.tasks.values()], ({ status }) => status.message === 'new');
 });
 
 test('migrations: two managers may run them at the same time', async () => {

@@ -4,7 +4,7 @@ import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { forEachInSteps, runInSlices } from '../../../lib/slices.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { FEATURE_LEVEL, LAST_RELEASE } from '../../../lib/version.js';
 import type { Cluster } from '../../../proto/types.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getTable, type StoreKind } from '../../store/kinds.js';
@@ -41,7 +41,8 @@ export function checkMigrationsKnown(cluster: Cluster | undefined, migrations: r
  */
 export async function runMigrations(options: MigrationRunOptions): Promise<void> {
   const { migrations, store } = options;
-  const level = getClusterLevel(store.view);
+  // No manager is older than the last release, whatever an earlier one has stored.
+  const level = Math.max(getClusterLevel(store.view), LAST_RELEASE.level);
   let isComplete = level >= FEATURE_LEVEL;
   for (const migration of migrations.slice(countCompleted(store.view))) {
     if ((migration.level ?? 0) > level) return;

@@ -6,6 +6,7 @@ import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import { makeCluster, makeService, makeServiceRevision, makeTask } from '../../../../proto/objects.js';
 import type { ServiceSpec, TaskSpec } from '../../../../proto/types.js';
 import { MemoryStore } from '../../../store/memory-store.js';
+import type { Store } from '../../../store/types.js';
 import { planRewrites, type Migration } from '../migration.js';
 import type { MigrationRunOptions } from '../run.js';
 
@@ -29,7 +30,22 @@ export const LATE: Migration = {
   }),
 };
 
-/** A store with three jobs, each with a task and a revision, whose raft group can fail. */
+/** Stores a cluster with three jobs, each with a task and a revision. */
+export async function storeJobs(store: Store, feature_level: number): Promise<void> {
+  await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) }]);
+  for (const id of ['a', 'b', 'c']) {
+    const object = makeService({ id, spec: { name: id, mode: { replicated_job: {} } } });
+    await store.update(() => [{ action: 'create', kind: 'service', object }]);
+    const { spec, spec_version } = must(store.view.services.get(id), id);
+    const parts = { id, service_id: id, spec_version };
+    await store.update(() => [
+      { action: 'create', kind: 'task', object: makeTask({ ...parts, spec: spec.task_template }) },
+      { action: 'create', kind: 'service_revision', object: makeServiceRevision({ ...parts, spec }) },
+    ]);
+  }
+}
+
+/** A store with those jobs, whose proposals can fail. */
 export class MigrationWorld {
   readonly clock = new SimClock();
   readonly store = new MemoryStore({ clock: this.clock });
@@ -41,17 +57,7 @@ export class MigrationWorld {
     const world = new MigrationWorld();
     const { store } = world;
     store.attach({ propose: (data) => world.#propose(data) });
-    await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level }) }]);
-    for (const id of ['a', 'b', 'c']) {
-      const object = makeService({ id, spec: { name: id, mode: { replicated_job: {} } } });
-      await store.update(() => [{ action: 'create', kind: 'service', object }]);
-      const { spec, spec_version } = must(store.view.services.get(id), id);
-      const parts = { id, service_id: id, spec_version };
-      await store.update(() => [
-        { action: 'create', kind: 'task', object: makeTask({ ...parts, spec: spec.task_template }) },
-        { action: 'create', kind: 'service_revision', object: makeServiceRevision({ ...parts, spec }) },
-      ]);
-    }
+    await storeJobs(store, feature_level);
     await world.clock.advance(60_000);
     world.proposals = 0;
     return world;
