@@ -1,95 +1,133 @@
+// Tier: promises
+/** What the managers of earlier commits have stored opens whole. manager/testdata/README.md describes the fixtures. */
 import assert from 'node:assert/strict';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { test, type TestContext } from 'node:test';
-import { gunzipSync } from 'node:zlib';
+import { test } from 'node:test';
 import { must } from '../lib/assert.js';
-import { parseTime, SystemClock } from '../lib/clock.js';
-import { collectItems, mapLazyList, type LazyList } from '../lib/listing.js';
-import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
-import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
-import { startCluster, until, type TestHost } from './testing/managers.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
+import type { ClusterApi } from '../model/cluster-api.js';
+import { MIGRATIONS } from './cluster/migrations/list.js';
+import {
+  decodeObjects,
+  listDifferences,
+  listFixtures,
+  readFixture,
+  type Fixture,
+  type StoredObjects,
+} from './testing/fixtures.js';
+import { until } from './testing/managers.js';
+import { OldManager } from './testing/old-manager.js';
+import { listSources, OldSwarm } from './testing/old-swarm.js';
 import { whole } from './testing/roles.js';
+import { bytesOf } from './testing/store.js';
 import { localCall, readTimeline } from './testing/timeline.js';
 
-interface OldState {
-  written_at: string;
-  /** By kind: the id, and the name or the image. */
-  objects: Record<string, string[]>;
-  /** The id, the node and the generation, and then the phase and the clone of a standby, or the other copies. */
-  volumes?: string[];
-  /** The id, the service, the node, the state and the data epoch of each task that should run. */
-  running?: string[];
-  /** The node, the service, the volume, the epoch, and whether it is in use. */
-  write_records?: string[];
-  /** The name, the id and, unless it is sealed, the value. */
-  variables?: string[];
-  /** The kind, the id and the name of what was removed with a stack. */
-  recoverable?: string[];
-  timeline?: string[];
-  usage?: { request: Partial<GetUsageRequest>; answer: string };
-  files: Record<string, string>;
+/** Fields that the product no longer has. In these tables, a field stands for the fields within it too. */
+const DROPPED = ['tasks.quick_checks'];
+/** What a migration changes on purpose, and what the leader's loops derive for a state that lacks it. */
+const MIGRATED = [
+  ...DROPPED,
+  ...['clusters.feature_level', 'clusters.migrations', 'clusters.spec.defaults', 'clusters.spec.on_loss'],
+  ...['clusters.spec.network_encryption'],
+  ...[
+    'clusters.ingress_made',
+    'nodes.attachments',
+    'nodes.host_paths',
+    'service_revisions.new',
+    'services.database_mounts',
+  ],
+  ...['backup_targets.password_known_to', 'volumes.purposes'],
+];
+/** What a new leader notes about itself, and while no node answers. */
+const UNANSWERED = ['nodes.manager_status', 'nodes.status', 'volumes.operation', 'stack_backups.operation'];
+/** What a restore holds or cancels, since the nodes may have gone on after the backup. */
+const RESTORED = [
+  ...['clusters.recovered_at', 'clusters.unsurveyed_nodes', 'nodes.certificate.role', 'tasks.desired_state'],
+  ...['volumes.survey', 'volumes.standby.phase', 'volumes.history'],
+];
+
+function assertEqualExcept(fields: readonly string[], { objects }: Fixture, now: StoredObjects): void {
+  const isExpected = (line: string): boolean =>
+    fields.some((field) => line.startsWith(`${field} `) || line.startsWith(`${field}.`));
+  assert.deepEqual(
+    listDifferences(objects, now).filter((line) => !isExpected(line)),
+    [],
+  );
 }
 
-/** Starts a manager on the folder, at the time when that was written, so that nothing has expired. */
-async function open(t: TestContext, commit: string): Promise<{ host: TestHost; state: OldState }> {
-  const file = new URL(`../../manager/testdata/state-${commit}.json`, import.meta.url);
-  const state = JSON.parse(await readFile(file, 'utf8')) as OldState;
-  const host = must((await startCluster(t, ['a']))[0], 'a host');
-  await host.stop();
-  await host.wipe();
-  for (const [name, content] of Object.entries(state.files)) {
-    await mkdir(dirname(join(host.dir, name)), { recursive: true });
-    await writeFile(join(host.dir, name), gunzipSync(Buffer.from(content, 'base64')));
+/** Returns `actual` without the fields that the API has got since it answered `recorded`. */
+function pickRecorded(actual: unknown, recorded: unknown): unknown {
+  if (typeof actual !== 'object' || typeof recorded !== 'object' || !actual || !recorded) return actual;
+  const pick = (key: string | number): unknown => pickRecorded(Reflect.get(actual, key), Reflect.get(recorded, key));
+  if (Array.isArray(actual)) return actual.map((_, index) => pick(index));
+  return Object.fromEntries(Object.keys(recorded).map((key) => [key, pick(key)]));
+}
+
+async function assertSameAnswers(api: ClusterApi, { answers }: Fixture): Promise<void> {
+  const assertSame = (actual: unknown, recorded: unknown): void =>
+    assert.deepEqual(pickRecorded(JSON.parse(JSON.stringify(actual)), recorded), recorded);
+  for (const { method, request, response } of answers) {
+    if (method === 'Timeline') {
+      const entries = (response as { entries: unknown[] }[]).flatMap((batch) => batch.entries);
+      assertSame((await readTimeline(api.timeline)).slice(0, entries.length), entries);
+    } else if (method !== 'ListBackupSets') {
+      const name = method.replace(/^./, (first) => first.toLowerCase()) as 'getUsage';
+      assertSame(await api[name](whole(name, request), localCall()), response);
+    }
   }
-  const clock = new SystemClock();
-  const began = clock.monotonic();
-  clock.now = () => parseTime(state.written_at) + Math.round(clock.monotonic() - began);
-  host.clock = clock;
-  await host.start();
-  return { host, state };
 }
 
-/** Asks without TLS: the host's certificate is from today, and so not valid yet by the manager's clock. */
-async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['objects']> {
-  const named = async (objects: LazyList<{ id: string; spec: { name: string } }>): Promise<string[]> =>
-    (await collectItems(objects)).map(({ id, spec }) => `${id} ${spec.name}`).sort();
-  const all = [whole<ListRequest>('listServices', {}), localCall()] as const;
-  const { tasks } = await api.listTasks(whole('listTasks', {}), localCall());
-  return {
-    services: await named(mapLazyList((await api.listServices(...all)).services, ({ service }) => service)),
-    tasks: (await collectItems(tasks)).map(({ id, spec }) => `${id} ${spec.container_spec.image}`).sort(),
-    networks: await named((await api.listNetworks(...all)).networks),
-    secrets: await named((await api.listSecrets(...all)).secrets),
-    configs: await named((await api.listConfigs(...all)).configs),
-  };
-}
+for (const fixture of listFixtures()) {
+  test(`${fixture.commit}: the log and the managers' backup have each object`, async () => {
+    await using old = new OldManager(fixture);
+    for (const store of [await old.replayLog(), (await old.openBackup()).store])
+      assertEqualExcept(DROPPED, fixture, decodeObjects(bytesOf(store)));
+  });
 
-for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7', '33a02e38', '2c51e60d4']) {
-  test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
-    const { host, state } = await open(t, commit);
-    const { api } = host.manager;
-    const task_template = { container_spec: { image: 'mail:1' } };
-    const spec = { name: 'mail', mode: { replicated: { replicas: 0 } }, task_template };
-    await api.createService({ spec }, localCall());
+  test(`${fixture.commit}: a manager opens the state, answers as before, and takes a change`, async () => {
+    await using old = new OldManager(fixture);
+    const { api } = await old.start();
+    await assertSameAnswers(api, fixture);
+    assertEqualExcept([...MIGRATED, ...UNANSWERED], fixture, await old.listObjects());
+    await api.createConfig(whole('createConfig', { spec: { name: 'new', data: Buffer.from('text') } }), localCall());
+    assert.equal(String((await api.getConfig({ ref: 'new' }, localCall())).spec.data), 'text');
+  });
 
-    const { services = [], ...others } = await objectsOf(host);
-    assert.deepEqual({ services: services.filter((text) => !text.endsWith(' mail')), ...others }, state.objects);
-    assert.equal(services.filter((text) => text.endsWith(' mail')).length, 1);
-    if (state.usage)
-      assert.equal(JSON.stringify(await api.getUsage(state.usage.request, localCall())), state.usage.answer);
-    if (state.timeline) {
-      const entries = await readTimeline(api.timeline);
-      const lines = entries.map(({ key, time, type, service }) => `${key} ${time} ${type} ${service}`.trim());
-      assert.deepEqual(lines.slice(0, state.timeline.length), state.timeline);
-      assert.ok(lines.some((line) => line.endsWith('service.created mail')));
+  test(`${fixture.commit}: a manager starts from the managers' backup`, async () => {
+    await using old = new OldManager(fixture);
+    await old.restoreBackup();
+    await old.start();
+    assertEqualExcept([...MIGRATED, ...UNANSWERED, ...RESTORED], fixture, await old.listObjects());
+  });
+
+  test(`${fixture.commit}: the upgrade replaces no task, and the next task of each finds its data`, async () => {
+    await using old = new OldManager(fixture);
+    const swarm = await OldSwarm.load(fixture, await old.replayLog());
+    const tasks = swarm.wantedTasks;
+    await swarm.upgrade();
+    const { feature_level, migrations } = must(swarm.view.cluster(), 'the cluster');
+    assert.deepEqual([feature_level, migrations], [FEATURE_LEVEL, MIGRATIONS.length]);
+    assertEqualExcept([...MIGRATED, 'nodes.description'], fixture, swarm.objects);
+
+    await swarm.addEmptyNode();
+    assert.deepEqual(
+      swarm.wantedTasks.map(({ id }) => id),
+      tasks.map(({ id }) => id),
+    );
+    for (const task of tasks) {
+      const next = must(await swarm.replace(task), `a successor of ${task.service_name}`);
+      assert.equal(next.status.state, 'running', `${task.service_name}: ${next.status.err}`);
+      assert.deepEqual(next.spec.container_spec, task.spec.container_spec);
+      const hasData = task.spec.container_spec.mounts.some(({ read_only }) => !read_only);
+      if (hasData)
+        assert.equal(next.node_id, task.node_id, `${task.service_name} has left ${listSources(task).join()}`);
     }
   });
 }
 
-test('the state of a78100d7 keeps its standby in sync, and the leader takes up the restore of a stack', async (t) => {
-  const { host, state } = await open(t, 'a78100d7');
-  const { api } = host.manager;
+test('a78100d7: the standby stays in sync, and the leader takes up the restore of a stack', async () => {
+  const fixture = readFixture('a78100d7');
+  await using old = new OldManager(fixture);
+  const { api } = await old.start();
   const record = async () => (await api.listStackBackups(whole('listStackBackups', {}), localCall())).stacks[0];
   const volumes = async () => (await api.listVolumes(whole('listVolumes', {}), localCall())).volumes;
   // The second attempt waits for the nodes, which never connect.
@@ -101,62 +139,34 @@ test('the state of a78100d7 keeps its standby in sync, and the leader takes up t
   await until('the restore has ended', async () => !(await record())?.operation);
   const last = (await record())?.history.at(-1);
   assert.deepEqual([last?.kind, last?.state, await resumed()], ['restore', 'cancelled', []]);
-  const lines = (await volumes()).map(({ id, node_id, generation, standby }) =>
-    [id, node_id, generation, standby?.phase, standby?.clone].join(' ').trim(),
+  const changes = listDifferences(fixture.objects, await old.listObjects());
+  assert.deepEqual(
+    changes.filter((line) => /^volumes\.(node_id|generation|standby\.(phase|clone))/.test(line)),
+    [],
   );
-  assert.deepEqual(lines.sort(), state.volumes);
 });
 
-test('the state of 33a02e38 keeps its variables, and gives a removed stack its secret back', async (t) => {
-  const { host, state } = await open(t, '33a02e38');
-  const { api } = host.manager;
-  const { variables } = await api.listStackVariables({ stack: 'shop' }, localCall());
-  assert.deepEqual(
-    variables.map(({ name, secret_id, value }) => [name, secret_id, value].join(' ').trim()),
-    state.variables,
-  );
-
-  const { recoverable } = await api.listStackRevisions(whole('listStackRevisions', { stack: 'blog' }), localCall());
-  assert.deepEqual(
-    recoverable.map(({ kind, id, name }) => [kind, id, name].join(' ')),
-    state.recoverable,
-  );
-  await api.recoverObjects({ stack: 'blog', revision: 1 }, localCall());
-  assert.match(String((await objectsOf(host))['secrets']), /^\w+ blog_key$/);
-});
-
-test('the state of 2c51e60d4 keeps its tasks and copies, and its write records still guard older data', async (t) => {
-  const { host, state } = await open(t, '2c51e60d4');
-  const { api } = host.manager;
-  const all = [whole<ListRequest>('listServices', {}), localCall()] as const;
-  const services = await collectItems((await api.listServices(...all)).services);
-  const { version, spec, previous_spec } = must(
-    services.find(({ service }) => service.spec.name === 'db'),
-    'db',
-  ).service;
-  const update = { ref: spec.name, version: version.index, spec: previous_spec };
-  await assert.rejects(api.updateService(whole('updateService', update), localCall()), {
-    code: 'OLDER_DATA',
-    message: /from the volume first .* the volume second/,
+for (const commit of ['33a02e38', '292fddee8', '1450aa6c6'])
+  test(`${commit}: a removed stack gets its secret back`, async () => {
+    await using old = new OldManager(readFixture(commit));
+    const { api } = await old.start();
+    const request = { ref: 'blog_key' };
+    await assert.rejects(api.getSecret(request, localCall()), { code: 'NOT_FOUND' });
+    await api.recoverObjects({ stack: 'blog', revision: 1 }, localCall());
+    assert.equal((await api.getSecret(request, localCall())).spec.name, 'blog_key');
   });
 
-  const tasks = await collectItems((await api.listTasks(whole('listTasks', {}), localCall())).tasks);
-  const running = tasks
-    .filter(({ desired_state }) => desired_state === 'running')
-    .map(({ id, service_name, node_id, status, data_epoch }) =>
-      [id, service_name, node_id, status.state, data_epoch].join(' '),
-    );
-  assert.deepEqual(running.sort(), state.running);
-  const nodes = await collectItems((await api.listNodes(whole('listNodes', {}), localCall())).nodes);
-  const records = nodes.flatMap(({ id, description }) =>
-    (description?.write_records ?? []).map(({ service, volume, epoch, in_use }) =>
-      [id, service, volume, epoch, in_use].join(' '),
-    ),
-  );
-  assert.deepEqual(records.sort(), state.write_records);
-  const { volumes } = await api.listVolumes(whole('listVolumes', {}), localCall());
-  const lines = volumes.map(({ id, node_id, generation, copies }) =>
-    [id, node_id, generation, ...copies.map((copy) => `${copy.state} on ${copy.node_id}`)].join(' '),
-  );
-  assert.deepEqual(lines.sort(), state.volumes);
-});
+for (const [commit, ref] of [
+  ['2c51e60d4', 'db'],
+  ['1450aa6c6', 'books_db'],
+] as const)
+  test(`${commit}: the write records still guard older data`, async () => {
+    await using old = new OldManager(readFixture(commit));
+    const { api } = await old.start();
+    const { version, previous_spec } = await api.getService({ ref }, localCall());
+    const update = { ref, version: version.index, spec: previous_spec };
+    await assert.rejects(api.updateService(whole('updateService', update), localCall()), {
+      code: 'OLDER_DATA',
+      message: /from the volume \w*first .* the volume \w*second/,
+    });
+  });
