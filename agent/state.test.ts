@@ -104,8 +104,7 @@ test('state: what is written after the disk was full is still there after a rest
   t.after(() => rm(stateDir, { recursive: true }));
   const clock = new SimClock();
   const open = () => AgentState.open({ stateDir, nodeId: 'n1', clock, log });
-  let isTold = (): void => undefined;
-  const told = new Promise<void>((resolve) => (isTold = resolve));
+  const { promise: told, resolve: isTold } = Promise.withResolvers<void>();
   const log = { ...silentLog, error: () => isTold() };
   const { state } = await open();
   const big = assignedTask('t1', { spec: { container_spec: { image: 'x'.repeat(50_000) } } });

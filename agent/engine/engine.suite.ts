@@ -287,8 +287,7 @@ async function collect(engine: Engine, id: string, query: EngineLogQuery, signal
 
 /** Returns the next event of that kind about one container. Engines may also send older events. */
 async function eventOf({ engine, labels }: EngineUnderTest, kind: EngineEvent['kind'], id: string) {
-  let seen!: (event: EngineEvent) => void;
-  const event = new Promise<EngineEvent>((resolve) => (seen = resolve));
+  const { promise: event, resolve: seen } = Promise.withResolvers<EngineEvent>();
   const listener = (found: EngineEvent): void => {
     if (found.kind === kind && found.containerId === id) seen(found);
   };

@@ -72,8 +72,7 @@ export async function watchEngine(options: EngineWatchOptions, signal: AbortSign
 async function runSubscription(options: EngineWatchOptions, signal: AbortSignal): Promise<unknown> {
   const { engine, nodeId, backoff, log, onUp, onEvent, onDown } = options;
   const labels = { [NODE_LABEL]: nodeId };
-  let finish!: (reason: unknown) => void;
-  const finished = new Promise<unknown>((resolve) => (finish = resolve));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<unknown>();
   const onAbort = (): void => finish(signal.reason);
   signal.addEventListener('abort', onAbort);
   const cancels: Cancel[] = [() => signal.removeEventListener('abort', onAbort)];

@@ -30,14 +30,10 @@ export async function withVolumeFile<Result>(
   use: (file: FileHandle, size: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   // Non-blocking, since a writer may have replaced the file with a named pipe.
-  const file = await open(path, O_RDONLY | O_NONBLOCK).catch(ignoreReplaced);
+  await using file = await open(path, O_RDONLY | O_NONBLOCK).catch(ignoreReplaced);
   if (!file) return undefined;
-  try {
-    const stats = await file.stat();
-    return stats.isFile() ? await use(file, stats.size) : undefined;
-  } finally {
-    await file.close();
-  }
+  const stats = await file.stat();
+  return stats.isFile() ? await use(file, stats.size) : undefined;
 }
 
 function ignoreReplaced(error: NodeJS.ErrnoException): undefined {

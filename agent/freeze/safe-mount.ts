@@ -24,15 +24,11 @@ export async function withSafeMount<Result>(
   { name, folder }: { name: string; folder: string },
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
-  const handle = await openMount(folder).catch((cause: unknown) => {
+  await using handle = await openMount(folder).catch((cause: unknown) => {
     const why = `swarmd cannot mount its folder with "nosymfollow": ${getErrorMessage(cause)}`;
     throw swarmError('FREEZE_UNSUPPORTED', { name, why }, { cause });
   });
-  try {
-    return await use(`/proc/self/fd/${handle.fd}`);
-  } finally {
-    await handle.close();
-  }
+  return await use(`/proc/self/fd/${handle.fd}`);
 }
 
 async function openMount(folder: string): Promise<FileHandle> {

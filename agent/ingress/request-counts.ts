@@ -87,8 +87,10 @@ export class RequestCounter {
   #addRows(rows: readonly StatsRow[]): void {
     for (const { backend, server, answers, errors, failures, latency } of rows) {
       const { serviceId } = parseBackendName(backend);
-      const sums = this.#currentPeriod.get(serviceId) ?? { all: createEmptySums(), canaries: createEmptySums() };
-      this.#currentPeriod.set(serviceId, sums);
+      const sums = this.#currentPeriod.getOrInsertComputed(serviceId, () => ({
+        all: createEmptySums(),
+        canaries: createEmptySums(),
+      }));
       const latencySums = { answers, totalLatency: answers * latency };
       if (server === undefined) addTo(sums.all, { requests: answers, errors });
       // A held request enters its backend twice, so one pass is subtracted.

@@ -137,8 +137,12 @@ export class LogArchive {
   add(origin: KeptLogOrigin, lines: readonly KeptLine[], before?: LogReadPosition): LogReadPosition | undefined {
     const position = before && advancePosition(before, lines);
     if (!shouldKeepLogs(this.#rules, origin)) return position;
-    const buffer = this.#buffers.get(origin.task_id) ?? { origin, lines: [], weight: 0, position };
-    this.#buffers.set(origin.task_id, buffer);
+    const buffer = this.#buffers.getOrInsertComputed(origin.task_id, () => ({
+      origin,
+      lines: [],
+      weight: 0,
+      position,
+    }));
     buffer.position = position;
     for (const line of lines) {
       buffer.lines.push(line);

@@ -50,7 +50,7 @@ function createExactFinder(word: Buffer): (block: LogBlock) => number[] {
  */
 function createCaseInsensitiveFinder(words: readonly string[]): (block: LogBlock) => number[] {
   if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
-  const anyWord = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
+  const anyWord = new RegExp(words.map((word) => RegExp.escape(word)).join('|'), 'gi');
   return (block) => {
     const visible = toVisibleText(block);
     const text = visible.text.toString('latin1');

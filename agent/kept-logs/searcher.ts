@@ -121,14 +121,11 @@ export class LogSearcher {
     );
     const { rules } = archive;
     const retainedPeriods = new Map<string, LogTimeRange>();
-    const getRetainedPeriod = (name: string): LogTimeRange => {
-      const retained = retainedPeriods.get(name) ?? {
+    const getRetainedPeriod = (name: string): LogTimeRange =>
+      retainedPeriods.getOrInsertComputed(name, () => ({
         ...period,
         since: maxStamp(period.since, computeServiceCutoff(rules, name, startedAt)),
-      };
-      retainedPeriods.set(name, retained);
-      return retained;
-    };
+      }));
 
     /** A gap with the cause `lost` means that the whole archive was lost, so it concerns every service. */
     const gaps = archiveMatches.gaps.filter(

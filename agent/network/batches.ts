@@ -122,8 +122,8 @@ class NftTransaction {
 
   changeElement(set: string, key: string, { have, want }: Pick<EntryChange, 'have' | 'want'>): void {
     const [removed, added] = [have, want].map((value) => value !== undefined && formatElement(set, key, value));
-    if (removed) appendToList(this.#removed, set, removed);
-    if (added) appendToList(this.#added, set, added);
+    if (removed) this.#removed.getOrInsert(set, []).push(removed);
+    if (added) this.#added.getOrInsert(set, []).push(added);
   }
   changeChain(name: string, shouldExist: boolean): void {
     (shouldExist ? this.#newChains : this.#oldChains).push(name);
@@ -145,12 +145,6 @@ class NftTransaction {
       ]),
     ];
   }
-}
-
-function appendToList(lists: Map<string, string[]>, key: string, item: string): void {
-  const list = lists.get(key);
-  if (list) list.push(item);
-  else lists.set(key, [item]);
 }
 
 function formatElement(set: string, key: string, value: string): string {

@@ -34,8 +34,7 @@ export async function watchEngineNetworks(options: EngineEventsOptions, signal: 
 /** Resolves with the reason when the subscription has ended. */
 async function runSubscription(options: EngineEventsOptions, signal: AbortSignal): Promise<unknown> {
   const { engine, backoff, onSubscribed, onEvent } = options;
-  let resolveEnd!: (reason: unknown) => void;
-  const end = new Promise<unknown>((resolve) => (resolveEnd = resolve));
+  const { promise: end, resolve: resolveEnd } = Promise.withResolvers<unknown>();
   const onAbort = (): void => resolveEnd(signal.reason);
   signal.addEventListener('abort', onAbort);
   const subscribing = engine.watchNetworks(onEvent, resolveEnd);

@@ -89,18 +89,14 @@ export async function changeResolvFile(
     const folder = await getContainerFolder(target);
     // Never creates the file: the engine may be removing the container's folder, and could not if a new file appeared
     // there.
-    const file = await open(join(folder, 'resolv.conf'), 'r+');
-    try {
-      const text = await file.readFile('utf8');
-      if (!EXT_SERVERS_COMMENT.test(text) && (await hasCustomServers(folder))) return;
-      const changed = change(text);
-      if (changed === undefined) return;
-      // Written in place, because this very file is mounted in the container.
-      const { bytesWritten } = await file.write(changed, 0);
-      await file.truncate(bytesWritten);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(join(folder, 'resolv.conf'), 'r+');
+    const text = await file.readFile('utf8');
+    if (!EXT_SERVERS_COMMENT.test(text) && (await hasCustomServers(folder))) return;
+    const changed = change(text);
+    if (changed === undefined) return;
+    // Written in place, because this very file is mounted in the container.
+    const { bytesWritten } = await file.write(changed, 0);
+    await file.truncate(bytesWritten);
   } catch (error) {
     log.debug({ container: containerId, err: getErrorMessage(error) }, 'cannot change the name server of a container');
   }

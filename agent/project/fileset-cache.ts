@@ -75,10 +75,9 @@ export class FilesetCache {
       await verifyFileset(createReadStream(`${path}.draft`), fileset.digest);
       await rename(`${path}.draft`, path);
     };
-    const download =
-      this.#downloads.get(path) ?? fetch({ fileset, save, signal }).finally(() => this.#downloads.delete(path));
-    this.#downloads.set(path, download);
-    return download;
+    return this.#downloads.getOrInsertComputed(path, () =>
+      fetch({ fileset, save, signal }).finally(() => this.#downloads.delete(path)),
+    );
   }
   /** The stack is a part of the file name, so that a task cannot get a fileset that only another stack has uploaded. */
   #getPath({ stack, digest }: FilesetRef): string {

@@ -150,13 +150,11 @@ export class ProjectMountManager {
   /** Returns the task's volumes that began as plain copies of the project's files, and have since been written to. */
   async listWrittenVolumes(task: Task): Promise<string[]> {
     const { engine, volumes } = this.#options;
-    const statsByVolume = this.#unchangedFileStats.get(task.id) ?? new Map<string, Map<string, string>>();
-    this.#unchangedFileStats.set(task.id, statsByVolume);
+    const statsByVolume = this.#unchangedFileStats.getOrInsertComputed(task.id, () => new Map());
     const names: string[] = [];
     await forEachProjectMount(task.spec.container_spec, async (projectMount) => {
       const volume = mayBeReproducible(projectMount) ? await engine.findVolume(projectMount.volume) : undefined;
-      const fileStats = statsByVolume.get(projectMount.volume) ?? new Map<string, string>();
-      statsByVolume.set(projectMount.volume, fileStats);
+      const fileStats = statsByVolume.getOrInsertComputed(projectMount.volume, () => new Map());
       if (volume && ((await volumes.isWritten(volume, fileStats)) ?? true)) names.push(volume.Name);
     });
     return names;

@@ -137,16 +137,12 @@ export class SafeTree {
       await fs.symlink(entry.target, tempPath);
       await fs.lchown(tempPath, uid, gid);
     } else {
-      const file = await fs.open(tempPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
-      try {
-        for await (const chunk of content) await file.writeFile(chunk);
-        await file.chown(uid, gid);
-        await file.chmod(entry.mode);
-        if (time !== undefined) await file.utimes(time / 1000, time / 1000);
-        if (flush) await file.sync();
-      } finally {
-        await file.close();
-      }
+      await using file = await fs.open(tempPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
+      for await (const chunk of content) await file.writeFile(chunk);
+      await file.chown(uid, gid);
+      await file.chmod(entry.mode);
+      if (time !== undefined) await file.utimes(time / 1000, time / 1000);
+      if (flush) await file.sync();
     }
     if (tempPath !== fdPath) await fs.rename(tempPath, fdPath);
     if (flush) await folder.sync();
@@ -159,17 +155,13 @@ export class SafeTree {
     const existing = await this.stat(path);
     const isRewritable = existing?.isFile() && ((existing.mode | entry.mode) & EXECUTABLE) === 0;
     if (!isRewritable) return this.put(path, entry, { content: [content], time, flush: true });
-    const file = await fs.open(await this.#resolve(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
-    try {
-      // Truncate first: if a task has meanwhile put a device there, this fails before any write.
-      await file.truncate(content.length);
-      await file.writeFile(content);
-      await file.chmod(entry.mode);
-      await file.utimes(time / 1000, time / 1000);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await using file = await fs.open(await this.#resolve(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
+    // Truncate first: if a task has meanwhile put a device there, this fails before any write.
+    await file.truncate(content.length);
+    await file.writeFile(content);
+    await file.chmod(entry.mode);
+    await file.utimes(time / 1000, time / 1000);
+    await file.sync();
   }
   async touch(path: string, time: Millis): Promise<void> {
     await fs.lutimes(await this.#resolve(path), time / 1000, time / 1000).catch(ignoreAbsent);

@@ -227,8 +227,7 @@ export class SeededVolumeManager {
     volume: EngineVolume,
     work: (tree: SafeTree, record?: SeedRecord) => Promise<Result>,
   ): Promise<Result> {
-    const mutex = this.#mutexes.get(volume.Name) ?? new Mutex();
-    this.#mutexes.set(volume.Name, mutex);
+    const mutex = this.#mutexes.getOrInsertComputed(volume.Name, () => new Mutex());
     return mutex.run(() =>
       SafeTree.with(volume.Mountpoint, async (tree) => {
         const record = readSeed(volume);

@@ -61,8 +61,7 @@ export class ImageCoordinator {
     const existing = this.#pulls.get(key);
     if (existing) return existing;
     const registry = parseImageRegistry(image);
-    let onManifest = (): void => undefined;
-    const manifestReceived = new Promise<void>((resolve) => (onManifest = resolve));
+    const { promise: manifestReceived, resolve: onManifest } = Promise.withResolvers<void>();
     const done = this.#engine
       .pullImage(image, registryAuth, onManifest)
       .then(

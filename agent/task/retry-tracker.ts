@@ -54,8 +54,7 @@ export class RetryTracker {
   /** Whether the task has waited too long for an IP address or a container name to become free, or for its image. */
   hasTimedOut({ code }: SwarmError): boolean {
     const now = this.#clock.monotonic();
-    const since = this.#firstSeenByCode.get(code) ?? now;
-    this.#firstSeenByCode.set(code, since);
+    const since = this.#firstSeenByCode.getOrInsert(code, now);
     return now - since > (RETRY_TIMEOUTS[code] ?? Infinity);
   }
   /** Call this when a step has succeeded. The time for `hasTimedOut` starts again. */

@@ -183,12 +183,8 @@ async function assertUnused(engine: VolumeEngine, name: string): Promise<void> {
 
 function hasFiles(folder: string): boolean {
   if (!existsSync(folder)) return false;
-  const entries = opendirSync(folder);
-  try {
-    return entries.readSync() !== null;
-  } finally {
-    entries.closeSync();
-  }
+  using entries = opendirSync(folder);
+  return entries.readSync() !== null;
 }
 
 /** Syncs the parent folders, so that the creation or removal of these paths is durable. */

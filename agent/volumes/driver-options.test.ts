@@ -25,8 +25,13 @@ function setUp(Options: Options | null, Driver = 'local', seed = 1) {
       ? Promise.reject(swarmError('ENGINE_REFUSED', { action: 'DELETE', detail: 'volume is in use' }))
       : Promise.resolve(void volumes.delete(name));
   const create = ({ Name = '', Labels = {}, Driver = 'local', DriverOpts = {} }): Promise<EngineVolume> => {
-    const volume = volumes.get(Name) ?? { Name, Labels, Driver, Options: DriverOpts, Mountpoint: '' };
-    volumes.set(Name, volume);
+    const volume = volumes.getOrInsertComputed(Name, () => ({
+      Name,
+      Labels,
+      Driver,
+      Options: DriverOpts,
+      Mountpoint: '',
+    }));
     return Promise.resolve(volume);
   };
   const engine: ConstructorParameters<typeof VolumeDriverReconciler>[0] = {

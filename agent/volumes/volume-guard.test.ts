@@ -164,8 +164,7 @@ test('volumes: whenever the power fails during a copy by tar, the next start lea
 /** Stops the engine before it reads the new data from its first volume. `reached` resolves when it gets there. */
 function pausedAtRefill(engine: FakeEngine) {
   const open = engine.open.bind(engine);
-  let go = (): void => undefined;
-  const gone = new Promise<void>((resolve) => (go = resolve));
+  const { promise: gone, resolve: go } = Promise.withResolvers<void>();
   const reached = new Promise<void>((resolve) => {
     engine.open = async (...question) => {
       resolve();

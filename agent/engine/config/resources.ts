@@ -44,7 +44,7 @@ export function buildResourceEnv(assigned: readonly GenericResource[]): string[]
   const values = new Map<string, string[]>();
   for (const { named_resource_spec: named, discrete_resource_spec: discrete } of assigned) {
     const { kind, value } = named ?? discrete ?? {};
-    if (kind !== undefined) values.set(kind, [...(values.get(kind) ?? []), String(value)]);
+    if (kind !== undefined) values.getOrInsert(kind, []).push(String(value));
   }
   return [...values].map(([kind, kindValues]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${kindValues.join(',')}`);
 }

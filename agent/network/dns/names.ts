@@ -278,14 +278,9 @@ interface EndpointIndex {
 function buildEndpointIndex(endpoints: Iterable<NetworkEndpoint>, nodeId: string): EndpointIndex {
   const byAddress = new Map<string, NetworkEndpoint[]>();
   const byOwner = new Map<string, NetworkEndpoint[]>();
-  const add = (map: Map<string, NetworkEndpoint[]>, key: string, endpoint: NetworkEndpoint): void => {
-    const group = map.get(key);
-    if (group) group.push(endpoint);
-    else map.set(key, [endpoint]);
-  };
   for (const endpoint of endpoints) {
-    for (const address of endpoint.addresses) add(byAddress, normalizeAddress(address), endpoint);
-    if (endpoint.node_id === nodeId) add(byOwner, getTaskOrContainerId(endpoint), endpoint);
+    for (const address of endpoint.addresses) byAddress.getOrInsert(normalizeAddress(address), []).push(endpoint);
+    if (endpoint.node_id === nodeId) byOwner.getOrInsert(getTaskOrContainerId(endpoint), []).push(endpoint);
   }
   return { byAddress, byOwner };
 }

@@ -130,7 +130,7 @@ function groupServingNetworksByNode({ endpoints, networks }: NetworkRecordIndex)
   const served = new Map<string, Set<NodeNetwork>>();
   for (const { serving, node_id, network_id } of endpoints.values()) {
     const network = networks.get(network_id);
-    if (serving && network) served.set(node_id, (served.get(node_id) ?? new Set<NodeNetwork>()).add(network));
+    if (serving && network) served.getOrInsertComputed(node_id, () => new Set()).add(network);
   }
   return served;
 }
