@@ -96,11 +96,7 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   put(row: T, old: T | undefined): void {
     if (old && this.#hasSameKeys?.(row, old)) return;
     if (old) this.delete(old);
-    for (const key of this.#getKeys(row)) {
-      const group = this.#idsByKey.get(key);
-      if (group) group.add(row.id);
-      else this.#idsByKey.set(key, new Set([row.id]));
-    }
+    for (const key of this.#getKeys(row)) this.#idsByKey.getOrInsertComputed(key, () => new Set()).add(row.id);
   }
   adopt(other: this): void {
     this.#rows = other.#rows;

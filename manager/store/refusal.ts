@@ -72,9 +72,7 @@ class PendingState implements ReferenceLookup, RouteLookup {
   }
   record(change: LoggedChange): void {
     const { kind, object, action } = change;
-    const ids = this.#changedIds.get(kind);
-    if (ids) ids.add(object.id);
-    else this.#changedIds.set(kind, new Set([object.id]));
+    this.#changedIds.getOrInsertComputed(kind, () => new Set()).add(object.id);
     if (!isNamed(change)) return;
     this.#changedNamedObjects.set(`${kind} ${object.id}`, action === 'remove' ? undefined : change.object);
     if (action !== 'remove') this.#takenNames.add(`${kind} ${change.object.spec.name}`);

@@ -30,8 +30,7 @@ test('strangers: the number of their connections is limited, a new one still fin
   const secureContext = createSecureContext({ ca: ca.root.certificatePem });
   const sockets: TLSSocket[] = [];
   let left = 0;
-  let areGone = (): void => undefined;
-  const surplusGone = new Promise<void>((resolve) => (areGone = resolve));
+  const { promise: surplusGone, resolve: areGone } = Promise.withResolvers<void>();
   const knock = async (): Promise<void> => {
     const socket = connectTls({ host, port, secureContext, ALPNProtocols: ['h2'], rejectUnauthorized: false });
     sockets.push(socket);

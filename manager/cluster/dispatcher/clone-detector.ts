@@ -67,8 +67,7 @@ export class CloneDetector {
    */
   checkAdmission({ id, addr, start, isCopy = false }: ConnectingNode, lastAddr: string): void {
     if (start === undefined) return;
-    const history = this.#histories.get(id) ?? this.#createHistory();
-    this.#histories.set(id, history);
+    const history = this.#histories.getOrInsertComputed(id, () => this.#createHistory());
     if (start === history.current) return;
     if (isCopy || history.refused.has(start)) {
       if (!this.#isOriginalGone(history)) throw this.#refuse(id, addr, history, lastAddr);

@@ -108,9 +108,7 @@ export function encodeAssignments(
 /** The tasks of one version of a service share a spec object. */
 const specSizeCache = new WeakMap<TaskSpec, number>();
 function getSpecBytes(spec: TaskSpec): number {
-  const bytes = specSizeCache.get(spec) ?? specCodec.encode(spec).length;
-  specSizeCache.set(spec, bytes);
-  return bytes;
+  return specSizeCache.getOrInsertComputed(spec, () => specCodec.encode(spec).length);
 }
 
 /** Labels are not counted: they have a limit, most objects have none, and the message has room to spare. */

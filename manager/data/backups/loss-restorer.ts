@@ -122,8 +122,7 @@ export class LossRestorer extends KeyedLoop {
       return undefined;
     }
     const now = clock.monotonic();
-    const since = this.#downSince.get(nodeId) ?? now;
-    this.#downSince.set(nodeId, since);
+    const since = this.#downSince.getOrInsert(nodeId, now);
     return now - since;
   }
 }

@@ -61,15 +61,11 @@ export class FilesetStore {
   async read(fileset: FilesetRef, offset: number): Promise<FilesetChunk> {
     if (offset === 0) await this.#readVerified(fileset, verifyFileset);
     if (!this.has(fileset)) throw swarmError('FILESET_MISSING', { stack: fileset.stack });
-    const file = await open(this.#getPath(getFilesetKey(fileset)));
-    try {
-      const { size } = await file.stat();
-      const buffer = Buffer.alloc(Math.max(0, Math.min(limits.fileset_chunk_bytes, size - offset)));
-      const { bytesRead } = await file.read({ buffer, position: offset });
-      return { data: buffer.subarray(0, bytesRead), is_last: offset + bytesRead >= size };
-    } finally {
-      await file.close();
-    }
+    await using file = await open(this.#getPath(getFilesetKey(fileset)));
+    const { size } = await file.stat();
+    const buffer = Buffer.alloc(Math.max(0, Math.min(limits.fileset_chunk_bytes, size - offset)));
+    const { bytesRead } = await file.read({ buffer, position: offset });
+    return { data: buffer.subarray(0, bytesRead), is_last: offset + bytesRead >= size };
   }
   /** Verifies the packed file, and opens it for reading. Throws FILESET_MISSING. */
   async openPacked(fileset: FilesetRef): Promise<{ size: number; content: AsyncIterable<Buffer> }> {

@@ -60,7 +60,7 @@ export class HostPathUsage {
       const { path } = bind;
       if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
-      if (!isTerminal(task.status.state)) getOrCreate(this.#openPaths, task.node_id, () => new Set()).add(path);
+      if (!isTerminal(task.status.state)) this.#openPaths.getOrInsertComputed(task.node_id, () => new Set()).add(path);
       const isPinnedToData = service !== undefined && mustFollowData(service.spec, bind, task);
       // For a service that must run where its data is, only the task that last wrote to the path counts. For other
       // services, only tasks that have not terminated count. Otherwise an older task could bring back a record that was
@@ -70,8 +70,9 @@ export class HostPathUsage {
         : !isTerminal(task.status.state);
       if (!isRelevant) continue;
       const ownerServiceName = isPinnedToData || isDesiredToRun(task) ? service?.spec.name : undefined;
-      getOrCreate(this.#writes, task.node_id, () => []).push({ path, service: ownerServiceName });
-      if (isPinnedToData) getOrCreate(this.#dataNodes, path, () => new Map()).set(task.service_name, task.node_id);
+      this.#writes.getOrInsert(task.node_id, []).push({ path, service: ownerServiceName });
+      if (isPinnedToData)
+        this.#dataNodes.getOrInsertComputed(path, () => new Map()).set(task.service_name, task.node_id);
     }
   }
 
@@ -123,7 +124,7 @@ export class HostPathUsage {
       specVersion: getTriggeringVersion(task, this.#view),
       isAwaited: reason === 'awaits_path' || reason === 'awaits_volume',
     };
-    const needs = getOrCreate(this.#needs, task.slot === 0 ? task.node_id : '', () => new Map<string, HostPathNeed>());
+    const needs = this.#needs.getOrInsertComputed(task.slot === 0 ? task.node_id : '', () => new Map());
     needs.set(path, mergeNeeds(need, needs.get(path)));
   }
 
@@ -138,12 +139,6 @@ export class HostPathUsage {
       .slice(0, -limits.volume_former_services_max);
     return servicesOnNode.filter((name) => !forgotten.includes(name));
   }
-}
-
-function getOrCreate<Value>(map: Map<string, Value>, key: string, make: () => Value): Value {
-  const value = map.get(key) ?? make();
-  map.set(key, value);
-  return value;
 }
 
 const mergeNeeds = (need: HostPathNeed, other: HostPathNeed | undefined): HostPathNeed => ({

@@ -129,13 +129,11 @@ export class AlertDeliveryLoop extends KeyedLoop<Options> {
 
   #ensureState({ id, spec }: AlertChannel): ChannelState {
     const { random } = this.options;
-    const state = this.#states.get(id) ?? {
+    return this.#states.getOrInsertComputed(id, () => ({
       backoff: new ChannelBackoff(spec, random),
       notBefore: 0,
       nextPeriodicAt: 0,
-    };
-    this.#states.set(id, state);
-    return state;
+    }));
   }
 }
 

@@ -38,9 +38,7 @@ class Nodes implements TaskLogReader {
     wake();
   }
   #of(task: string) {
-    const state = this.#tasks.get(task) ?? { said: [], wake: () => undefined };
-    this.#tasks.set(task, state);
-    return state;
+    return this.#tasks.getOrInsertComputed(task, () => ({ said: [], wake: () => undefined }));
   }
   async *read(
     { id, node_id }: Task,

@@ -93,9 +93,7 @@ export class AuditEventBroadcaster implements Pick<
   }
 
   #ensureClient(addr: string): Client {
-    const client = this.#clients.get(addr) ?? this.#options.dialer.connect(Tunnels, addr);
-    this.#clients.set(addr, client);
-    return client;
+    return this.#clients.getOrInsertComputed(addr, () => this.#options.dialer.connect(Tunnels, addr));
   }
   #closeClient(addr: string): void {
     this.#clients.get(addr)?.close();

@@ -68,8 +68,7 @@ export class MinuteAggregator {
 
     const nodeUsageBySample = frames.map((frame) => {
       const usageByService = frame.addTo(new Map());
-      const sums = this.#sumsByPeriod.get(frame.slot) ?? new Map<string, Use>();
-      this.#sumsByPeriod.set(frame.slot, sums);
+      const sums = this.#sumsByPeriod.getOrInsertComputed(frame.slot, () => new Map());
       for (const [id, use] of usageByService) sums.set(id, addUsage(sums.get(id) ?? {}, use));
       return usageByService;
     });

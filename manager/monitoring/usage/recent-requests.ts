@@ -138,8 +138,10 @@ export class RecentRequests implements CanaryRequestStats, RouteResponseStats {
   }
 
   #add(service: Service, { at, slot: periodNumber }: SampleTime, samples: readonly RequestSample[]): void {
-    const entry = this.#services.get(service.id) ?? { periods: new RequestPeriods(), total: NO_TALLIES };
-    this.#services.set(service.id, entry);
+    const entry = this.#services.getOrInsertComputed(service.id, () => ({
+      periods: new RequestPeriods(),
+      total: NO_TALLIES,
+    }));
     const tallies = sumByVersion(
       samples.map((sample) => ({ ...NO_TALLIES, [sample.canary ? 'canary' : 'stable']: toRequestTally(sample) })),
     );

@@ -149,9 +149,7 @@ class AllocationPass implements AllocationResult {
     const computeShortage = (): string =>
       allocateEndpoint(service, this.#view, new AddressDraft(this.#table), new PortSearch(this.#view)).shortages[0]
         ?.message ?? '';
-    const shortage = this.#shortages.get(service.id) ?? computeShortage();
-    this.#shortages.set(service.id, shortage);
-    return shortage;
+    return this.#shortages.getOrInsertComputed(service.id, computeShortage);
   }
 }
 

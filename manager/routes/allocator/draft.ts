@@ -118,8 +118,6 @@ export class AddressDraft {
     return pool.total - pool.used - (this.#cursors.get(pool)?.taken.size ?? 0);
   }
   #ensureCursor(pool: SubnetAddressPool): PoolCursor {
-    const cursor = this.#cursors.get(pool) ?? new PoolCursor(pool);
-    this.#cursors.set(pool, cursor);
-    return cursor;
+    return this.#cursors.getOrInsertComputed(pool, () => new PoolCursor(pool));
   }
 }

@@ -43,8 +43,7 @@ export class WaitList {
     }
     if (awaited.length > 0) this.#resourcesById.set(id, awaited);
     else this.#resourcesById.delete(id);
-    for (const resource of awaited)
-      this.#idsByResource.set(resource, (this.#idsByResource.get(resource) ?? new Set<string>()).add(id));
+    for (const resource of awaited) this.#idsByResource.getOrInsertComputed(resource, () => new Set()).add(id);
   }
   /** Removes and returns the ids that have waited longest for this resource. */
   wake(resource: AwaitedResource, limit: number): string[] {

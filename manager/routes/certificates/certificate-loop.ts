@@ -126,8 +126,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   #runStep(host: string, step: WorkStep): Promise<Millis | undefined> {
     if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
       return this.#executeAndStore(step);
-    const mutex = this.#mutexes.get(step.config.directory) ?? new Mutex();
-    this.#mutexes.set(step.config.directory, mutex);
+    const mutex = this.#mutexes.getOrInsertComputed(step.config.directory, () => new Mutex());
     return mutex.run(async () => {
       const currentStep = this.#decide(host);
       return currentStep.do === step.do ? this.#executeAndStore(currentStep) : undefined;

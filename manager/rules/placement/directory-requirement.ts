@@ -345,8 +345,7 @@ const listWrittenFolders = ({ mounts }: Workload): WorkloadMount[] =>
 const serviceWorkloadCache = new WeakMap<Service, Workload>();
 
 function getServiceWorkload(service: Service): Workload {
-  const workload =
-    serviceWorkloadCache.get(service) ?? toWorkload(buildFirstSlotTask(service.spec, service.id), service);
-  serviceWorkloadCache.set(service, workload);
-  return workload;
+  return serviceWorkloadCache.getOrInsertComputed(service, () =>
+    toWorkload(buildFirstSlotTask(service.spec, service.id), service),
+  );
 }

@@ -81,8 +81,7 @@ export class GenericResourceLedger {
     for (const { named_resource_spec: named, discrete_resource_spec: counted } of assigned) {
       if (counted) adjustCount(this.#takenByCount, counted.kind, sign * counted.value);
       if (!named) continue;
-      const names = this.#takenByName.get(named.kind) ?? new Map<string, number>();
-      this.#takenByName.set(named.kind, names);
+      const names = this.#takenByName.getOrInsertComputed(named.kind, () => new Map());
       adjustCount(names, named.value, sign);
     }
   }

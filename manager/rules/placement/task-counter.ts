@@ -36,11 +36,7 @@ export class TaskCounter<NodeKey> {
     return this.#active.get(serviceId);
   }
   adjustCount(serviceId: string, node: NodeKey, delta: 1 | -1): void {
-    let counts = this.#active.get(serviceId);
-    if (!counts) {
-      counts = new Map<NodeKey, number>();
-      this.#active.set(serviceId, counts);
-    }
+    const counts = this.#active.getOrInsertComputed(serviceId, () => new Map());
     const sum = (counts.get(node) ?? 0) + delta;
     if (sum > 0) counts.set(node, sum);
     else counts.delete(node);
@@ -52,8 +48,7 @@ export class TaskCounter<NodeKey> {
       for (const [failing, times] of nodes) if (!isRecent(times.at(-1) ?? 0, now)) nodes.delete(failing);
       if (nodes.size === 0) this.#failures.delete(version);
     }
-    const nodes = this.#failures.get(getVersionKey(task)) ?? new Map<NodeKey, Millis[]>();
-    this.#failures.set(getVersionKey(task), nodes);
+    const nodes = this.#failures.getOrInsertComputed(getVersionKey(task), () => new Map());
     nodes.set(node, [...(nodes.get(node) ?? []).filter((at) => isRecent(at, now)), now]);
   }
   /** Returns a copy of the task counts of the task's service, and of the failure counts of its version. */

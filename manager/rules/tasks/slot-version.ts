@@ -141,8 +141,7 @@ function buildEarlierVersion(source: TaskVersionSource, service: Service, view: 
   const { spec, spec_version, ports, confinement } = source;
   if (!areReferencesStored(spec, view) || !mayContinueWith(view, service, { ...service.spec, task_template: spec }))
     return undefined;
-  const versions = earlierVersionCache.get(service) ?? new Map<number, Service>();
-  earlierVersionCache.set(service, versions);
+  const versions = earlierVersionCache.getOrInsertComputed(service, () => new Map());
   const cached = versions.get(spec_version.index);
   if (cached) return cached;
   const endpoint_spec: EndpointSpec = { mode: service.spec.endpoint_spec?.mode ?? 'vip', ports };

@@ -25,8 +25,7 @@ export function checkEndpoint({ endpoint_spec: endpoint, sticky }: ServiceSpec):
     checkPort(port, endpoint.mode);
     if (port.published_port === 0) continue;
     const key = `${port.published_port}/${port.protocol}`;
-    const addresses = published.get(key) ?? [];
-    published.set(key, addresses);
+    const addresses = published.getOrInsert(key, []);
     const isTaken =
       port.host_ip === '' ? addresses.length > 0 : addresses.includes('') || addresses.includes(port.host_ip);
     if (isTaken) throw specError(`EndpointSpec: duplicate published ports provided: ${key}`);

@@ -99,8 +99,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
       return;
     }
     await this.#setProblem(service, '');
-    const stabilizer = this.#stabilizers.get(id) ?? new ReplicaStabilizer();
-    this.#stabilizers.set(id, stabilizer);
+    const stabilizer = this.#stabilizers.getOrInsertComputed(id, () => new ReplicaStabilizer());
     const desired = stabilizer.stabilize(
       computeReplicas(load, replicas, autoscale),
       replicas,

@@ -227,8 +227,7 @@ export class FollowRun {
 
 /** Waits for the mutex, and returns the function that releases it. */
 async function acquire(mutex: Mutex, signal: AbortSignal): Promise<() => void> {
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const acquired = new Promise<void>((resolve) => {
     void mutex.run(() => {
       resolve();

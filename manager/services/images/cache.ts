@@ -91,8 +91,6 @@ export class ImageCache {
   }
 
   #deduplicate(key: string, read: () => Promise<unknown>): Promise<unknown> {
-    const pending = this.#pendingReads.get(key) ?? read().finally(() => this.#pendingReads.delete(key));
-    this.#pendingReads.set(key, pending);
-    return pending;
+    return this.#pendingReads.getOrInsertComputed(key, () => read().finally(() => this.#pendingReads.delete(key)));
   }
 }

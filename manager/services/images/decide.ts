@@ -84,8 +84,7 @@ export function listImageNeeds(view: StoreView): Map<string, ImageNeed> {
   const needs = new Map<string, ImageNeed>();
   const addNeed = (spec: TaskSpec | undefined, service: Service | undefined, isAwaited = false): void => {
     if (!service || !spec?.container_spec.never_pull) return;
-    const need = needs.get(spec.container_spec.image) ?? { services: new Set(), isAwaited };
-    needs.set(spec.container_spec.image, need);
+    const need = needs.getOrInsertComputed(spec.container_spec.image, () => ({ services: new Set(), isAwaited }));
     need.services.add(service);
   };
   for (const task of view.tasks.values())

@@ -137,9 +137,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 
   #getKnowledge(image: string): ImageKnowledge {
-    const known = this.#knowledge.get(image) ?? { findings: new Map(), attempts: new Map() };
-    this.#knowledge.set(image, known);
-    return known;
+    return this.#knowledge.getOrInsertComputed(image, () => ({ findings: new Map(), attempts: new Map() }));
   }
   /**
    * Forgets what the stale nodes have reported, so that they are queried again. Also forgets the managers' findings,

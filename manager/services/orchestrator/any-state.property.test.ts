@@ -164,7 +164,7 @@ function placesOf(w: World, id: string): Map<string, Task[]> {
   const places = new Map<string, Task[]>();
   for (const task of w.tasks(id)) {
     const place = isGlobal(w.service(id)) ? task.node_id : String(task.slot);
-    places.set(place, [...(places.get(place) ?? []), task]);
+    places.getOrInsert(place, []).push(task);
   }
   return places;
 }

@@ -233,7 +233,7 @@ class ServiceWaitIndex {
     }
     if (names.length > 0) this.#awaited.set(serviceId, names);
     else this.#awaited.delete(serviceId);
-    for (const name of names) this.#byName.set(name, (this.#byName.get(name) ?? new Set<string>()).add(serviceId));
+    for (const name of names) this.#byName.getOrInsertComputed(name, () => new Set()).add(serviceId);
   }
   /** Returns the ids of the services that wait for the named service, or without a name, for any service. */
   findWaiting(name?: string): Iterable<string> {

@@ -68,7 +68,7 @@ function* planServiceMoves(plannedPlacement: ProjectedPlacement, service: Servic
     const [from, to] = [move.from.id, move.to.id];
     const task = movable.get(from)?.pop();
     assert(task, 'the node gives a task');
-    movable.set(to, [...(movable.get(to) ?? []), task]);
+    movable.getOrInsert(to, []).push(task);
     plannedPlacement.move(task, from, to);
     moved.set(task, to);
     yield;

@@ -80,9 +80,7 @@ export class ProjectedPlacement {
   #indexTask(task: Task): void {
     if (!occupiesNode(task)) return;
     if (isDesiredToRun(task)) this.#leaving.add(task.replaces || task.follows);
-    const serviceTasks = this.#placed.get(task.service_id);
-    if (serviceTasks) serviceTasks.push(task);
-    else this.#placed.set(task.service_id, [task]);
+    this.#placed.getOrInsert(task.service_id, []).push(task);
   }
   /**
    * Counts a task that has a request to move (`relocation`) as stopping on its node, and as a placeholder on the target

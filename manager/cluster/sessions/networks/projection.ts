@@ -380,9 +380,7 @@ export class NetworkProjection {
     this.#countRecord(record, -1);
   }
   #ensureLog(group: RecordGroup): RecordLog {
-    const log = this.#changeLogs.get(group) ?? new RecordLog(this.#newLogsCompleteAfter);
-    this.#changeLogs.set(group, log);
-    return log;
+    return this.#changeLogs.getOrInsertComputed(group, () => new RecordLog(this.#newLogsCompleteAfter));
   }
 
   #countRecord(record: ProjectedRecord, delta: 1 | -1): void {
@@ -400,8 +398,7 @@ export class NetworkProjection {
     else this.#attachedNetworks.delete(nodeId);
   }
   #countMembership(nodeId: string, group: RecordGroup, delta: 1 | -1): void {
-    const counts = this.#membershipCounts.get(nodeId) ?? new Map<RecordGroup, number>();
-    this.#membershipCounts.set(nodeId, counts);
+    const counts = this.#membershipCounts.getOrInsertComputed(nodeId, () => new Map());
     const count = (counts.get(group) ?? 0) + delta;
     if (count > 0) counts.set(group, count);
     else counts.delete(group);

@@ -66,8 +66,7 @@ export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
         await store.update((view) => buildReceiverRemoval(view, id));
       return;
     }
-    const memory = this.#memoryByVolume.get(id) ?? {};
-    this.#memoryByVolume.set(id, memory);
+    const memory = this.#memoryByVolume.getOrInsert(id, {});
     try {
       /**
        * The delay until the next reconciliation, or 'on change' if only a change of a watched object should trigger
