@@ -19,8 +19,7 @@ export function createHistoryHider(
   const numberings = new Map<string, ValueNumbering>();
   return (spec) => {
     const key = toServiceKey(spec);
-    const numbering = numberings.get(key) ?? new ValueNumbering(spec, findCurrentSpec(spec.name));
-    numberings.set(key, numbering);
+    const numbering = numberings.getOrInsertComputed(key, () => new ValueNumbering(spec, findCurrentSpec(spec.name)));
     return numbering.hide(spec);
   };
 }
@@ -47,8 +46,7 @@ class ValueNumbering {
   hide(spec: ServiceSpec): ServiceSpec {
     return hideWithUniquePaths(spec, (path, value) => {
       if (this.#currentValues.get(path) === value) return HIDDEN;
-      const others = this.#otherValues.get(path) ?? [];
-      this.#otherValues.set(path, others);
+      const others = this.#otherValues.getOrInsert(path, []);
       return `(hidden ${others.indexOf(value) + 1 || others.push(value)})`;
     });
   }

@@ -104,7 +104,7 @@ export class CrashTracker {
     const bySlot = new Map<string, Task[]>();
     for (const task of this.#failed.values()) {
       if (task.service_id !== service.id || !hasCurrentContainerSpec(task, service)) continue;
-      bySlot.set(getSlotKey(task), [...(bySlot.get(getSlotKey(task)) ?? []), task]);
+      bySlot.getOrInsert(getSlotKey(task), []).push(task);
     }
     return bySlot;
   }

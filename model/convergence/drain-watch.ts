@@ -89,8 +89,7 @@ export class DrainMonitor {
     // If the old task's record changed after its replacement began to run, both ran side by side. In that case the
     // managers monitored the replacement before they stopped the old task, so no further wait is needed.
     if (tasks.some(({ id, updated_at }) => id === task.id && updated_at > replacement.running_since)) return true;
-    const since = this.#servingSince.get(replacement.id) ?? now;
-    this.#servingSince.set(replacement.id, since);
+    const since = this.#servingSince.getOrInsert(replacement.id, now);
     return now - since >= limits.move_trial_ms;
   }
 }

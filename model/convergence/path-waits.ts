@@ -40,8 +40,7 @@ export class HostPathWaitTracker {
         this.#waitingSince.delete(id);
         return [];
       }
-      const since = this.#waitingSince.get(id) ?? now;
-      this.#waitingSince.set(id, since);
+      const since = this.#waitingSince.getOrInsert(id, now);
       return { err: status.err, leftMs: Math.max(0, since + limits.host_path_patience_ms - now) };
     });
     return waits.sort((a, b) => a.leftMs - b.leftMs)[0];

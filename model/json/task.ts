@@ -27,11 +27,7 @@ export function createTaskConverter(networks: readonly Network[]): (task: Task) 
  */
 function memoize<Key extends object>(compute: (key: Key) => object): (key: Key) => object {
   const cache = new WeakMap<Key, object>();
-  return (key) => {
-    const result = cache.get(key) ?? compute(key);
-    cache.set(key, result);
-    return result;
-  };
+  return (key) => cache.getOrInsertComputed(key, () => compute(key));
 }
 
 function toTaskJson(task: Task, Spec: object, attachments: readonly object[]): object {

@@ -19,7 +19,7 @@ export function groupListenerHosts(listeners: readonly NodeListener[]): Map<stri
     const [protocol, number] = port.split('/');
     const owner = program === 'docker-proxy' ? 'a container' : program || 'a program';
     const key = `port ${number}/${protocol} is in use by ${owner}`;
-    hosts.set(key, [...(hosts.get(key) ?? []), hostname]);
+    hosts.getOrInsert(key, []).push(hostname);
   }
   for (const names of hosts.values()) names.sort();
   return hosts;

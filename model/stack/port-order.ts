@@ -118,9 +118,7 @@ function listReleasedPorts({ current, spec }: ServiceSpecChange): PortConfig[] {
 
 /** An index is needed, since a port range may have thousands of ports. */
 function groupByPortNumber(ports: readonly PortConfig[]): Map<number, PortConfig[]> {
-  const groups = new Map<number, PortConfig[]>();
-  for (const port of ports) groups.set(port.published_port, [...(groups.get(port.published_port) ?? []), port]);
-  return groups;
+  return Map.groupBy(ports, ({ published_port }) => published_port);
 }
 
 /** Whether `a` and `b` are the same port on a common host address. */

@@ -59,8 +59,7 @@ export class TimelineGrouper {
 
   #addRepeatable(entry: TimelineEntry): TimelineItem {
     const { type, service, author, facts, node, time } = entry;
-    const openItems = this.#repeating.get(service) ?? new Map<string, TimelineItem>();
-    this.#repeating.set(service, openItems);
+    const openItems = this.#repeating.getOrInsertComputed(service, () => new Map());
     const taskName = type === 'task.visited' ? entry.subject?.name : '';
     const repeatKey = JSON.stringify([type, author, taskName, Object.entries(facts).sort()]);
     const item = openItems.get(repeatKey);

@@ -87,9 +87,7 @@ function* findPartialMatches(text: string, needles: readonly Needle[]): Iterable
   const starts = new Map<string, number[]>();
   for (let at = 0; at + length <= text.length; at++) {
     const part = text.slice(at, at + length);
-    const offsets = starts.get(part);
-    if (offsets) offsets.push(at);
-    else starts.set(part, [at]);
+    starts.getOrInsert(part, []).push(at);
   }
   for (const { name, text: value } of needles)
     for (let at = 0; at + length <= value.length; at++) {

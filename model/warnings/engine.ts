@@ -13,8 +13,11 @@ export function listEngineWarnings(tasks: Iterable<Task>, getNodeLabel: (id: str
     const { warning } = task.status;
     if (warning === '' || !isDesiredToRun(task)) continue;
     const key = `${task.service_id} ${warning}`;
-    const group = groups.get(key) ?? { service: task.service_name || task.service_id, warning, nodes: new Set() };
-    groups.set(key, group);
+    const group = groups.getOrInsertComputed(key, () => ({
+      service: task.service_name || task.service_id,
+      warning,
+      nodes: new Set(),
+    }));
     group.nodes.add(getNodeLabel(task.node_id));
   }
   return [...groups.values()]
