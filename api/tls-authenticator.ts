@@ -38,9 +38,7 @@ export class TlsAuthenticator {
    * cannot check the certificate.
    */
   authenticate(socket: TLSSocket): Promise<GrantHolder> {
-    const holder = this.#holders.get(socket) ?? this.#identify(socket);
-    this.#holders.set(socket, holder);
-    return holder;
+    return this.#holders.getOrInsertComputed(socket, () => this.#identify(socket));
   }
 
   /** Must be called when this host's manager has stopped, since revocations no longer arrive. */

@@ -28,7 +28,7 @@ type What = keyof typeof LIMITS;
 const AWAY_MS = 30_000;
 
 const times = new Map<What, number[]>();
-const note = (what: What, ms: number): void => void times.set(what, [...(times.get(what) ?? []), ms]);
+const note = (what: What, ms: number): void => void times.getOrInsert(what, []).push(ms);
 
 /** Measures until no name server returns `address`, and until the last failed connection was started. */
 async function measure(what: What, web: WatchedService, since: number, address: string, who = web.watchers) {

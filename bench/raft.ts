@@ -106,7 +106,7 @@ class Bench {
       for (const level of levels) {
         const measured = await measure(cluster, level, seconds);
         const results = this.#results[system];
-        results.set(level, [...(results.get(level) ?? []), measured]);
+        results.getOrInsert(level, []).push(measured);
         console.log(`round ${round}  ${system}  ${String(level).padStart(3)} in flight  ${show(measured)}`);
       }
     } finally {

@@ -178,8 +178,7 @@ test('a daemon that runs but does not answer is not reported as stopped', async 
 
 test('a leave that takes long says what it waits for', async () => {
   const notice = 'This node is leaving. Its containers may take a while to stop.\n';
-  let answer = (): void => undefined;
-  const isNoticed = new Promise<void>((resolve) => (answer = resolve));
+  const { promise: isNoticed, resolve: answer } = Promise.withResolvers<void>();
   fake.onRequest = () => isNoticed;
   let said = '';
   const err = (text: string | Uint8Array): void => {

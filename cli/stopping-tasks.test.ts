@@ -17,8 +17,7 @@ async function leave(t: TestContext, leavesAt: number) {
   const fake = await FakeSwarm.start();
   t.after(() => fake.stop());
   const clock = new HurriedClock();
-  let answer = (): void => undefined;
-  const hasLeft = new Promise<void>((resolve) => (answer = resolve));
+  const { promise: hasLeft, resolve: answer } = Promise.withResolvers<void>();
   fake.onRequest = (method) => (method === 'Leave' ? hasLeft : undefined);
   await fake.serveDocker(({ url = '' }, response) => {
     if (clock.monotonic() >= leavesAt) answer();

@@ -89,9 +89,7 @@ export class RecordPacker {
   }
   #internWord(tag: number, text: string, write: (writer: ProtoWriter) => ProtoWriter): DictionaryWord {
     const [key, number] = [`${tag} ${text}`, this.#words.size];
-    const word = this.#words.get(key) ?? { number, definition: write(startItem(tag, number)).finish() };
-    this.#words.set(key, word);
-    return word;
+    return this.#words.getOrInsertComputed(key, () => ({ number, definition: write(startItem(tag, number)).finish() }));
   }
 }
 

@@ -36,11 +36,7 @@ export class History {
   /** Checks each key separately, since keys are independent (Herlihy and Wing's locality). */
   check(): void {
     const keys = new Map<string, Call[]>();
-    for (const call of this.#calls) {
-      const of = keys.get(call.command.key);
-      if (of) of.push(call);
-      else keys.set(call.command.key, [call]);
-    }
+    for (const call of this.#calls) keys.getOrInsert(call.command.key, []).push(call);
     for (const [key, calls] of keys) {
       const stuck = findContradiction(model, relevant(calls).map(toOperation));
       const render = ({ input, output }: Operation<Command, string>): string =>

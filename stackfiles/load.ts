@@ -310,11 +310,7 @@ const pickDeployed = ({ source: _source, extensions: _extensions, ...deployed }:
 /** Reads each file only once, because both the checks and the conversion need it. A pipe cannot be read twice. */
 function memoizeReads(read: (path: string) => Uint8Array): (path: string) => Uint8Array {
   const cache = new Map<string, Uint8Array>();
-  return (path) => {
-    const data = cache.get(path) ?? read(path);
-    cache.set(path, data);
-    return data;
-  };
+  return (path) => cache.getOrInsertComputed(path, () => read(path));
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Copies from a container to this host, by the rules of `docker cp`: into an existing folder, or under the new name.
  */
-import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readdirSync, readlinkSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -83,19 +83,15 @@ export async function unpackAs(
   to: string,
   { isContent: isFolderContent = false, clock }: { isContent?: boolean; clock: Clock },
 ): Promise<number> {
-  const folder = mkdtempSync(join(dirname(to), '.swarm-cp-'));
-  try {
-    const inner = join(folder, 'new');
-    mkdirSync(inner);
-    const bytes = await unpack(archive, inner, clock);
-    const [name = '.'] = isFolderContent ? [] : readdirSync(inner);
-    // Remove first, or ext4 would flush the whole new file to disk before the rename replaces the old file.
-    rmSync(to, { force: true });
-    renameSync(join(inner, name), to);
-    return bytes;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(dirname(to), '.swarm-cp-'));
+  const inner = join(folder.path, 'new');
+  mkdirSync(inner);
+  const bytes = await unpack(archive, inner, clock);
+  const [name = '.'] = isFolderContent ? [] : readdirSync(inner);
+  // Remove first, or ext4 would flush the whole new file to disk before the rename replaces the old file.
+  rmSync(to, { force: true });
+  renameSync(join(inner, name), to);
+  return bytes;
 }
 
 /** Follows symbolic links on this host, even to a target that does not exist. */

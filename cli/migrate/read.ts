@@ -120,7 +120,7 @@ function listHostsByService(tasks: readonly DockerTask[], nodes: readonly Docker
   for (const { ServiceID: service = '', NodeID = '', Status } of tasks) {
     const host = hosts.get(NodeID);
     if (Status?.State !== 'running' || host === undefined) continue;
-    hostsByService.set(service, (hostsByService.get(service) ?? new Set()).add(host));
+    hostsByService.getOrInsertComputed(service, () => new Set()).add(host);
   }
   return Object.fromEntries([...hostsByService].map(([service, names]) => [service, [...names].sort()]));
 }

@@ -79,11 +79,9 @@ export class IgnoreRules {
         () => (lstatSync(join(folder, name)).isFile() ? readFileSync(join(folder, name), 'utf8') : ''),
         () => '',
       );
-    const rules =
-      this.#gitRulesByFolder.get(folder) ??
-      ignore({ ignoreCase: false }).add(readRuleFile('.git/info/exclude')).add(readRuleFile('.gitignore'));
-    this.#gitRulesByFolder.set(folder, rules);
-    return rules;
+    return this.#gitRulesByFolder.getOrInsertComputed(folder, () =>
+      ignore({ ignoreCase: false }).add(readRuleFile('.git/info/exclude')).add(readRuleFile('.gitignore')),
+    );
   }
 }
 

@@ -58,9 +58,7 @@ export async function withFileChanges(
       volume,
       with_manifest: false,
     };
-    const response = previewCache.get(key) ?? cluster.previewFileset(request, call);
-    previewCache.set(key, response);
-    return response;
+    return previewCache.getOrInsertComputed(key, () => cluster.previewFileset(request, call));
   };
   const specs = plan.operations.flatMap((item) => (item.kind === 'service' && item.spec) || []);
   const warnings = new Map<string, Warning[]>();

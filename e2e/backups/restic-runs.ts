@@ -40,7 +40,7 @@ export class ResticRuns {
     for (const { Action, Actor } of this.#events.splice(0)) {
       if (Action === 'create' && Actor.Attributes.name?.startsWith('swarm-restic-')) containers.set(Actor.ID, []);
       const [, command] = COMMAND.exec(Action) ?? [];
-      if (command) containers.set(Actor.ID, [...(containers.get(Actor.ID) ?? []), command]);
+      if (command) containers.getOrInsert(Actor.ID, []).push(command);
     }
     return [...containers.values()];
   }

@@ -41,11 +41,8 @@ export async function inVenue(
 ): Promise<void> {
   const browser = await launchBrowser();
   const sites = new Map<Role, Site>();
-  const site = (role: Role): Site => {
-    const found = sites.get(role) ?? new Site(browser, cluster.lab.controlSocket('h1'), role);
-    sites.set(role, found);
-    return found;
-  };
+  const site = (role: Role): Site =>
+    sites.getOrInsertComputed(role, () => new Site(browser, cluster.lab.controlSocket('h1'), role));
   const venue: Venue = { cluster, browser, site, patience };
   try {
     await deployShop(cluster);

@@ -23,17 +23,16 @@ const VARIABLE_PARTS: readonly (readonly [shown: string, real: string])[] = [
 const VARIABLE_PART = new RegExp(VARIABLE_PARTS.map(([shown]) => `(?<![a-z\\d](?=\\d))(${shown})`).join('|'), 'g');
 
 const collapseSpaces = (text: string): string => text.trim().replace(/\s+/g, ' ');
-const escapeText = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 function compileLine(line: string): RegExp {
   let source = '';
   let end = 0;
   for (const match of line.matchAll(VARIABLE_PART)) {
     const real = VARIABLE_PARTS.find((_, index) => match[index + 1] !== undefined)?.[1];
-    source += `${escapeText(line.slice(end, match.index))}(?:${real})`;
+    source += `${RegExp.escape(line.slice(end, match.index))}(?:${real})`;
     end = match.index + match[0].length;
   }
-  return new RegExp(source + escapeText(line.slice(end)));
+  return new RegExp(source + RegExp.escape(line.slice(end)));
 }
 
 /**

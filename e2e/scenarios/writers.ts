@@ -37,8 +37,7 @@ export function readRuns(log: string): Map<string, Run> {
   const runs = new Map<string, Run>();
   const open = new Set<string>();
   for (const [at, { container, run, what }] of lines.entries()) {
-    const found = runs.get(run) ?? { container, ended: false, beside: new Set() };
-    runs.set(run, found);
+    const found = runs.getOrInsertComputed(run, () => ({ container, ended: false, beside: new Set() }));
     open.add(run);
     found.ended ||= what === 'end';
     for (const other of open) {

@@ -63,7 +63,7 @@ function groupSeries(samples: readonly Sample[]): Map<string, Sample[]> {
   const series = new Map<string, Sample[]>();
   for (const sample of samples) {
     const key = `${sample.host} ${sample.life}`;
-    series.set(key, [...(series.get(key) ?? []), sample]);
+    series.getOrInsert(key, []).push(sample);
   }
   return series;
 }

@@ -45,9 +45,7 @@ export function buildForwardedHeaders(
   for (const [name, value] of toHeaderPairs(rawHeaders)) {
     const lowerName = name.toLowerCase();
     if (FRAMING_HEADERS.has(lowerName) || (HOP_BY_HOP.has(lowerName) && !keptHopByHop.includes(lowerName))) continue;
-    const values = grouped.get(lowerName);
-    if (values) values.push(value);
-    else grouped.set(lowerName, [value]);
+    grouped.getOrInsert(lowerName, []).push(value);
   }
   if (framing === 'chunked') grouped.set('transfer-encoding', ['chunked']);
   else grouped.set('content-length', [String(framing)]);

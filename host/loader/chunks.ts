@@ -51,9 +51,7 @@ export class ChunkLoader {
   /** Chunks import each other without cycles. */
   readonly #load: Require = (specifier) => {
     const name = specifier.slice('./'.length);
-    const exports = this.#exports.get(name) ?? this.#compile(name)(this.#load, this.require, this.#folder);
-    this.#exports.set(name, exports);
-    return exports;
+    return this.#exports.getOrInsertComputed(name, () => this.#compile(name)(this.#load, this.require, this.#folder));
   };
 
   #compile(name: string): Chunk {

@@ -88,8 +88,7 @@ test('roots: retries while no manager answers; corrects a renewal that brings ba
 
 test('roots: `stop` does not wait for the next retry', async () => {
   const identity = new LiveIdentity(ofA);
-  let answer = (): void => undefined;
-  const answered = new Promise<void>((resolve) => (answer = resolve));
+  const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
   const reconciler = new RootReconciler({
     identity,
     renew: () => answered, // the manager does not know the new root yet

@@ -121,12 +121,8 @@ async function writeFileDurably(path: string, content: string, mode = 0o600): Pr
 
 /** Calls fsync on a folder, which makes the creation, renaming and removal of its files durable. */
 export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await using folder = await open(path, 'r');
+  await folder.sync();
 }
 
 async function isExposed(path: string, mode: number): Promise<boolean> {

@@ -27,7 +27,7 @@ export class EvictingPool<S extends Duplex = Duplex> {
   add(socket: S, host: string): void {
     if (this.size >= this.#capacity) this.#evict();
     this.#hostBySocket.set(socket, host);
-    this.#socketsByHost.set(host, (this.#socketsByHost.get(host) ?? new Set<S>()).add(socket));
+    this.#socketsByHost.getOrInsertComputed(host, () => new Set()).add(socket);
   }
   delete(socket: S): void {
     const host = this.#hostBySocket.get(socket);

@@ -271,8 +271,7 @@ export function checkManagerCertificate(
 const createLiveContext = (identity: LiveIdentity): SecureContext => ({
   get context(): unknown {
     const { current } = identity;
-    const context = contextCache.get(current) ?? createSecureContext(buildTlsOptions(current));
-    contextCache.set(current, context);
+    const context = contextCache.getOrInsertComputed(current, () => createSecureContext(buildTlsOptions(current)));
     return context.context as unknown;
   },
 });

@@ -24,8 +24,7 @@ test('listener: a node of the next root is trusted by the issuer that it present
   const clock = new SimClock(Date.now());
   const [root, next] = [await TestRoot.create(clock, 'c1'), await TestRoot.create(clock, 'c1')];
   const [own, other] = [await root.identity('n1'), await next.identity('n2')];
-  let accept = (_: AcceptedConnection): void => undefined;
-  const accepted = new Promise<AcceptedConnection>((resolve) => (accept = resolve));
+  const { promise: accepted, resolve: accept } = Promise.withResolvers<AcceptedConnection>();
   const listener = await listenTls({ host: '127.0.0.1', port: 0 }, new LiveIdentity(own), accept, () => undefined);
   t.after(() => listener.close());
   const cert = `${other.certificatePem}\n${await root.crossSign(next)}`;

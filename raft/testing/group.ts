@@ -121,9 +121,7 @@ export class Group {
   /** Requests a read. It must not be answered before everything that is committed now is applied (thesis, 6.4). */
   requestRead(id: string): void {
     const committed = Math.max(...[...this.members.values()].map(({ core }) => core.commit));
-    const waiting = this.#reads.get(id) ?? [];
-    waiting.push({ number: this.member(id).core.requestRead(), committed });
-    this.#reads.set(id, waiting);
+    this.#reads.getOrInsert(id, []).push({ number: this.member(id).core.requestRead(), committed });
   }
   #checkReads(id: string, { number, index }: ConfirmedReads): void {
     const waiting = this.#reads.get(id) ?? [];

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { COMMANDS_FOLDER } from '../docs/commands.js';
@@ -17,18 +17,14 @@ export function checkGeneratedTypes(files: readonly ProjectFile[]): Finding[] {
   const present = files.filter((file) => isGenerated(file.path));
   const digest = computeDigest([...files.filter((file) => INPUT.test(file.path)), ...present]);
   if (existsSync(CACHE) && readFileSync(CACHE, 'utf8') === digest) return [];
-  const fresh = mkdtempSync(join(tmpdir(), 'swarm-tidy-'));
-  try {
-    execFileSync('bash', ['scripts/gen-proto.sh', fresh], { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] });
-    const findings = compareGenerated(present, (path) => readOr(join(fresh, path.slice('proto/gen/'.length))));
-    if (findings.length === 0) {
-      mkdirSync(dirname(CACHE), { recursive: true });
-      writeFileSync(CACHE, digest);
-    }
-    return findings;
-  } finally {
-    rmSync(fresh, { recursive: true, force: true });
+  using fresh = mkdtempDisposableSync(join(tmpdir(), 'swarm-tidy-'));
+  execFileSync('bash', ['scripts/gen-proto.sh', fresh.path], { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] });
+  const findings = compareGenerated(present, (path) => readOr(join(fresh.path, path.slice('proto/gen/'.length))));
+  if (findings.length === 0) {
+    mkdirSync(dirname(CACHE), { recursive: true });
+    writeFileSync(CACHE, digest);
   }
+  return findings;
 }
 
 /**

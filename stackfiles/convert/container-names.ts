@@ -18,14 +18,14 @@ export function computeExtraAliases(project: Project): ReadonlyMap<string, reado
   const owners = new Map<string, Set<string>>();
   const claim = (name: unknown, key: string): void => {
     if (typeof name === 'string' && isValidAlias(name) && !taken.has(name))
-      owners.set(name, (owners.get(name) ?? new Set()).add(key));
+      owners.getOrInsertComputed(name, () => new Set()).add(key);
   };
   for (const [key, { container_name: name }] of Object.entries(services)) claim(name, key);
   for (const service of Object.values(services))
     for (const { key, alias } of listLinks(service, project)) claim(alias, key);
   const names = new Map<string, string[]>();
   for (const [name, [key = '', secondOwner]] of owners)
-    if (secondOwner === undefined) names.set(key, [...(names.get(key) ?? []), name]);
+    if (secondOwner === undefined) names.getOrInsert(key, []).push(name);
   return names;
 }
 

@@ -154,11 +154,7 @@ function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
     ...input,
     readFile: (path) => (isImported(path) ? text : input.readFile(path)),
     fileExists: (path) => isImported(path) || input.fileExists?.(path) === true,
-    readData: (path) => {
-      const data = contents.get(path) ?? readOrDummy(path);
-      contents.set(path, data);
-      return data;
-    },
+    readData: (path) => contents.getOrInsertComputed(path, () => readOrDummy(path)),
   };
 }
 

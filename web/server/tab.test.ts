@@ -102,8 +102,7 @@ test('tab: a message that the page would not send closes the socket', async (t) 
 });
 
 test('tab: a stream waits for a tab that does not read, and loses nothing', async (t) => {
-  let onBehind = (_: number): void => undefined;
-  const behind = new Promise<number>((resolve) => (onBehind = resolve));
+  const { promise: behind, resolve: onBehind } = Promise.withResolvers<number>();
   const COUNT = 400;
   const flood: AnyCallHandler = {
     role: 'view',

@@ -76,11 +76,8 @@ export async function createLoadInput(
   // Cache the contents: a pipe can be read only once, but the search for stack files and several services may need the
   // same file.
   const texts = new Map<string, string>();
-  const readFile = (path: string): string => {
-    const text = texts.get(toAbsolute(path)) ?? readTextOrHeader(io, path);
-    texts.set(toAbsolute(path), text);
-    return text;
-  };
+  const readFile = (path: string): string =>
+    texts.getOrInsertComputed(toAbsolute(path), () => readTextOrHeader(io, path));
   const files: StackFile[] = [];
   const explicitEnvFiles = options.envFile ?? parseComposeEnvFiles(io.env);
   const found: StackFilePaths = options.composeFile

@@ -130,9 +130,5 @@ export function createCredentialsLookup(
 ): RegistryAuthLookup {
   if (!withRegistryAuth) return () => Promise.resolve('');
   const cache = new Map<string, Promise<string>>();
-  return (image) => {
-    const credentials = cache.get(image) ?? findRegistryAuth(io, image);
-    cache.set(image, credentials);
-    return credentials;
-  };
+  return (image) => cache.getOrInsertComputed(image, () => findRegistryAuth(io, image));
 }

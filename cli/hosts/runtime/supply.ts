@@ -155,9 +155,7 @@ export class NodejsProvider {
   }
 
   #load(candidate: Candidate): Promise<NodejsBinary> {
-    const binary = this.#binaries.get(candidate.origin) ?? compressCandidate(candidate);
-    this.#binaries.set(candidate.origin, binary);
-    return binary;
+    return this.#binaries.getOrInsertComputed(candidate.origin, () => compressCandidate(candidate));
   }
 
   /** Warns of a failed download, once for all hosts. */

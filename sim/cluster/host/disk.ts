@@ -70,9 +70,7 @@ export class Disk {
 
   /** Returns the volume. An engine creates one that is missing. */
   mount(name: string): Copy {
-    const copy = this.volumes.get(name) ?? { of: name, mark: '', writes: 0n, modified: 0 };
-    this.volumes.set(name, copy);
-    return copy;
+    return this.volumes.getOrInsertComputed(name, () => ({ of: name, mark: '', writes: 0n, modified: 0 }));
   }
   remove(name: string): void {
     for (const index of [this.volumes, this.driverVolumes, this.tmpfsCreators]) index.delete(name);

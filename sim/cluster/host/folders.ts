@@ -40,9 +40,7 @@ export class Folders {
   create(path: string): Folder {
     const real = this.resolve(path);
     const folders = this.#findOwner(real).#folders;
-    const folder = folders.get(real) ?? { writes: 0n, modified: 0 };
-    folders.set(real, folder);
-    return folder;
+    return folders.getOrInsertComputed(real, () => ({ writes: 0n, modified: 0 }));
   }
   exists(path: string): boolean {
     return this.listWithin(path).length > 0;

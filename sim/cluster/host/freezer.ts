@@ -118,9 +118,7 @@ export class Freezer {
   }
 
   #getCopies({ disk }: Host): Map<string, PrivateCopy> {
-    const copies = this.#copies.get(disk) ?? new Map<string, PrivateCopy>();
-    this.#copies.set(disk, copies);
-    return copies;
+    return this.#copies.getOrInsertComputed(disk, () => new Map());
   }
 }
 

@@ -48,8 +48,7 @@ function history(): HistoryDb {
 export function agentDatabases(): DatabaseFactory {
   const disks = new Map<string, Records>();
   return (path) => {
-    const records: Records = disks.get(path) ?? new Map<string, Uint8Array>();
-    disks.set(path, records);
+    const records: Records = disks.getOrInsertComputed(path, () => new Map());
     const write = (operation: DatabaseOperation): unknown =>
       operation.type === 'put' ? records.set(operation.key, operation.value) : records.delete(operation.key);
     const database: AgentDatabase = {

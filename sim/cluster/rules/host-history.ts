@@ -69,9 +69,7 @@ export class HostHistory {
   get(host: Host): HostConditions {
     const create = (): HostConditions =>
       Object.fromEntries(HOST_CONDITIONS.map((name) => [name, new Condition(this.#clock)])) as HostConditions;
-    const conditions = this.#hosts.get(host) ?? create();
-    this.#hosts.set(host, conditions);
-    return conditions;
+    return this.#hosts.getOrInsertComputed(host, create);
   }
 
   /** Call it when a fault begins or ends, and at least once a second. */

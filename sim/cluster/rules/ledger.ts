@@ -249,9 +249,7 @@ export class Ledger implements DiskObserver {
     return [...this.#cluster.view.services.values()].map(({ spec }) => spec).filter(mounts);
   }
   #accountOf(name: string): Account {
-    const account = this.#accounts.get(name) ?? new Account(name);
-    this.#accounts.set(name, account);
-    return account;
+    return this.#accounts.getOrInsertComputed(name, () => new Account(name));
   }
 }
 

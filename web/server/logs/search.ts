@@ -104,8 +104,7 @@ export async function findLines(
   /** Each line gets a position: its timestamp with a tie-breaker, which identifies it. */
   const positioners = new Map<string, LinePositioner>();
   const lines = (toward === 'earlier' ? page.stored.reverse() : page.stored).map((stored): LogLine => {
-    const positioner = positioners.get(stored.task_id) ?? new LinePositioner();
-    positioners.set(stored.task_id, positioner);
+    const positioner = positioners.getOrInsertComputed(stored.task_id, () => new LinePositioner());
     return { ...positioner.next(stored), ...(query.of === 'requests' && { is: 'request' }) };
   });
   return { ...metadata, lines, next: page.next };
