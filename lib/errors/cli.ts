@@ -80,7 +80,6 @@ export const cliErrors = {
     'the upload was interrupted after {kept} of {all}: {why}. Run the command again: the cluster keeps finished layers',
     'UNAVAILABLE',
   ),
-  NODE_TOO_OLD: defineError('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: defineError('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
   DAEMON_LOST: defineError(
     'swarmd has exited: when "swarm node ls" works again, run this command again',

@@ -24,10 +24,6 @@ export const webUiErrors = {
     'cannot serve the web UI on port {port}: {detail}. Choose another with --port, or 0 for any free one',
     'FAILED_PRECONDITION',
   ),
-  PAGE_SEARCH_TOO_NEW: defineError(
-    'the manager runs an older version of swarm-ts, whose log search lacks regular expressions, counts and request logs: upgrade the cluster',
-    'UNIMPLEMENTED',
-  ),
   PAGE_PLAN_CHANGED: defineError('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
   NO_SHELL: defineError(
     'cannot start a shell in {task}: a terminal needs "sh" in the image. Use "swarm exec" for other programs ({detail})',

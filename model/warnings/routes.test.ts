@@ -76,7 +76,7 @@ test('route warnings: programs at the ports of the proxies, on the nodes that wo
 });
 
 test('route warnings: another service of the host still has the old certificate', async () => {
-  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: '', closed_on: [], dns_advice: '' };
+  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: '', dns_advice: '' };
   const routes = [{ route: parseRoute('a:80/x'), service_id: '', service_name: 'api', stack: '', ...numbers }];
   const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };
   assert.deepEqual(await listSharedHostWarnings(change('a:80', 'a:80,tls=none'), access), [
@@ -86,7 +86,7 @@ test('route warnings: another service of the host still has the old certificate'
 });
 
 test('route warnings: another stack keeps a part of a new route', async () => {
-  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: '', closed_on: [], dns_advice: '' };
+  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: '', dns_advice: '' };
   const route = parseRoute('new.lan:80/login');
   const routes = [{ route, service_id: '', service_name: 'shop_web', stack: 'shop', ...numbers }];
   const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };

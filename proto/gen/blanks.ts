@@ -77,7 +77,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ListRoutesRequest": () => ({  }),
   "ListRoutesResponse": () => ({ routes: [], proxies: [], maintenance: [], reserved: [], internal_root: "" }),
   "ReservedRoute": () => ({ route: "", stack: "" }),
-  "RouteReport": () => ({ closed_on: [], route: null, service_id: "", service_name: "", stack: "", tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: "", dns_advice: "" }),
+  "RouteReport": () => ({ route: null, service_id: "", service_name: "", stack: "", tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: "", dns_advice: "" }),
   "CertificateReport": () => ({ state: "pending", issuer: "", not_after: "", problem: "", next_attempt: "" }),
   "ProxyReport": () => ({ node_id: "", node_name: "", addr: "", status: null, absence: "" }),
   "SetMaintenanceRequest": () => ({ hosts: [], on: false, page: "" }),

@@ -41,7 +41,7 @@ export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteLis
         certificates.set(host, buildCertificateReport(listHostRoutes(host, view.services)[0] ?? route, view, now));
       const [certificate, closed] = [certificates.get(host) ?? null, findUsersProblem(route, view.secrets) ?? ''];
       const dns_advice = advice.get(host) ?? '';
-      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on: [], dns_advice });
+      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, dns_advice });
     });
   }
   const proxies = routes.length > 0 ? [...view.nodes.values()].map(buildProxyReport) : [];

@@ -12,7 +12,6 @@ export interface RouteReportInput {
   'tasks_wanted'?: (number);
   'certificate'?: (_swarm_v1_CertificateReportInput | null);
   'closed'?: (string);
-  'closed_on'?: (string)[];
   'dns_advice'?: (string);
 }
 
@@ -25,6 +24,5 @@ export interface RouteReport {
   'tasks_wanted': (number);
   'certificate': (_swarm_v1_CertificateReport | null);
   'closed': (string);
-  'closed_on': (string)[];
   'dns_advice': (string);
 }
