@@ -59,7 +59,7 @@ test('swarm: text files are read in UTF-8, and refused in other encodings', () =
     assert.equal(status, 1);
     assert.match(stderr, /a\.yml:2:.*x\.env: line 2 is not valid UTF-8/);
     writeFileSync(join(folder, '.env'), '\uFEFFA=1\r\n', 'utf16le');
-    assert.match(config().stderr, /\.env: .*UTF-16 as PowerShell.*save the file as UTF-8/);
+    assert.match(config().stderr, /^Error: \.env:.*UTF-16 as PowerShell.*save the file as UTF-8/);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -137,10 +137,13 @@ export class ProblemCollector {
     return [...this.#problems.values()].every(({ code }) => codes.includes(code));
   }
 
-  /** Returns all problems, in the order of these files and of their lines. */
+  /**
+   * Returns all problems, in the order of these files and of their lines. Those of env files come first, since missing
+   * variables cause other problems.
+   */
   listSorted(files: readonly StackFile[]): StackFileProblem[] {
     const order = new Map(files.map(({ name }, index) => [name, index]));
-    const rank = ({ file }: StackFileProblem): number => order.get(file) ?? files.length;
+    const rank = ({ file }: StackFileProblem): number => order.get(file) ?? -1;
     return [...this.#problems.values()].sort((a, b) => rank(a) - rank(b) || a.line - b.line || a.column - b.column);
   }
 

@@ -95,7 +95,7 @@ test('upload: later files override, and a remark has the path that its file has 
   );
   assert.deepEqual(
     remarksOf(broken).map((remark) => remark.split(' ', 2).join(' ')),
-    ['error sub/in.yml:4:5', 'error sub/a.env:2:1', 'warning sub/in.yml:6:33'],
+    ['error sub/a.env:2:1', 'error sub/in.yml:4:5', 'warning sub/in.yml:6:33'],
   );
   const circle = readUpload(uploadOf({ 'compose.yml': 'include: [../a.yml]', '../a.yml': 'include: [a.yml]' }));
   assert.match(remarksOf(circle).join(), /: \.\.\/a\.yml includes itself: \.\.\/a\.yml > \.\.\/a\.yml$/);
