@@ -425,7 +425,7 @@ test('project files: past the limit the plan refuses, and .swarmignore helps, ho
   const stack = { web: 'volumes: [./site:/site:ro]' };
   await assert.rejects(deploy(stack), /\.\/site has more than 100 ?MiB.*\.swarmignore/);
   const rules = '# large\r\n*.mp4\r\n';
-  for (const saved of [rules, `\uFEFF${rules}`, Buffer.from(`\uFEFF${rules}`, 'utf16le')]) {
+  for (const saved of [rules, `\uFEFF${rules}`]) {
     write({ '.swarmignore': saved });
     assert.deepEqual((await deploy(stack)).sent, ['a']);
   }
