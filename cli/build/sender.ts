@@ -48,8 +48,8 @@ export interface ImageTransferResult {
 }
 
 /**
- * The first bytes of a zstd file (RFC 8878). Node.js 20 cannot decompress zstd, so an image with such a layer is sent
- * whole.
+ * The first bytes of a zstd file (RFC 8878). An image with such a layer is sent whole: managers store only gzip, and
+ * Node.js 26.1 silently decompresses only the first of several frames.
  */
 const ZSTD_MAGIC = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 

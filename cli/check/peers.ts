@@ -153,7 +153,7 @@ export const createNetworkProber = (clock: Clock): NetworkProber => ({
       });
       const finish = (time?: Millis): void => {
         cancel();
-        clock.after(0, () => session.destroy()); // Node.js 20 breaks if this runs in a callback of the session
+        clock.after(0, () => session.destroy()); // in a callback of the session, Node.js 26.1 corrupts its memory
         resolve(time === undefined || Number.isNaN(time) ? undefined : time - clock.now());
       };
       const cancel = clock.after(TIMEOUT_MS, finish);

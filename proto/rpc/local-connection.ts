@@ -76,7 +76,7 @@ export class DaemonConnection {
   }
 
   /**
-   * Closes the connection for good. This is deferred, since Node.js 20 corrupts its memory if a session with open
+   * Closes the connection for good. This is deferred, since Node.js 26.1 corrupts its memory if a session with open
    * streams is destroyed within one of its own callbacks, such as that of a response.
    */
   close(): void {
