@@ -46,8 +46,7 @@ export const COMMAND_WARNING_REASONS = {
     stale_copy_source: 'The source of a copy is not the true copy. The user has named it, and the true copy stays.',
     manager_skipped: 'A manager does not answer, so the command uses another one.',
     manager_lost: 'A manager has stopped answering, so the command goes on at another one.',
-    rollout_report:
-      'An engine, a check or a time zone has a remark about new tasks. The exit code says whether they run.',
+    rollout_report: 'An engine or a check has a remark about new tasks. The exit code says whether they run.',
     image_content_replaced:
       "A node had another build of the same files under an image's name. Its running tasks keep that build.",
     requests_failed: 'Requests have failed during a change that is over. Their clients got an error.',

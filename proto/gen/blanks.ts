@@ -12,7 +12,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "Placement": () => ({ constraints: [], preferences: [], platforms: [], max_replicas: 0 }),
   "PlacementPreference": () => ({ spread: null }),
   "SpreadOver": () => ({ spread_descriptor: "" }),
-  "Service": () => ({ versions_before_runs: [], versions_before_scaling: [], unapproved_hosts: [], pulled_images: [], database_mounts: [], restored_hostnames: {}, id: "", version: null, created_at: "", updated_at: "", spec: null, previous_spec: null, update_status: null, spec_version: null, job_status: null, endpoint: null, reapplied: false, schedule_status: null, auto_update_status: null, autoscale_status: null, zone_warning: "", run_skipped: false, stopped: false, stack_revision: 0, confinement: null, former_routes: null, data_epoch: 0, data_switch: null, app_upgrade: null, former_app_upgrade: null }),
+  "Service": () => ({ versions_before_runs: [], versions_before_scaling: [], unapproved_hosts: [], pulled_images: [], database_mounts: [], restored_hostnames: {}, id: "", version: null, created_at: "", updated_at: "", spec: null, previous_spec: null, update_status: null, spec_version: null, job_status: null, endpoint: null, reapplied: false, schedule_status: null, auto_update_status: null, autoscale_status: null, run_skipped: false, stopped: false, stack_revision: 0, confinement: null, former_routes: null, data_epoch: 0, data_switch: null, app_upgrade: null, former_app_upgrade: null }),
   "FormerRoutes": () => ({ routes: [], are_served: false }),
   "Confinement": () => ({ volumes: [], stacks: [], inherited_volumes: [], routes: [], holder: "" }),
   "ScaledVersion": () => ({ spec_version: 0, replicas: 0 }),

@@ -34,7 +34,6 @@ export interface ServiceInput {
   'autoscale_status'?: (_swarm_v1_AutoscaleStatusInput | null);
   'versions_before_runs'?: (number | string | Long)[];
   'versions_before_scaling'?: (_swarm_v1_ScaledVersionInput)[];
-  'zone_warning'?: (string);
   'run_skipped'?: (boolean);
   'stopped'?: (boolean);
   'stack_revision'?: (number | string | Long);
@@ -67,7 +66,6 @@ export interface Service {
   'autoscale_status': (_swarm_v1_AutoscaleStatus | null);
   'versions_before_runs': (number)[];
   'versions_before_scaling': (_swarm_v1_ScaledVersion)[];
-  'zone_warning': (string);
   'run_skipped': (boolean);
   'stopped': (boolean);
   'stack_revision': (number);
