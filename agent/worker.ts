@@ -207,11 +207,11 @@ export class TaskWorker {
   }
   /** Whether a task of this node uses the image with this digest. */
   needsImage(digest: string): boolean {
-    return [...this.#entries.values()].some(({ task }) => getImageDigest(task.spec.container_spec.image) === digest);
+    return this.#entries.values().some(({ task }) => getImageDigest(task.spec.container_spec.image) === digest);
   }
   /** Whether a task that this node has or had uses this container. */
   hasContainer(id: string): boolean {
-    return [...this.#entries.values()].some(({ status }) => status.container_status?.container_id === id);
+    return this.#entries.values().some(({ status }) => status.container_status?.container_id === id);
   }
   /**
    * Returns a function that removes the container's secret variable values from a text. A container that belongs to no

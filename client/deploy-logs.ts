@@ -41,7 +41,7 @@ export class DeployLogs {
     const { cluster, call, clock, random } = this.#context;
     const controller = new AbortController();
     const evaluate = ({ tasks }: ObservedState): undefined => {
-      this.#copyTasks = [...tasks.values()].flatMap((byId) => [...byId.values()].find(isInFirstStart) ?? []);
+      this.#copyTasks = [...tasks.values()].flatMap((byId) => byId.values().find(isInFirstStart) ?? []);
       if (!controller.signal.aborted) this.#onChange();
     };
     const context = { cluster, call: { ...call, signal: controller.signal }, clock, random };

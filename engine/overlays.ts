@@ -103,7 +103,7 @@ export class OverlayTranslator {
   #findCached(name: string, engineId: string): Overlay | undefined {
     const overlay = this.#overlaysByEngineId.get(engineId);
     if (overlay || engineId === '') return overlay;
-    return [...this.#overlaysByEngineId.values()].find((candidate) => candidate?.engineName === name);
+    return this.#overlaysByEngineId.values().find((candidate) => candidate?.engineName === name);
   }
 
   async #refreshCache(engineIds: readonly string[]): Promise<void> {

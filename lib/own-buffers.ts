@@ -5,7 +5,7 @@
 
 /**
  * Disables the pool from which Node.js allocates small buffers, for the whole process. The pool hands out views of
- * slabs of 8 KiB, or 64 KiB in Node.js 24. Short-lived buffers, such as heartbeats, use up a slab before the next
+ * slabs of 64 KiB. Short-lived buffers, such as heartbeats, use up a slab before the next
  * long-lived one (a raft entry or a network record) is allocated. So each long-lived buffer would retain a whole slab.
  * Without the pool, an allocation takes a quarter of a microsecond longer.
  */

@@ -67,7 +67,7 @@ export class InboundStreams {
       const sender = this.#senders.get(call);
       this.#senders.delete(call);
       respond();
-      if (sender && ![...this.#senders.values()].some(({ from }) => from === sender.from)) {
+      if (sender && !this.#senders.values().some(({ from }) => from === sender.from)) {
         this.#options.onLost(sender.from);
       }
     };

@@ -93,5 +93,5 @@ export function countIdleTicks(state: CoreState): number {
   const { role, rest, electionElapsed } = state;
   if (!isResting(state)) return 0;
   if (role.name !== 'leader') return electionElapsed > 0 ? rest : rest + SLACK_TICKS;
-  return [...role.progress.values()].every(({ round }) => round === role.rounds.number) ? rest : 0;
+  return role.progress.values().every(({ round }) => round === role.rounds.number) ? rest : 0;
 }

@@ -163,7 +163,7 @@ function selectVariables(
     ...usedVariables,
     ...inSettings,
     ...(profiles.length === 0 ? ['COMPOSE_PROFILES'] : []),
-    ...([...texts.values()].some((text) => text.includes('~')) ? ['HOME'] : []),
+    ...(texts.values().some((text) => text.includes('~')) ? ['HOME'] : []),
   ]);
   // A second copy of a value would override an edit of the stored file.
   const isEnvFileStored = envFiles === undefined && Boolean(texts.get(join(folder, DEFAULT_ENV_FILE)));

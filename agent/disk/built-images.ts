@@ -58,7 +58,7 @@ export class BuiltImageCleaner {
     for (const name of this.#lastSeenAt.keys())
       if (!localImages.has(name) && this.#getRemainingGrace(name, limits.built_image_grace_ms) <= 0)
         this.#lastSeenAt.delete(name);
-    if ([...localImages].every((name) => needed.has(name))) return {};
+    if (localImages.isSubsetOf(needed)) return {};
 
     const latestImages = this.#findLatestImages(localImages, needed);
     const getGracePeriod = (name: string): Millis =>

@@ -18,7 +18,7 @@ import {
 } from './setup.js';
 
 export const needsNewBackends = (current: WorkerSetup, desired: WorkerSetup): boolean =>
-  [...desired.backends.keys()].some((name) => !current.backends.has(name));
+  desired.backends.keys().some((name) => !current.backends.has(name));
 
 /**
  * Returns the desired setup, changed to use only the backends that the worker already has.

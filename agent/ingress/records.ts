@@ -139,8 +139,7 @@ export class ProxyRecords {
 
   /** Sets the tasks that this node cannot reach. Returns whether the set has changed. */
   setAvoidedTasks(taskIds: ReadonlySet<string>): boolean {
-    if (taskIds.size === this.#unreachableTaskIds.size && [...taskIds].every((id) => this.#unreachableTaskIds.has(id)))
-      return false;
+    if (taskIds.size === this.#unreachableTaskIds.size && taskIds.isSubsetOf(this.#unreachableTaskIds)) return false;
     this.#unreachableTaskIds = taskIds;
     this.#version++;
     return true;
@@ -187,7 +186,7 @@ export class ProxyRecords {
   }
   /** Whether any route logs requests. */
   get logsRequests(): boolean {
-    return [...this.#services.values()].some(({ routes }) => routes.some((route) => route.log_requests));
+    return this.#services.values().some(({ routes }) => routes.some((route) => route.log_requests));
   }
   /** The TLS certificates, by host name. */
   get certificates(): ReadonlyMap<string, ProxyCertificate> {

@@ -28,7 +28,7 @@ export class WorkerRegistry {
   }
   /** The newest master with a worker that accepts new connections. */
   get master(): HaproxyMaster | undefined {
-    return [...this.#masters.values()].find((master) => master.serving);
+    return this.#masters.values().find((master) => master.serving);
   }
   /** The worker that accepts new connections. */
   get serving(): HaproxyWorker | undefined {

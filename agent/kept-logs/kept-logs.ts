@@ -139,7 +139,7 @@ export class LogKeeper {
 
   /** Resolves when the container's last lines are on disk, or after a timeout. */
   async flushBeforeRemoval(containerId: string): Promise<void> {
-    const tailer = [...this.#sources.values()].find((source) => source.containerId === containerId)?.tailer;
+    const tailer = this.#sources.values().find((source) => source.containerId === containerId)?.tailer;
     if (!tailer) return;
     await tailer.finish();
     await resolvesWithin(this.#options.clock, limits.log_last_lines_ms, this.#archive.flush());

@@ -78,7 +78,7 @@ export class NetworkEventHandler {
     const network = records.networks.get(labels[NETWORK_LABEL] ?? '');
     if (containerId !== '' && network && network.range !== '')
       void standalone.handleNetworkEvent(network, containerId, kind);
-    const mayBeStandalone = [...records.networks.values()].some(({ id, range }) => {
+    const mayBeStandalone = records.networks.values().some(({ id, range }) => {
       // An event that names no network may affect any of them. Events of networks that are not attachable are ignored:
       // a scan for each task that starts there would cost too much, and the next regular check finds their containers
       // anyway.

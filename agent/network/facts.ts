@@ -64,7 +64,7 @@ export function formatAppliedFacts(
     applied.push(createFact.network(getDeviceNetworkName(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, subnetTexts));
   }
   const tunnelPeers = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
-  if ([...records.networks.values()].some(isEncrypted))
+  if (records.networks.values().some(isEncrypted))
     applied.push(...tunnelPeers.map(({ addr, wireguard_key }) => createFact.tunnel(addr, wireguard_key)));
   // The host address of each WireGuard peer, by its address inside the tunnel (its VXLAN endpoint, or VTEP). Managers
   // do not know whether two nodes use WireGuard or plain VXLAN, so facts name a peer by its host address in both cases.

@@ -61,7 +61,7 @@ export class HostFirewall {
     const { commands, records, faults } = this.#options;
     const hasNetworks = records.networks.size > 0;
     /** The VXLAN port within the WireGuard tunnel. Undefined if no network is encrypted. */
-    const tunnelVxlanPort = [...records.networks.values()].find(usesTunnel)?.data_path_port;
+    const tunnelVxlanPort = records.networks.values().find(usesTunnel)?.data_path_port;
     const errors = await this.#reconcileIptables(hasNetworks, tunnelVxlanPort);
     const chains: NftChain[] = [];
     await collectError(errors, async () =>

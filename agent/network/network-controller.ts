@@ -136,7 +136,7 @@ export class NodeNetworkController {
       applier: this.#applier,
       onChange: () => {
         options.onCapabilitiesChange();
-        const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
+        const isEncrypting = this.#records.networks.values().some(usesTunnel);
         if (isEncrypting && this.#wireguard.problem === '') void this.check();
       },
     });
@@ -388,12 +388,14 @@ export class NodeNetworkController {
   }
   /** Whether a service receives this node's connections to the port. An `address` of "" stands for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
-    return [...this.#records.ports.values()].some(
-      (published) =>
-        published.protocol === protocol &&
-        published.published_port === port &&
-        (published.host_ip === address || published.host_ip === '' || address === ''),
-    );
+    return this.#records.ports
+      .values()
+      .some(
+        (published) =>
+          published.protocol === protocol &&
+          published.published_port === port &&
+          (published.host_ip === address || published.host_ip === '' || address === ''),
+      );
   }
   /** Finds programs of the host that listen on the ports ("tcp/8080"). */
   findListeners(ports: readonly string[]): Promise<PortListener[]> {

@@ -140,9 +140,9 @@ export class DesiredProjectFiles {
     const volume = await engine.findVolume(mount.volume);
     // Leave the volume alone once its tasks have terminated, since a backup, or a move of the volume to another node,
     // may rely on it staying unchanged.
-    const isUsed = [...this.#runningTasks.values()].some(({ spec }) =>
-      findFolderMount({ task_template: spec }, mount.volume),
-    );
+    const isUsed = this.#runningTasks
+      .values()
+      .some(({ spec }) => findFolderMount({ task_template: spec }, mount.volume));
     if (!volume || !isVolumeAccessible(volume) || !isUsed || !this.#findFolder(mount)?.is_due) return;
     await volumes.merge(volume, this.getSeed(task, mount), { mounted: this.listMountedSubpaths(mount.volume) });
   }

@@ -146,7 +146,7 @@ export class FakeNetworks {
       if (endpoints.has(id)) this.#emit({ kind, networkId, containerId: id });
   }
   #find(name: string): EngineNetworkDetails | undefined {
-    return this.#networks.get(name) ?? [...this.#networks.values()].find((network) => network.name === name);
+    return this.#networks.get(name) ?? this.#networks.values().find((network) => network.name === name);
   }
   #running(networkId: string): NetworkContainer[] {
     const endpoints = this.#endpoints.get(networkId);

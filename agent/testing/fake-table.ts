@@ -77,7 +77,7 @@ export class FakeTable {
         throw new Error(`element ${item} of ${name} is there with another value`);
       else if (!set.has(key) && isSetName(name) && SETS[name].declaration.includes('flags interval')) {
         const block = must(parseSubnet(key), `subnet ${key}`);
-        const other = [...set.keys()].find((each) => blocksOverlap(must(parseSubnet(each), `subnet ${each}`), block));
+        const other = set.keys().find((each) => blocksOverlap(must(parseSubnet(each), `subnet ${each}`), block));
         if (other !== undefined) throw new Error(`interval ${key} of ${name} overlaps with ${other}`);
         set.set(key, value);
       } else set.set(key, value);

@@ -109,7 +109,7 @@ async function checkImageOnNode(
     [...variants.values()].map(({ build }) => build),
     node.host,
   );
-  const variant = [...variants.values()].find(({ build }) => build === choice?.build);
+  const variant = variants.values().find(({ build }) => build === choice?.build);
   if (!choice || !variant) return undefined;
   const imageOnNode = await nodeImages.inspect(node, name);
   if (!imageOnNode) return isNeeded ? { ...target, state: 'lacking', variant } : undefined;

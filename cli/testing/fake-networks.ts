@@ -32,7 +32,7 @@ export class FakeNetworks {
   }
   /** Creates a network as a user does. */
   create(spec: NetworkSpecInput & { name: string }): Network {
-    const taken = [...this.byId.values()].find((one) => one.spec.name === spec.name);
+    const taken = this.byId.values().find((one) => one.spec.name === spec.name);
     if (taken) {
       this.onTaken();
       if (taken.pending_delete) throw swarmError('NETWORK_GOING', { name: spec.name, tasks: 'task: web.1' });
@@ -55,7 +55,7 @@ export class FakeNetworks {
   }
 
   #find(ref: string): Network {
-    const found = this.byId.get(ref) ?? [...this.byId.values()].find(({ spec }) => spec.name === ref);
+    const found = this.byId.get(ref) ?? this.byId.values().find(({ spec }) => spec.name === ref);
     if (!found) throw swarmError('NOT_FOUND', { kind: 'network', ref });
     return found;
   }

@@ -25,7 +25,7 @@ class Payloads<T extends Secret | Config> {
     this.#make = make;
   }
   create(spec: { name: string }): T {
-    if ([...this.byId.values()].some((one) => one.spec.name === spec.name)) {
+    if (this.byId.values().some((one) => one.spec.name === spec.name)) {
       throw swarmError('NAME_CONFLICT', { kind: this.#kind, name: spec.name });
     }
     const time = '2026-01-01T11:00:00.000Z';
@@ -41,7 +41,7 @@ class Payloads<T extends Secret | Config> {
       .map((one) => this.#withoutData(one));
   }
   find(ref: string): T {
-    const found = this.byId.get(ref) ?? [...this.byId.values()].find(({ spec }) => spec.name === ref);
+    const found = this.byId.get(ref) ?? this.byId.values().find(({ spec }) => spec.name === ref);
     if (!found) throw swarmError('NOT_FOUND', { kind: this.#kind, ref });
     return found;
   }

@@ -80,7 +80,7 @@ export function evaluateConvergence(
     message: update.message,
   };
   const mayEndEarly =
-    endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
+    endsEarly && bySlot.values().every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
   /** For progress output: a description of a delay that the update's own settings cause, if there is one. */
   const pause =
     update.busy && !mayEndEarly
@@ -100,7 +100,7 @@ export function evaluateConvergence(
     /** Whether the task has only passed quick checks, and its engine has not called it healthy yet. */
     const isUnconfirmed = ({ best: { status }, running: isRunning }: SlotState): boolean =>
       isRunning && status.unconfirmed && !(endsEarly && status.passed_quick_checks);
-    if (!hasSurplusTasks && ![...bySlot.values()].some(isUnconfirmed))
+    if (!hasSurplusTasks && !bySlot.values().some(isUnconfirmed))
       verdict.phase = update.rolledBack && !isRollback ? 'failed' : 'converged';
   } else if (
     !service.update_status &&

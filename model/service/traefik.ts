@@ -7,5 +7,5 @@ export function isTraefikRoutingToTasks(labels: Readonly<Record<string, string>>
   const isTrue = (name: string): boolean => ['1', 't', 'true'].includes(lowerCased.get(name) ?? '');
   const isDisabled = lowerCased.has('traefik.enable') && !isTrue('traefik.enable');
   const usesVirtualIp = isTrue('traefik.swarm.lbswarm') || isTrue('traefik.docker.lbswarm');
-  return [...lowerCased.keys()].some((name) => name.startsWith('traefik.')) && !isDisabled && !usesVirtualIp;
+  return lowerCased.keys().some((name) => name.startsWith('traefik.')) && !isDisabled && !usesVirtualIp;
 }

@@ -201,7 +201,7 @@ async function isUsedAsPassword(name: string, outcomeInput: OutcomeInput, after:
   );
   const countMarkers = (value: unknown): number => JSON.stringify(value).split(marker).length - 1;
   return (
-    [...services.values()].some(({ spec }) => countMarkers(maskSpec(spec)) < countMarkers(spec)) ||
+    services.values().some(({ spec }) => countMarkers(maskSpec(spec)) < countMarkers(spec)) ||
     [...objects].some(([title, object]) => title.startsWith('secret ') && countMarkers(object) > 0)
   );
 }

@@ -53,7 +53,7 @@ export function explainNotStackPolicy(node: StackNode): string | undefined {
   if (node.kind === 'scalar') return node.value === null || isYes(String(node.value)) ? example : undefined;
   if (node.kind !== 'map') return undefined;
   const target = findChild(node, 'to');
-  const unrelatedKey = [...node.entries.keys()].find(isUnrelatedKey);
+  const unrelatedKey = node.entries.keys().find(isUnrelatedKey);
   if (hasVolumeMethod(node))
     return 'only a volume has this "method". To back up the whole stack, write it with "method: freeze" or without "method", and without an anchor';
   if (!target) return unrelatedKey === undefined && !node.isAnchored ? NEEDS_TARGET : undefined;

@@ -36,7 +36,7 @@ async function fetchRoutes(
   { cluster, call, mirror }: WebUiCallContext,
 ): Promise<RoutesOverview> {
   // Skip the request if no service has a route.
-  if (![...mirror.state.services.values()].some((service) => getServedRoutes(service).length > 0))
+  if (!mirror.state.services.values().some((service) => getServedRoutes(service).length > 0))
     return { routes: [], proxies: [] };
   const list = await cluster.listRoutes({}, call);
   const { routes, proxies } = list;

@@ -93,7 +93,7 @@ export class DnsNameTable {
    * from which this node's engine assigns addresses.
    */
   #findUnrecordedClient(address: string): DnsClient | undefined {
-    const network = [...this.#records.networks.values()].find(({ range }) => isInRange(address, range));
+    const network = this.#records.networks.values().find(({ range }) => isInRange(address, range));
     return network && { id: address, stack: '', networks: [network], isStandalone: true };
   }
 
@@ -129,10 +129,12 @@ export class DnsNameTable {
    */
   #isShortName(networkId: string, name: string): boolean {
     const base = name.replace(/^(?:[^.]+\.)?tasks\./, '');
-    return [...this.#records.services.values()].some(
-      ({ network_id, stack, aliases }) =>
-        network_id === networkId && stack !== '' && aliases.some((alias) => alias.toLowerCase() === base),
-    );
+    return this.#records.services
+      .values()
+      .some(
+        ({ network_id, stack, aliases }) =>
+          network_id === networkId && stack !== '' && aliases.some((alias) => alias.toLowerCase() === base),
+      );
   }
 
   /**

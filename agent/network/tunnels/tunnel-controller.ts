@@ -81,7 +81,7 @@ export class TunnelController {
   get problem(): string {
     const { records, wireguard } = this.#options;
     const isCutOff =
-      wireguard.publicKey === '' && [...records.peers.keys()].some((id) => hasHadTunnel(records.getPairStage(id)));
+      wireguard.publicKey === '' && records.peers.keys().some((id) => hasHadTunnel(records.getPairStage(id)));
     return isCutOff ? `its peers accept only encrypted traffic from it: ${wireguard.problem}` : '';
   }
 
@@ -119,7 +119,7 @@ export class TunnelController {
 
   async #reconcilePeers(): Promise<void> {
     const { records, wireguard, clock } = this.#options;
-    const network = [...records.networks.values()].find(usesTunnel);
+    const network = records.networks.values().find(usesTunnel);
     const device = network && (await wireguard.read());
     if (!device) {
       this.#addressSearches = new Map();

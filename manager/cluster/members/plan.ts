@@ -53,7 +53,7 @@ export function planMembershipStep(state: RaftGroupState): MembershipStep | unde
 
 /** Whether all members answer and have the log. Then no step can be needed until a member falls silent. */
 export function areAllPeersCaughtUp(state: RaftGroupState): boolean {
-  return [...state.peers.keys()].every((id) => isCaughtUp(state, id));
+  return state.peers.keys().every((id) => isCaughtUp(state, id));
 }
 
 /** Returns the voter that should take over from this leader: the responsive one with the most of the log. */

@@ -91,8 +91,7 @@ export class DnsRecordLoop extends KeyedLoop<Options> {
     const zone = store.view.dnsZones.get(id);
     if (!zone) return void this.#providerStates.delete(id);
     const desiredStates = computeDesiredNameStates(store.view, zone);
-    const isUsed =
-      zone.status.names.length > 0 || [...desiredStates.values()].some((desired) => desired !== 'unmanaged');
+    const isUsed = zone.status.names.length > 0 || desiredStates.values().some((desired) => desired !== 'unmanaged');
     const addresses = isUsed
       ? computeNextPool(zone.status.addresses, computeAddressHealth(store.view.nodes.values()), clock.now())
       : [];

@@ -71,7 +71,7 @@ function judgeJobRuns(job: Service, tasks: readonly Task[]): TrackRecord {
     .filter(([first]) => first && isSameTaskTemplate(first.spec, job.spec.task_template))
     .flat();
   const runs = Map.groupBy(versionTasks, (task) => task.job_iteration?.index);
-  if ([...runs.values()].some((run) => isRunComplete(job, run))) return 'well';
+  if (runs.values().some((run) => isRunComplete(job, run))) return 'well';
   return versionTasks.some(hasFailed) ? 'failed' : 'untried';
 }
 

@@ -98,7 +98,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     const { store, clock, engines } = this.options;
     const needs = listImageNeeds(store.view);
     for (const image of this.#knowledge.keys()) if (!needs.has(image)) this.#knowledge.delete(image);
-    const isAwaited = [...needs.values()].some((need) => need.isAwaited);
+    const isAwaited = needs.values().some((need) => need.isAwaited);
     if (clock.monotonic() >= this.#recheckedAt + RECHECK_INTERVAL) {
       this.#recheckedAt = clock.monotonic();
       for (const id of this.#nodesToRecheck) this.#staleNodes.add(id);

@@ -86,7 +86,7 @@ export class RevisionImageCopier extends KeyedLoop<Options> {
       const isCached = engines.getCached(image).builds.length > 0;
       if (isCached && !isForAll) continue;
       const findings = await this.#inspectOnNodes(image, reachableNodes, isTrustedManager);
-      if (isCached || [...findings.values()].some(isFound)) {
+      if (isCached || findings.values().some(isFound)) {
         if (isForAll) await this.#copyToManagers(image, findings, reachableNodes);
       } else if (!(await this.#recoverFromWorkers(image, findings, reachableNodes))) lost.push(image);
     }

@@ -129,7 +129,7 @@ class FreeResources {
     const generic = new Map<string, number>();
     for (const [key, count] of assigned_generic_resources.map(toResourceUnits))
       generic.set(key, (generic.get(key) ?? this.#generic.get(key) ?? 0) - count);
-    if (cpus < 0 || memory < 0 || [...generic.values()].some((count) => count < 0)) return false;
+    if (cpus < 0 || memory < 0 || generic.values().some((count) => count < 0)) return false;
     this.#cpus = cpus;
     this.#memory = memory;
     for (const [key, count] of generic) this.#generic.set(key, count);

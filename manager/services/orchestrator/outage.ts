@@ -128,7 +128,7 @@ export function isResuming({ id, spec }: Service, view: StoreView): boolean {
     if (!isDesiredToRun(task)) last.set(task.slot || task.node_id, task);
     else if (task.status.state !== 'new') return false;
   }
-  return [...last.values()].some(wasStoppedWithService);
+  return last.values().some(wasStoppedWithService);
 }
 
 /**

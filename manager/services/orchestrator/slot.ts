@@ -202,7 +202,7 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
   }
   // Wait for the node to return: only then can it be decided which task is kept, and whether an old task still writes
   // to the volume.
-  if (stranded.size > 1 || [...stranded.values()].some((strandReason) => 'why' in strandReason)) return;
+  if (stranded.size > 1 || stranded.values().some((strandReason) => 'why' in strandReason)) return;
   if (continueMove(plan, service, desiredTasks)) return;
   if (desiredTasks.length > 1 && keepOneTask(plan, service, desiredTasks)) return;
   for (const task of desiredTasks) if (task.desired_state === 'ready') startWhenUnblocked(plan, service, slot, task);

@@ -59,7 +59,7 @@ function* planServiceMoves(plannedPlacement: ProjectedPlacement, service: Servic
   // In a large cluster, most services have at most one task on each node. This shortcut avoids ranking all nodes for
   // them.
   const isCrowded = (id: string): boolean => (plannedPlacement.nodes.get(id)?.countServiceTasks(service.id) ?? 0) > 1;
-  if (spread.readers.length === 0 && ![...movable.keys()].some(isCrowded)) return [];
+  if (spread.readers.length === 0 && !movable.keys().some(isCrowded)) return [];
   const nodes = [...plannedPlacement.nodes.values()];
   const moved = new Map<Task, string>();
   const movesMax = [...movable.values()].flat().length * nodes.length;

@@ -77,7 +77,7 @@ export class LocalSignInRegistry implements SignInService {
 
   find(token: string): Promise<GrantHolder> {
     const hash = hashCredential(token);
-    const matchingEntry = [...this.#entries.values()].find((entry) => entry.hash === hash);
+    const matchingEntry = this.#entries.values().find((entry) => entry.hash === hash);
     return matchingEntry ? Promise.resolve(matchingEntry.signIn) : Promise.reject(signInRefusedError());
   }
 

@@ -28,7 +28,7 @@ export async function findPrecedingChanges(
 ): Promise<PrecedingChangeEvent[]> {
   const { mirror, call } = context;
   await mirror.waitUntilLoaded(call.signal);
-  const service = [...mirror.state.services.values()].find(({ spec }) => spec.name === failure.service);
+  const service = mirror.state.services.values().find(({ spec }) => spec.name === failure.service);
   const failureContext = buildFailureContext(failure, service?.spec);
   const { secrets, configs, dependencies } = failureContext;
   const relatedNames = [failure.service, failure.stack, failure.node, ...secrets, ...configs, ...dependencies].filter(

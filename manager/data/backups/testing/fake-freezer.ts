@@ -63,6 +63,6 @@ export class FakeFreezer {
   }
 
   read(id: string): string {
-    return [...this.copies.values()].find((copy) => copy.id === id)!.data;
+    return this.copies.values().find((copy) => copy.id === id)!.data;
   }
 }

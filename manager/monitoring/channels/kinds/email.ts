@@ -16,7 +16,7 @@ export const email: ChannelDriver = {
   recognizes: ({ protocol }) => protocol.startsWith('smtp'),
   findUrlProblem(url) {
     const { from, to, tls } = parseSettings(url);
-    if ([...url.searchParams.keys()].some((key) => !QUERY_KEYS.includes(key)))
+    if (url.searchParams.keys().some((key) => !QUERY_KEYS.includes(key)))
       return `after "?", use only ${QUERY_KEYS.join(', ')}`;
     if (to.length === 0 || ![from, ...to].every((address) => ADDRESS.test(address)))
       return 'it must end with ?from=ADDRESS&to=ADDRESS,ADDRESS. Put it in quotes, because of the "&"';
