@@ -76,7 +76,7 @@ async function newCluster(host: string): Promise<void> {
   await lab.startSwarmd(host);
   await shell(
     host,
-    `swarm init --advertise-addr ${lab.address(host)}; swarm volume target create --password-file password --recovery-key-file key vault ${home}/vault`,
+    `swarm init --advertise-addr ${lab.address(host)}; swarm backup-target create --password-file password --recovery-key-file key vault ${home}/vault`,
   );
 }
 

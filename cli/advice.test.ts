@@ -5,8 +5,7 @@ import test from 'node:test';
 import type { Command } from 'commander';
 import { isForTests, isTypeScript, projectFiles } from '../scripts/tidy/project.js';
 import { App } from './app.js';
-import { buildFullProgram, getFullName } from './program.js';
-import { SUCCESSORS } from './replaced-commands.js';
+import { buildFullProgram } from './program.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 import { liveSwarm, type LiveSwarm } from './testing/live-swarm.js';
 
@@ -85,7 +84,7 @@ test('the printed ways on end a hold and a failed job', async (t) => {
 function mistakeIn(words: readonly string[], parent: Command): string | undefined {
   const [word = '', ...rest] = words;
   const command = parent.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
-  if (command) return SUCCESSORS.has(getFullName(command)) ? 'an earlier spelling' : mistakeIn(rest, command);
+  if (command) return mistakeIn(rest, command);
   const isGroup = parent.commands.length > 0 && parent.registeredArguments.length === 0;
   if (isGroup) return /^[a-z]/.test(word) ? `no command ${word}` : undefined;
   const flags = words.filter((one) => /^--?[a-z][a-z-]*(=|$)/.test(one)).map((one) => one.split('=')[0]);
@@ -101,7 +100,7 @@ test('each command that a message quotes exists, with its flags', async (t) => {
   t.after(() => fake.stop());
   const program = await buildFullProgram(new App(fake.io()));
   /** unit-resources.ts has the header by which installed units are recognized, so it cannot change. */
-  const exempt = /^(e2e\/|bench\/|scripts\/|host\/unit-resources\.ts|cli\/replaced-commands\.ts)/;
+  const exempt = /^(e2e\/|bench\/|scripts\/|host\/unit-resources\.ts)/;
   const sources = projectFiles().filter(({ path }) => isTypeScript(path) && !isForTests(path) && !exempt.test(path));
   const quoted = sources.flatMap(({ path, text }) => commandsIn(text).map((line) => ({ path, line })));
   const mistakes = quoted.flatMap(({ path, line }) => {

@@ -83,7 +83,7 @@ async function listCandidates(
   isFlag: boolean,
 ): Promise<string[]> {
   const [word, ...rest] = precedingWords;
-  if (word === undefined) return [...verbs, ...nouns].filter(({ hidden }) => !hidden).map(({ name }) => name);
+  if (word === undefined) return [...verbs, ...nouns].filter(({ isRare }) => !isRare).map(({ name }) => name);
   const noun = nouns.find(({ name }) => name === word);
   /**
    * Whether a flag follows the noun directly. A noun that has `load` is also a command by itself, such as `swarm ui`,

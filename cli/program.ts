@@ -16,7 +16,7 @@ import { toRawOutput, withEscapedOutput } from './render/escape.js';
 import { getHelpGroup, sortForHelp, INTRODUCTION } from './root-help.js';
 import { withCommandSuggestion } from './unknown-command.js';
 import { withStackFileSuggestion, withOptionSuggestion } from './unknown-option.js';
-import { isCurrent, type CommandEntry, type CommandNoun, type CommandVerb } from './verb.js';
+import { type CommandNoun, type CommandVerb } from './verb.js';
 
 type CommandListener = (command: Command) => void;
 
@@ -115,14 +115,12 @@ function addCommands(
     onCommand?.(command);
   };
   for (const entry of entries) {
-    const command = parent.command(entry.name, { hidden: entry.hidden !== undefined }).description(entry.description);
-    if (entry.hidden?.reason === 'replaced')
-      command.addHelpText('beforeAll', `This is an earlier spelling of "swarm ${entry.hidden.successor}".\n`);
+    const command = parent.command(entry.name, { hidden: entry.isRare ?? false }).description(entry.description);
     if (!('verbs' in entry)) command.aliases(entry.aliases ?? []);
   }
   parent.hook('preSubcommand', (_, command) => load(command));
-  parent.addCommand(createHelpCommand(parent, entries, load), { hidden: entries.every(({ hidden }) => hidden) });
-  if (entries.some(({ hidden }) => hidden?.reason === 'rare'))
+  parent.addCommand(createHelpCommand(parent, load), { hidden: entries.every(({ isRare }) => isRare) });
+  if (entries.some(({ isRare }) => isRare))
     parent.addHelpText('after', `\nRarely needed commands are listed by "${getFullName(parent)} help --all".`);
 }
 
@@ -144,11 +142,7 @@ async function loadCommand(
 }
 
 /** Replaces commander's own help command, which would not load a command before showing its help. */
-function createHelpCommand(
-  parent: Command,
-  entries: readonly CommandEntry[],
-  load: (command: Command) => Promise<void>,
-): Command {
+function createHelpCommand(parent: Command, load: (command: Command) => Promise<void>): Command {
   return new Command('help')
     .copyInheritedSettings(parent)
     .description('display help for command')
@@ -156,11 +150,7 @@ function createHelpCommand(
     .option('--all', 'Also list the rarely needed commands')
     .allowExcessArguments()
     .action(async (name: string | undefined, { all }: { all?: boolean }) => {
-      if (all) {
-        const replacedNames = entries.filter((entry) => !isCurrent(entry)).map((entry) => entry.name);
-        const current = parent.commands.filter((command) => !replacedNames.includes(command.name()));
-        parent.configureHelp({ ...parent.configureHelp(), visibleCommands: () => current }).help();
-      }
+      if (all) parent.configureHelp({ ...parent.configureHelp(), visibleCommands: () => [...parent.commands] }).help();
       if (name === undefined) parent.help();
       const command = parent.commands.find(
         (candidate) => candidate.name() === name || candidate.aliases().includes(name),

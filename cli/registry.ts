@@ -3,7 +3,7 @@
  * noun is a group of commands, such as `service`. The verbs of the nouns are in `verbs/`. The rest of a command is loaded
  * only when it is called.
  */
-import { markRare, markReplaced, verb, type CommandNoun, type CommandVerb } from './verb.js';
+import { markRare, verb, type CommandNoun, type CommandVerb } from './verb.js';
 import {
   accessVerbs,
   alertVerbs,
@@ -40,7 +40,6 @@ export const swarmVerbs: readonly CommandVerb[] = [
   markRare(verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js'))),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
   verb('upgrade', 'Do a rolling upgrade of all nodes', () => import('./commands/swarm/upgrade.js')),
-  ...managerVerbs.map((entry) => markReplaced(`manager ${entry.name}`, entry)),
   markRare(
     verb('start-daemon', 'Start swarmd on this host, if none runs', () => import('./commands/swarm/start-daemon.js')),
   ),
@@ -121,7 +120,6 @@ export const nouns: readonly CommandNoun[] = [
     name: 'volume',
     description: 'List, back up, restore and move volumes',
     verbs: volumeVerbs,
-    nouns: [markReplaced('backup-target', { ...backupTarget, name: 'target' })],
   },
   backupTarget,
   {

@@ -12,12 +12,12 @@ test('help: has an example, starts with the daily commands, and lists each comma
   assert.match(help, /^Example[^]*^ {2}swarm stack deploy /m);
   const listed = [...help.slice(help.indexOf('Every day:')).matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
   assert.deepEqual(listed.slice(0, 3), ['stack', 'status', 'logs']);
-  const visible = [...swarmVerbs, ...nouns].filter(({ hidden }) => !hidden).map(({ name }) => name);
+  const visible = [...swarmVerbs, ...nouns].filter(({ isRare }) => !isRare).map(({ name }) => name);
   assert.deepEqual(listed.sort(), [...visible, 'help'].sort());
   assert.match(help, /^ {2}manager .*managers' state/m);
 });
 
-test('help: --all adds the rare commands, and an earlier spelling only names its successor', async (t) => {
+test('help: --all adds the rare commands', async (t) => {
   const swarm = await FakeSwarm.start();
   t.after(() => swarm.stop());
   const help = async (line: string): Promise<string> => (await swarm.swarm(line.split(' '))).out;
@@ -25,10 +25,4 @@ test('help: --all adds the rare commands, and an earlier spelling only names its
   assert.match(await help('network --help'), /"swarm network help --all"/);
   assert.match(await help('network help --all'), /^ {2}grow /m);
   assert.match(await help('help --all'), /^ {2}start-daemon /m);
-  assert.doesNotMatch(await help('help --all'), /^ {2}(backup|restore) /m);
-  assert.match(await help('restore --help'), /earlier spelling of "swarm manager restore"[^]*--verify/);
-  assert.match(
-    await help('volume target create --help'),
-    /earlier spelling of "swarm backup-target"[^]*--password-file/,
-  );
 });

@@ -4,7 +4,7 @@
  */
 import { findNearestWords } from '../lib/suggestion.js';
 import { nouns } from './registry.js';
-import { isCurrent, type CommandNoun, type CommandVerb } from './verb.js';
+import { type CommandNoun, type CommandVerb } from './verb.js';
 
 /** All groups of commands, including nested groups. `name` is the full prefix, such as "stack env". */
 const GROUPS: readonly CommandNoun[] = nouns.flatMap((noun) => [
@@ -57,7 +57,7 @@ export function withCommandSuggestion(message: string, group: string | undefined
  * several groups have the name, such as "rm", suggests none of them, since each would change something different.
  */
 function suggestInGroup({ name: noun, verbs: ownVerbs, nouns: groups = [] }: CommandNoun, word: string): string {
-  const verbs = [...ownVerbs, ...groups].filter(isCurrent);
+  const verbs = [...ownVerbs, ...groups];
   const similar = verbs.filter((verb) => findNearestWords(word, listSpellings(verb)).length > 0);
   if (similar.length > 0) return formatDidYouMean(similar.map(({ name }) => `swarm ${noun} ${name}`));
   const [dockerCommand] = (DOCKER_ONLY_COMMANDS[noun] ?? []).filter(
@@ -74,9 +74,7 @@ function suggestInGroup({ name: noun, verbs: ownVerbs, nouns: groups = [] }: Com
 /** Returns the full commands for a verb that was typed without its noun, such as `swarm ps`. */
 function findCommandsByVerb(word: string): string[] {
   return nouns.flatMap(({ name: noun, verbs }) =>
-    verbs
-      .filter((verb) => isCurrent(verb) && listSpellings(verb).includes(word))
-      .map(({ name }) => `swarm ${noun} ${name}`),
+    verbs.filter((verb) => listSpellings(verb).includes(word)).map(({ name }) => `swarm ${noun} ${name}`),
   );
 }
 

@@ -7,11 +7,8 @@ import type { AddCommand } from './commands/shared.js';
 export interface CommandEntry {
   name: string;
   description: string;
-  /**
-   * Why the help and the completion omit the command. A rare one is named by a message or a guide when it is needed.
-   * The `successor` of a replaced one is given without "swarm".
-   */
-  hidden?: { reason: 'rare' } | { reason: 'replaced'; successor: string };
+  /** The help and the completion omit a rare command. A message or a guide names it when it is needed. */
+  isRare?: true;
 }
 
 export interface CommandVerb extends CommandEntry {
@@ -38,12 +35,4 @@ export function verb(
   return { name, aliases, description, load: async () => (await file()).addCommand };
 }
 
-export const markRare = <Entry extends CommandEntry>(entry: Entry): Entry => ({ ...entry, hidden: { reason: 'rare' } });
-
-export const markReplaced = <Entry extends CommandEntry>(successor: string, entry: Entry): Entry => ({
-  ...entry,
-  hidden: { reason: 'replaced', successor },
-});
-
-/** Whether messages, suggestions and the manual may teach the command. */
-export const isCurrent = ({ hidden }: CommandEntry): boolean => hidden?.reason !== 'replaced';
+export const markRare = <Entry extends CommandEntry>(entry: Entry): Entry => ({ ...entry, isRare: true });

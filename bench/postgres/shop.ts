@@ -53,7 +53,7 @@ export class Shop {
     writeFileSync(password, 'a long password');
     writeFileSync(stack, JSON.stringify(stackOf(version)));
     mkdirSync(vault);
-    await shop.swarm('volume', 'target', 'create', '--password-file', password, 'vault', vault);
+    await shop.swarm('backup-target', 'create', '--password-file', password, 'vault', vault);
     await shop.swarm('node', 'update', '--label-add', 'data=yes', HOME);
     await shop.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', stack, 'shop');
     await shop.swarm('node', 'update', '--label-add', 'data=yes', OTHER);

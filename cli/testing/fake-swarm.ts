@@ -349,7 +349,8 @@ export class FakeSwarm {
       ExplainTask: noted('ExplainTask', ({ ref }: { ref: string }) => this.explains(ref)),
       GetCluster: noted('GetCluster', () => this.cluster),
       UpdateCluster: noted('UpdateCluster', () => this.cluster),
-      IssueApiCertificate: noted('IssueApiCertificate', () => ({
+      AddCertificate: noted('AddCertificate', () => ({
+        grant: { id: 'g1', until: '2026-01-31T12:00:00.000Z' },
         certificate: Buffer.from('a certificate'),
         root: Buffer.from(this.apiRoot),
       })),

@@ -1,4 +1,4 @@
-/** Lists all that a script can type after `swarm`, so that one version can be compared with another. */
+/** Lists all that a script can type after `swarm`. */
 import type { Command, Option } from 'commander';
 
 /** Such as `-f=` and `--filter=`. The suffix tells whether the flag takes a value: always, or optionally (`[=]`). */

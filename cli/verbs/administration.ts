@@ -1,5 +1,5 @@
 /** The commands for nodes, managers and alerts, and for access to the swarm. */
-import { markRare, markReplaced, verb, type CommandNoun, type CommandVerb } from '../verb.js';
+import { markRare, verb, type CommandNoun, type CommandVerb } from '../verb.js';
 
 export const nodeVerbs: readonly CommandVerb[] = [
   verb('add', 'Install swarm-ts on hosts by ssh, and make them nodes', () => import('../commands/node/add.js')),
@@ -66,37 +66,12 @@ export const accessVerbs: readonly CommandVerb[] = [
 ];
 
 export const apiVerbs: readonly CommandVerb[] = [
-  markReplaced(
-    'access add --out',
-    verb(
-      'cert',
-      'Create a client certificate for using the Docker API over the network',
-      () => import('../commands/api/cert.js'),
-    ),
-  ),
   verb('revoke', 'Revoke all certificates for the Docker API', () => import('../commands/api/revoke.js')),
 ];
 
 export const ui: CommandNoun = {
   ...verb('ui', 'Serve the web UI (dashboard)', () => import('../commands/ui/serve.js')),
-  verbs: [
-    markReplaced(
-      'access add --ui',
-      verb(
-        'token',
-        'Create a link that signs somebody in to the shared web UI',
-        () => import('../commands/ui/token.js'),
-      ),
-    ),
-    markReplaced(
-      'access ls',
-      verb('ls', 'List the sign-ins to the shared web UI', () => import('../commands/ui/ls.js'), 'list'),
-    ),
-    markReplaced(
-      'access revoke',
-      verb('revoke', 'End sign-ins to the shared web UI', () => import('../commands/ui/revoke.js')),
-    ),
-  ],
+  verbs: [],
 };
 
 export const contextVerbs: readonly CommandVerb[] = [

@@ -162,7 +162,7 @@ async function addBackupTarget(lab: Lab): Promise<void> {
     return [`--${flag}`, `/run/lab/${flag}`];
   });
   await lab.must('h1', ['mkdir', '-p', BACKUP_FOLDER]);
-  await lab.swarm('h1', ['volume', 'target', 'create', ...flags, BACKUP_TARGET, BACKUP_FOLDER]);
+  await lab.swarm('h1', ['backup-target', 'create', ...flags, BACKUP_TARGET, BACKUP_FOLDER]);
 }
 
 function saveLogs(lab: Lab, folder: string): void {

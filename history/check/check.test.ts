@@ -55,17 +55,16 @@ test('history checker: a consent counts only once', () => {
     database('b', 'h1:volume/db1', 52, 102),
     database('c', 'h2:volume/db1', 102),
   ];
-  assert.deepEqual(judge({ runs, commands: [command(50, 'volume restore --replace db1')] }), ['lost numbers']);
-  assert.deepEqual(judge({ runs, commands: [command(100, 'volume restore --replace db1')] }), []);
+  assert.deepEqual(judge({ runs, commands: [command(50, 'volume restore --yes db1')] }), ['lost numbers']);
+  assert.deepEqual(judge({ runs, commands: [command(100, 'volume restore --yes db1')] }), []);
 });
 
 test('history checker: a refusal, a command without a switch, and the removal of another copy are no consent', () => {
   const runs = [database('a', 'h1:volume/db1', 0, 202), database('b', 'h2:volume/db1', 202, undefined, 'h2')];
   const judgeAfter = (earlier: CommandRecord): string[] => judge({ runs, commands: [earlier] });
-  assert.deepEqual(
-    judgeAfter(command(200, 'volume restore --replace db1', 'Error: no backup', { outcome: 'failed' })),
-    ['lost numbers'],
-  );
+  assert.deepEqual(judgeAfter(command(200, 'volume restore --yes db1', 'Error: no backup', { outcome: 'failed' })), [
+    'lost numbers',
+  ]);
   assert.deepEqual(judgeAfter(command(20, 'volume use db1 h1')), ['lost numbers']);
   assert.deepEqual(judgeAfter(command(200, 'volume rm --force h3:db1')), ['lost numbers']);
   assert.deepEqual(judgeAfter(command(200, 'volume rm --force h1:db1')), []);

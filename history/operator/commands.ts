@@ -203,7 +203,7 @@ const STACK_COMMANDS: Record<string, CommandKind> = {
     applies: hasSets,
     run: backUpOrRestore(/^stack backup/, (_operator, dice) => [
       `stack backup ${MAIN_STACK}`,
-      `stack restore ${dice.pick(['', '--replace', '--replace', '--test'])} ${MAIN_STACK}`,
+      `stack restore ${dice.pick(['', '--yes', '--yes', '--test'])} ${MAIN_STACK}`,
     ]),
   },
   'stack cancel': {
@@ -293,7 +293,7 @@ const VOLUME_COMMANDS: Record<string, CommandKind> = {
     applies: hasBackups,
     run: backUpOrRestore(/^(volume|stack) backup/, (operator, dice) => {
       const volume = pickVolume(operator, dice);
-      return [`volume backup ${volume}`, `volume restore ${dice.pick(['', '', '--replace', '--test'])} ${volume}`];
+      return [`volume backup ${volume}`, `volume restore ${dice.pick(['', '', '--yes', '--test'])} ${volume}`];
     }),
   },
   'volume use': {

@@ -5,7 +5,6 @@ import type { Command } from 'commander';
 import { App } from '../../cli/app.js';
 import { TIMES_HELP } from '../../cli/flags/period.js';
 import { buildFullProgram, getFullName } from '../../cli/program.js';
-import { SUCCESSORS } from '../../cli/replaced-commands.js';
 import { FakeSwarm } from '../../cli/testing/fake-swarm.js';
 import { must } from '../../lib/assert.js';
 import { code, codeBlock, escaped, link, page, paragraph, table } from './markdown.js';
@@ -64,8 +63,7 @@ function daemonHelp(): string {
   return execFileSync(process.execPath, [swarmd, '--help'], { encoding: 'utf8' }).trimEnd();
 }
 
-const subcommands = ({ commands }: Command): Command[] =>
-  commands.filter((command) => command.name() !== 'help' && !SUCCESSORS.has(getFullName(command)));
+const subcommands = ({ commands }: Command): Command[] => commands.filter((command) => command.name() !== 'help');
 /** Returns the commands of a group, and of the groups within it. A group with flags of its own is a command too. */
 const listLeafCommands = (command: Command): Command[] => [
   ...(command.commands.length === 0 || command.options.length > 0 ? [command] : []),
@@ -113,12 +111,6 @@ function indexPage(program: Command, groups: readonly Group[]): string {
         commands.map((one) => [link(code(getFullName(one)), getFullName(one), file), escaped(one.description())]),
       ),
     ]),
-    '## Earlier spellings',
-    'They keep working, with their own flags and `--help`.',
-    table(
-      ['earlier', 'now'],
-      [...SUCCESSORS].map((names) => names.map(code)),
-    ),
     `## ${TIMES_HEADING}`,
     TIMES,
   );

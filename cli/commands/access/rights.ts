@@ -6,7 +6,6 @@
 import type { Command } from 'commander';
 import { ROLES } from '../../../lib/roles.js';
 import { validateGrantScope } from '../../../model/access/grants.js';
-import { normalizeRole } from '../../../model/access/roles.js';
 import type { Grant } from '../../../proto/types.js';
 import { collectValues } from '../../flags/define.js';
 import { parseChoice } from '../../flags/units.js';
@@ -37,8 +36,7 @@ export const addStackFlags = (command: Command): Command =>
 
 /** Throws INVALID_FIELD, USAGE. */
 export function parseRights({ role: roleName, stack = [], share = [] }: RightsOptions): GrantRights {
-  /** "operate" is accepted as an older name of the role `admin`. */
-  const role = roleName.toLowerCase() === 'operate' ? 'operate' : parseChoice('--role', roleName, ROLES);
+  const role = parseChoice('--role', roleName, ROLES);
   const rights = { role, stacks: splitNames(stack), shared: splitNames(share) } as const;
   validateGrantScope(rights);
   return rights;
@@ -52,4 +50,4 @@ const splitNames = (values: readonly string[]): string[] => [
 export const describeRights = ({ role, stacks }: GrantRights): string =>
   `the role ${role}${stacks.length > 0 ? ` for ${stacks.join(', ')}` : ''}`;
 
-export const isAdmin = ({ role }: GrantRights): boolean => normalizeRole(role) === 'admin';
+export const isAdmin = ({ role }: GrantRights): boolean => role === 'admin';

@@ -35,7 +35,7 @@ interface Options extends FollowFlags, ConsentOptions {
   allowPartial?: boolean;
   test?: boolean;
   dropConstraints?: boolean;
-  replace?: boolean;
+  yes?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -50,8 +50,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
     .option('--allow-partial', 'Restore a set that lacks volumes. Each gets its last earlier backup, if it has one')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
-    .addOption(createYesOption('Do not ask before replacing services and data').implies({ replace: true }))
-    .option('--replace', 'An earlier name of --yes');
+    .addOption(createYesOption('Do not ask before replacing services and data'));
   addConsentOptions(command)
     .addHelpText(
       'after',
@@ -78,7 +77,7 @@ Examples:
 };
 
 function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
-  const { set: backupSetId = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
+  const { set: backupSetId = '', cluster = '', target = '', at, as, test = false, yes: replace = false } = options;
   // Rejects empty values: an unset shell variable in a script must not select the default, such as the latest backup
   // set.
   for (const flag of ['set', 'cluster', 'at', 'as'] as const)

@@ -1,7 +1,4 @@
-/**
- * `swarm ui`: serves the web UI on this machine's loopback address. The role "operate" is accepted as an older name of
- * "admin".
- */
+/** `swarm ui`: serves the web UI on this machine's loopback address. */
 import { swarmError } from '../../../lib/errors.js';
 import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
 import { parseCount, parseChoice } from '../../flags/units.js';
@@ -17,9 +14,9 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-Without a command, it serves the web UI on this machine's loopback address until you press Ctrl-C, and prints a link.
+Serves the web UI on this machine's loopback address until you press Ctrl-C, and prints a link.
 The link signs in one browser, within 10 minutes. Enter prints another. It also works without a majority.
-The commands are for the web UI that the managers serve to a team, with "swarmd --ui".
+For the web UI that the managers serve to a team, with "swarmd --ui", see "swarm access add --ui".
 
 Example:
   swarm ui --role view`,
@@ -30,9 +27,9 @@ Example:
         const ports = port === undefined ? [LOCAL_WEB_UI_PORT, 0] : [parsePort(port)];
         const settings = {
           ports,
-          role: parseChoice('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),
+          role: parseChoice('--role', role, ['view', 'admin'] as const),
         };
-        // Imported lazily, because `swarm ui ls` and shell completion load this file too.
+        // Imported lazily, because shell completion loads this file too.
         await (await import('./local-server.js')).serveLocally(app, settings);
       }),
     );

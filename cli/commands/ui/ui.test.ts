@@ -59,39 +59,35 @@ test('ui: it prints only links, one more for Enter, and serves until Ctrl-C alth
 });
 
 test('ui: a link is made, listed and revoked, and wrong requests say what to do', async (t) => {
-  const { host, swarm, ui } = await setUp(t);
+  const { host, swarm } = await setUp(t);
   await host.init();
   const taken = createServer().listen(0, '127.0.0.1');
   t.after(() => taken.close());
   await once(taken, 'listening');
-  const token = 'token bob --role view --url https://swarm.test';
+  const link = 'access add bob --ui --role view --url https://swarm.test';
   for (const [words, message] of [
-    [`--port ${(taken.address() as AddressInfo).port}`, /Choose another with --port/],
-    ['--port 65536', /0 to 65535/],
-    ['--role root', /one of view, admin/],
-    ['tokn', /"swarm ui" takes no command/],
-    ['token bob', /--role/],
-    ['token bob --role view', /no manager serves the web UI over the network.*--ui 0\.0\.0\.0:2443/],
-    ['token bob --role view --url http://swarm.test', /with https/],
-    [`${token} --expires 0`, /a duration such as/],
-    [`${token} --expires 365d`, /1s to 90d/],
-    ['revoke bob', /bob.* not found/],
+    [`ui --port ${(taken.address() as AddressInfo).port}`, /Choose another with --port/],
+    ['ui --port 65536', /0 to 65535/],
+    ['ui --role root', /one of view, admin/],
+    ['ui tokn', /"swarm ui" takes no command/],
+    ['access add bob --ui', /--role/],
+    ['access add bob --ui --role view', /no manager serves the web UI over the network.*--ui 0\.0\.0\.0:2443/],
+    ['access add bob --ui --role view --url http://swarm.test', /with https/],
+    ['access add bob --role view --url https://swarm.test', /--url.*--ui/],
+    [`${link} --expires 0`, /a duration such as/],
+    [`${link} --expires 365d`, /1s to 90d/],
+    ['access revoke bob', /bob.* not found/],
   ] as const) {
-    const { code, err } = await ui(words);
+    const { code, err } = await swarm(words);
     assert.match(err, message);
     assert.equal(code, 1, words);
   }
 
-  const { out, err } = await ui(`${token} --expires 7d`, { hasColours: true });
+  const { out, err } = await swarm(`${link} --expires 7d`, { hasColours: true });
   assert.match(out, /^https:\/\/swarm\.test\/#token=[\w-]{43}\n$/);
   assert.match(err, /█.*signs in bob for 7d, with the role view/s);
-  assert.doesNotMatch((await ui(token)).err, /█/);
-  assert.match((await ui('ls')).out, /^ID .*\n(\w+ +bob +view +Invited .* ana\n){2}$/);
-  assert.match((await ui('revoke bob')).out, /^(The link \w+ of bob has ended\.\n){2}$/);
-  assert.equal((await ui('ls -q')).out, '');
-
-  const add = 'access add eve --role view --url https://swarm.test';
-  assert.match((await swarm(add)).err, /--url.*--ui/);
-  assert.match((await swarm(`${add} --ui`)).err, /signs in eve for 30d/);
-  assert.match((await swarm('access ls')).out, /^\w+ +eve +view +link /m);
+  assert.match((await swarm(link)).err, /^[^█]*signs in bob for 30d/);
+  assert.match((await swarm('access ls')).out, /^ID .*\n(\w+ +bob +view +link .*\n){2}$/);
+  assert.equal((await swarm('access revoke bob')).code, 0);
+  assert.equal((await swarm('access ls -q')).out, '');
 });

@@ -120,7 +120,7 @@ test('volume backups: only a method with a log adds the span that can be restore
   assert.match((await swarm('volume backups')).out, /STATE +RESTORABLE FROM +LAG\n.* 2026-01-01T00:00:06Z +30 s\n/);
 });
 
-test('volume restore: it replaces the data of a node that is up only after a yes, or with --replace', async (t) => {
+test('volume restore: it replaces the data of a node that is up only after a yes, or with --yes', async (t) => {
   const world = await BackupWorld.withDatabase();
   const swarm = await commandsFor(t, world);
   await world.backUp();
@@ -130,14 +130,14 @@ test('volume restore: it replaces the data of a node that is up only after a yes
   assert.match(refused.err, /use --yes/);
   const agreed = await swarm('volume restore data', { readLine: () => Promise.resolve('y') });
   assert.match(agreed.out, /^data: restored on h1 from the backup aaaaaaa2 .*\(60 minutes old\)/);
-  assert.equal((await swarm('volume restore --replace data')).code, 0);
+  assert.equal((await swarm('volume restore --yes data')).code, 0);
 });
 
 test('volume restore: --at says how it has understood the time, and refuses what it cannot do', async (t) => {
   const world = await BackupWorld.withDatabase();
   const swarm = await commandsFor(t, world);
   await world.backUp();
-  const { code, err } = await swarm('volume restore --replace --at 10:30 data', { env: { TZ: 'Asia/Kolkata' } });
+  const { code, err } = await swarm('volume restore --yes --at 10:30 data', { env: { TZ: 'Asia/Kolkata' } });
   assert.deepEqual([code, err.split('\n')[0]], [0, 'Going back to 2026-01-01 10:30:00 UTC+05:30.']);
   assert.equal(world.cluster.volume().history.at(-1)?.backup?.at, '2026-01-01T05:00:00.000Z');
   const refusals: [string, RegExp][] = [

@@ -31,7 +31,7 @@ interface Options extends FollowFlags {
   cluster?: string;
   from?: string;
   test?: boolean;
-  replace?: boolean;
+  yes?: boolean;
   allowPartial?: boolean;
   alone?: boolean;
 }
@@ -52,10 +52,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
-    .addOption(
-      createYesOption('Do not ask before replacing data that a task may still write to').implies({ replace: true }),
-    )
-    .option('--replace', 'An earlier name of --yes')
+    .addOption(createYesOption('Do not ask before replacing data that a task may still write to'))
     .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')
     .addOption(
       new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
@@ -100,7 +97,7 @@ Examples:
         const callOptions = { ...RESTIC_CALL_OPTIONS, checkCommand: `swarm volume inspect ${shellQuote(ref)}` };
         const requestRestore = (replace: boolean): Promise<Volume> =>
           app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, callOptions);
-        const volume = await requestRestore(options.replace ?? false).catch(async (error: unknown) => {
+        const volume = await requestRestore(options.yes ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES') && !hasCode(error, 'TASK_MAY_WRITE')) throw error;
           if (await confirm(app, formatPromptedRisk(`${getErrorMessage(error)}. Continue?`)))
             return requestRestore(true);

@@ -31,7 +31,7 @@ export const tour: Tour = async (stage) => {
 
   await stage.step('an operator sees who has access, and ends a link and a sign-in', async () => {
     const other = await stage.visit(await site.process.link());
-    await cluster.swarm('ui', 'token', 'x'.repeat(64), '--role', 'view', '--url', 'https://swarm.test');
+    await cluster.swarm('access', 'add', '--ui', 'x'.repeat(64), '--role', 'view', '--url', 'https://swarm.test');
     await tab.sees('unused link');
     await page.getByLabel('Name').fill('<b>$(id)');
     await page.getByRole('button', { name: 'Admin' }).click();

@@ -53,7 +53,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
   for (const image of [mariadb, restic]) await loadImage(lab, image, ['h1', 'h2', 'h3']);
   const password = folder(t)('password', 'a long password');
   const key = folder(t)('key', 'another long text, for the secrets');
-  const createTarget = `swarm volume target create --password-file ${password} --recovery-key-file ${key} vault ${dirname(password)}`;
+  const createTarget = `swarm backup-target create --password-file ${password} --recovery-key-file ${key} vault ${dirname(password)}`;
   const type = (script: string) =>
     lab.must('h1', ['sh', '-ec', `exec 2>&1; mkdir -p /var/lib/shop; cd /var/lib/shop; ${script}`], { input: PROJECT });
   let server = 'h1';

@@ -6,6 +6,7 @@ import type { chapters } from '../chapters.js';
 import type { Cluster } from '../cluster.js';
 import { DatabaseProject, definePostgres, findAdvice, HOST, locateVolume, PGDATA } from '../data/database-project.js';
 import { folder } from '../folder.js';
+import { findBackupCommands } from '../backup-commands.js';
 
 type Chapter = ReturnType<typeof chapters>;
 
@@ -21,7 +22,8 @@ export async function addTarget(t: TestContext, cluster: Cluster): Promise<void>
     '--recovery-key-file',
     write('key', 'another long text, for the secrets'),
   ];
-  await cluster.swarm('volume', 'target', 'create', ...flags, 'vault', dirname(folder(t)('empty')));
+  const { target } = await findBackupCommands(cluster);
+  await cluster.swarm(...target, 'create', ...flags, 'vault', dirname(folder(t)('empty')));
 }
 
 /** The stack "shop", whose database begins in the host folder ./db. */
@@ -42,13 +44,18 @@ export class ConvertedShop extends DatabaseProject {
     await this.type('mkdir db; swarm stack deploy');
     await this.verifyAndWrite(this.original, 'shop_db');
     this.rowsInOriginal = this.confirmed.length;
-    await this.type(`swarm stack backup shop; swarm backup ${MANAGERS}; swarm stack deploy --convert-folders`);
+    const backUpManagers = (await findBackupCommands(this.cluster)).managerBackup.join(' ');
+    await this.type(
+      `swarm stack backup shop; swarm ${backUpManagers} ${MANAGERS}; swarm stack deploy --convert-folders`,
+    );
     await this.verifyAndWrite(this.volume, 'shop_db');
   }
 
   /** Follows the guide's steps for a former manager, which becomes a new node. */
   async leaveAndRestore(): Promise<void> {
-    await this.type(`swarm leave --force; swarm restore --advertise-addr ${this.cluster.address(HOST)} ${MANAGERS}`);
+    await this.type(
+      `swarm leave --force; swarm manager restore --advertise-addr ${this.cluster.address(HOST)} ${MANAGERS}`,
+    );
     await this.cluster.caughtUp();
     for (const { id, manager_status } of this.cluster.nodes)
       if (!manager_status) await this.type(`swarm node rm --force --yes ${id}`);
@@ -90,7 +97,7 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
 
   await chapter('the state directory is lost: the restored manager holds the task until the next deploy', async () => {
     await deleteState();
-    await shop.type(`swarm restore ${address} ${MANAGERS}`);
+    await shop.type(`swarm manager restore ${address} ${MANAGERS}`);
     await shop.assertHeld();
     await shop.deployAndVerify();
   });

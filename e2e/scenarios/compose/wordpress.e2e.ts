@@ -141,7 +141,7 @@ test('WordPress with MariaDB keeps its uploads', async (t) => {
 
   await chapter("the guide's backups bring both folders back when the host is lost for good", async () => {
     const password = folder(t)('password', 'a long password');
-    await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+    await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
     const guide = printedIn('compose.md', '## Back up MariaDB and SQLite', 'yaml');
     const { db, gitea } = (parse(guide) as { volumes: Record<string, object> }).volumes;
     const volumes = { db, html: { ...gitea, 'x-folder': './html' } };

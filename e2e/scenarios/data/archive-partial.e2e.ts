@@ -48,11 +48,11 @@ test('archive: a restore from S3 that cannot be complete fails, and says what is
     const lack = /are missing all commits after \S+Z: the replay has ended at the WAL position \S+, but/;
     assert.match(await refusal('--test'), lack);
     assert.match((await cluster.trySwarm('status')).stdout, /the test of a restore of volume shop_db has failed/);
-    assert.match(await refusal('--replace'), /Nothing was changed.*--allow-partial/);
+    assert.match(await refusal('--yes'), /Nothing was changed.*--allow-partial/);
   });
 
   await chapter('the flag of that message restores what there is', async () => {
-    assert.match(await cluster.swarm('volume', 'restore', '--replace', '--allow-partial', 'shop_db'), /It is partial/);
+    assert.match(await cluster.swarm('volume', 'restore', '--yes', '--allow-partial', 'shop_db'), /It is partial/);
     await cluster.swarm('service', 'start', 'shop_db');
     await shop.stored();
     assert.equal(await shop.sql('TABLE notes'), 'kept');

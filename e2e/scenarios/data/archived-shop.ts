@@ -44,7 +44,7 @@ export class ArchivedShop extends PostgresStack {
     const files = Object.entries({ ...keys, password: BACKUP_PASSWORD });
     const access = files.flatMap(([name, text]) => [`--${name}-file`, shop.write(name, text)]);
     if (!s3) await lab.must('h1', ['mkdir', FOLDER]);
-    await cluster.swarm('volume', 'target', 'create', ...access, 'vault', s3?.address ?? FOLDER);
+    await cluster.swarm('backup-target', 'create', ...access, 'vault', s3?.address ?? FOLDER);
     return shop;
   }
 
@@ -113,7 +113,7 @@ export class ArchivedShop extends PostgresStack {
   /** Restores the volume in its place, and waits for the new chain. */
   async restore(...flags: string[]): Promise<void> {
     const { chain } = await this.reaches('no backup runs', (_, { operation }) => !operation);
-    await this.cluster.swarm('volume', 'restore', '--replace', ...flags, 'shop_db');
+    await this.cluster.swarm('volume', 'restore', '--yes', ...flags, 'shop_db');
     await this.reaches('a new chain has its base backup', (status) => status.chain !== chain && status.has_base);
   }
 }

@@ -85,8 +85,8 @@ const emptied: Story = async (db, cluster) => {
   assert.match(await db.status(), /swarm volume backup --accept emptied_db/);
   assert.doesNotMatch(await cluster.swarm('volume', 'backups'), /^emptied_db .* ok$/m);
 
-  const { code, stderr } = await cluster.trySwarm('volume', 'restore', '--replace', db.name);
-  if (code !== 0) await db.follow(stderr.replace('restore ', 'restore --replace '), 'volume restore');
+  const { code, stderr } = await cluster.trySwarm('volume', 'restore', '--yes', db.name);
+  if (code !== 0) await db.follow(stderr.replace('restore ', 'restore --yes '), 'volume restore');
   await cluster.swarm('service', 'start', db.name);
   await db.hasAllOn('h3');
   await cluster.swarm('volume', 'backup', db.name);
@@ -174,13 +174,13 @@ const rejoined: Story = async (db, cluster) => {
 const recovered: Story = async (db, cluster, t) => {
   const { lab } = cluster;
   const file = join(dirname(folder(t)('empty')), 'managers');
-  await cluster.swarm('backup', file);
+  await cluster.swarm('manager', 'backup', file);
   await cluster.swarm('volume', 'move', db.name, 'h2');
   await db.runsOn('h2');
   await lab.powerOff('h2');
   await lab.kill('h1', 'swarmd');
   await lab.must('h1', ['rm', '-r', '/var/lib/swarm']);
-  const restored = await cluster.trySwarm('restore', '--advertise-addr', cluster.address('h1'), file);
+  const restored = await cluster.trySwarm('manager', 'restore', '--advertise-addr', cluster.address('h1'), file);
   const old = cluster.running(db.name).map(({ id }) => id);
   await cluster.until(
     'the task of the backup has ended',
@@ -238,7 +238,7 @@ test('data in doubt: the cluster waits or says so', async (t) => {
   const cluster = await Cluster.up(t, 3);
   await loadImage(cluster.lab, restic);
   const password = folder(t)('password', 'a long password');
-  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
   const repositories = join(dirname(password), await clusterIdOf(cluster));
   for (const [stack, title, story, changes] of STORIES) {
     await t.test(title, async (t) => {

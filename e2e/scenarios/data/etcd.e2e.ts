@@ -37,7 +37,7 @@ done`;
 /** For an election, or some attempts at a lost member, on a busy machine. */
 const GAP_SECONDS_MAX = 15;
 const ADD_TARGET =
-  'swarm volume target create --password-file password --recovery-key-file recovery.key --ssh-key-file ssh.key --known-hosts-file known_hosts vault';
+  'swarm backup-target create --password-file password --recovery-key-file recovery.key --ssh-key-file ssh.key --known-hosts-file known_hosts vault';
 
 test('etcd: three members keep their quorum and every confirmed write, and are restored in a new swarm', async (t) => {
   const software = await available(t, Promise.all([minimalDebian(), etcdImage(IMAGE), resticImage()]));

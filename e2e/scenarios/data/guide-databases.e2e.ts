@@ -32,7 +32,7 @@ test("the guides' backups restore real databases", async (t) => {
     await sql(`${PLACES}; ALTER DATABASE postgres SET work_mem = '7MB'`);
     await user.type('swarm volume backup shop_db');
     await sql('DROP TABLE places');
-    await user.type('swarm volume restore --replace shop_db');
+    await user.type('swarm volume restore --yes shop_db');
     const found = await sql(`SELECT ST_Distance(place, ST_Point(0, 0)), name, current_setting('work_mem'),
       (normalize_address('1 Main Street')).streetname FROM places, topology.topology`);
     assert.equal(found, '5|roads|7MB|Main');
@@ -51,7 +51,7 @@ test("the guides' backups restore real databases", async (t) => {
     await user.deploy({ services: POSTGIS, volumes: { db: BACKED_UP.roles } });
     assert.match(await user.type(printedIn('stack-backups.md', '## Test it')), /^shop_db .* ok$/m);
     await sql('DROP TABLE orders; DROP ROLE app');
-    await user.type('swarm volume restore --replace shop_db');
+    await user.type('swarm volume restore --yes shop_db');
     assert.equal(await sql(`SELECT tableowner FROM pg_tables WHERE tablename = 'orders'`), 'The Owner');
     const asApp = `PGPASSWORD='its own' psql -h "$(hostname)" -U app postgres -Atc 'SELECT id FROM orders'`;
     assert.equal(await user.exec('shop_db', ['true'], ['sh', '-c', asApp]), '42');
@@ -77,7 +77,7 @@ test("the guides' backups restore real databases", async (t) => {
       CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO SELECT 1`);
     await user.type('swarm volume backup apps_project.db');
     await ask('DROP TABLE orders');
-    await user.type('swarm volume restore --replace apps_project.db');
+    await user.type('swarm volume restore --yes apps_project.db');
     const found = await ask('SELECT twice(id), hex(data), event_name FROM orders, information_schema.events');
     assert.equal(found, '42\t00FF0D0A27\tnightly');
   });
@@ -89,7 +89,7 @@ test("the guides' backups restore real databases", async (t) => {
     const [last, data] = (await ask('SELECT max(rowid), hex(data) FROM ticks')).split('|');
     await user.type('swarm volume backup apps_project.gitea');
     await ask('DELETE FROM ticks');
-    await user.type('swarm volume restore --replace apps_project.gitea');
+    await user.type('swarm volume restore --yes apps_project.gitea');
     const found = await ask(
       `PRAGMA integrity_check; SELECT count(*), max(rowid), hex(data) FROM ticks WHERE rowid <= ${last}`,
     );

@@ -43,7 +43,7 @@ export class GuideReader {
   }
 
   async addTarget(): Promise<void> {
-    await this.type(`swarm volume target create --password-file ${this.#password} vault ${dirname(this.#password)}`);
+    await this.type(`swarm backup-target create --password-file ${this.#password} vault ${dirname(this.#password)}`);
   }
   /** Returns the output and the errors of commands, all of which must succeed. */
   type(script: string): Promise<string> {

@@ -67,7 +67,7 @@ test('the guide upgrades PostgreSQL from 15 to 18', async (t) => {
   await chapter('backups continue: a row that only the WAL has is restored', async () => {
     await sql('INSERT INTO orders DEFAULT VALUES');
     await user.statusWith(/All is well/);
-    await user.type('swarm volume restore --replace shop_db18');
+    await user.type('swarm volume restore --yes shop_db18');
     assert.equal(await orders(), '18|{1,2}');
   });
 

@@ -49,12 +49,12 @@ export async function histories(t: TestContext, version: PostgresVersion): Promi
   });
 
   await chapter('after two restores, each moment has the history that was true then', async () => {
-    await shop.restore('--replace', '--at', moments.a, 'shop_db');
+    await shop.restore('--yes', '--at', moments.a, 'shop_db');
     const between = (await shop.volume()).history.findLast(({ kind }) => kind === 'restore')?.ended_at ?? '';
     await shop.isProtected();
     moments.c = await note(shop, 'c');
     assert.equal(await shop.sql(NOTES), 'a c');
-    await shop.restore('--replace', '--at', moments.b, 'shop_db');
+    await shop.restore('--yes', '--at', moments.b, 'shop_db');
     await shop.isProtected();
     await note(shop, 'd');
     assert.equal(await shop.copy('second', ['--at', moments.c], NOTES), 'a c');

@@ -10,6 +10,7 @@ import { until } from '../../lab/run.js';
 import type { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
+import { findBackupCommands } from '../backup-commands.js';
 import { clusterWith, PostgresStack, psql } from './postgres-stack.js';
 
 const USER = 'shop';
@@ -50,7 +51,8 @@ export class Shop extends PostgresStack {
     const cluster = await clusterWith(t, [postgresImage(version)], up);
     if (!cluster) return undefined;
     const shop = new Shop(t, cluster, version);
-    await cluster.swarm('volume', 'target', 'create', '--password-file', shop.password, 'vault', shop.vault);
+    const { target } = await findBackupCommands(cluster);
+    await cluster.swarm(...target, 'create', '--password-file', shop.password, 'vault', shop.vault);
     return shop;
   }
 

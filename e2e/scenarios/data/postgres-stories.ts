@@ -39,7 +39,7 @@ async function dumpedTable(shop: Shop): Promise<void> {
   await shop.deploy({ backup: { method: 'dump', ...commands } });
   await shop.cluster.swarm('volume', 'backup', 'shop_db');
   await shop.sql('DROP TABLE customers');
-  await shop.restore('--replace', 'shop_db');
+  await shop.restore('--yes', 'shop_db');
   assert.equal(await shop.sql(NAMES), 'Cy');
 }
 
@@ -62,7 +62,7 @@ async function badMigration(shop: Shop): Promise<void> {
   assert.equal(await shop.sql(`SELECT to_regclass('customers') IS NULL`), 't');
   const numbers = await shop.cluster.swarm('stack', 'history', '--format', '{{.Revision}}', 'shop');
   const last = Math.max(...numbers.trim().split('\n').map(Number));
-  const said = await shop.restore('--replace', '--before-revision', String(last), 'shop_db');
+  const said = await shop.restore('--yes', '--before-revision', String(last), 'shop_db');
   assert.match(said, /and its WAL, up to \S+Z .* The old data stays in h\d:shop_db\.old-/);
   assert.equal(await shop.sql(NAMES), 'Cy');
 }

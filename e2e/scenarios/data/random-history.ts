@@ -179,7 +179,7 @@ export class RandomHistory {
   }
 
   async #restoreInPlace(moment: Moment): Promise<void> {
-    const said = await this.#ledger.record(moment.rows, () => this.#restore(moment, '--replace', 'shop_db'));
+    const said = await this.#ledger.record(moment.rows, () => this.#restore(moment, '--yes', 'shop_db'));
     this.#check(said, await this.#shop.sql(ROWS), moment.rows);
     this.#recent = [];
   }

@@ -142,6 +142,6 @@ test('restore-tests', { skip }, async (t) => {
   // Its small disk will hide all volumes that it has by then.
   await cluster.swarm('node', 'update', '--label-add', `${RECEIVERS_LABEL}=off`, 'h3');
   const password = folder(t)('password', 'a long password');
-  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
   await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, tour));
 });

@@ -66,7 +66,7 @@ export async function backUpUnsavedWrites(
   /** Deletes all keys, restores the last backup, and returns how many keys Redis has then. */
   const restore = async (): Promise<number> => {
     assert.equal(await ask('flushall'), 'OK');
-    await run('volume', 'restore', '--replace', VOLUME);
+    await run('volume', 'restore', '--yes', VOLUME);
     await waitForRedis();
     return Number(await ask('dbsize'));
   };

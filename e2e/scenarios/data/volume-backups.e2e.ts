@@ -141,7 +141,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
   const access = [...keys, write('key', SECRET_ACCESS_KEY), '--password-file'];
 
   await chapter('both methods store a backup', async () => {
-    await cluster.swarm('volume', 'target', 'create', ...access, write('good', BACKUP_PASSWORD), 'vault', s3.address);
+    await cluster.swarm('backup-target', 'create', ...access, write('good', BACKUP_PASSWORD), 'vault', s3.address);
     const constraints = [`node.hostname == ${HOME}`];
     const atHome = {
       services: Object.fromEntries(METHODS.map((name) => [name, { deploy: { placement: { constraints } } }])),
@@ -159,7 +159,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
   });
 
   await chapter('a wrong password is not stored, and a target that is down stops nothing', async () => {
-    const wrong = await cluster.trySwarm('volume', 'target', 'update', ...access, write('bad', 'wrong'), 'vault');
+    const wrong = await cluster.trySwarm('backup-target', 'update', ...access, write('bad', 'wrong'), 'vault');
     assert.match(wrong.stderr, /^Error: .*password/m);
     const before = await shop.container('stop');
     await s3.stop();
@@ -207,7 +207,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
       await shop.written('stop');
       const before = await shop.container('stop');
       await s3.silence();
-      await cluster.swarm('volume', 'restore', '--replace', '--detach', 'shop_stop');
+      await cluster.swarm('volume', 'restore', '--yes', '--detach', 'shop_stop');
       await shop.restic();
       await strike();
       assert.deepEqual(await shop.container('stop'), before);
@@ -259,7 +259,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
 
   await chapter('no log has a secret', async () => {
     const logs = lab.hosts.map(({ name }) => lab.log(name, 'swarmd', 100_000)).join('\n');
-    const shown = logs + (await cluster.swarm('volume', 'target', 'inspect', 'vault'));
+    const shown = logs + (await cluster.swarm('backup-target', 'inspect', 'vault'));
     for (const secret of ['correct horse', SECRET_ACCESS_KEY]) assert.ok(!shown.includes(secret));
   });
 });

@@ -68,7 +68,7 @@ test('a volume above the VOLUME of its image', async (t) => {
       await user.deploy(stack(volume, WRONG), method, '--accept anonymous-data');
       assert.equal(await user.sql(name, `SELECT to_regclass('orders')`), '');
       if (method === 'postgres') await user.statusWith(/backup of volume postgres_db has failed/);
-      for (const flag of ['--test', '--replace'])
+      for (const flag of ['--test', '--yes'])
         assert.match(
           await user.refusal(`swarm volume restore ${flag} --at ${before} ${name}`),
           new RegExp(`mount ${name} at ${RIGHT},.* --at`),
@@ -92,7 +92,7 @@ test('a volume above the VOLUME of its image', async (t) => {
     const backup = { to: 'vault', method: 'dump', dump: 'cat /db/rows', load: 'cat >/rows', ready: 'true' };
     await user.deploy({ services: { db }, volumes: { db: { 'x-backup': backup } } }, 'empty');
     await user.type(`swarm exec empty_db sh -c 'seq 100 >/db/rows'; swarm volume backup empty_db`);
-    for (const flag of ['--test', '--replace'])
+    for (const flag of ['--test', '--yes'])
       assert.match(await user.refusal(`swarm volume restore ${flag} empty_db`), /"load" has written no data/);
     assert.equal(await user.exec('empty_db', ['tail', '-n1', '/db/rows']), '100');
   });

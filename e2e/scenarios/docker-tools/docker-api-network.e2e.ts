@@ -19,7 +19,7 @@ test('docker api: another machine uses the swarm by a DNS name, until its certif
   await lab.swarm('h1', ['init', '--advertise-addr', lab.address('h1')]);
   const token = (await lab.swarm('h1', ['join-token', '-q', 'manager'])).trim();
   await lab.swarm('h2', ['join', '--token', token, `${lab.address('h1')}:2377`]);
-  await lab.swarm('h1', ['api', 'cert', 'laptop', '--out', files]);
+  await lab.swarm('h1', ['access', 'add', 'laptop', '--role', 'admin', '--out', files]);
 
   await lab.must('h3', ['tee', '-a', '/etc/hosts'], { input: `${lab.address('h2')} ${NAME}\n` });
   const env = { DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: files };
@@ -54,7 +54,7 @@ test('docker api: another machine uses the swarm by a DNS name, until its certif
 
   await lab.swarm('h1', ['api', 'revoke']);
   await until('h2 refuses the certificate', async () => (await docker('', 'version')).code !== 0);
-  await lab.swarm('h1', ['api', 'cert', 'laptop', '--out', files]);
+  await lab.swarm('h1', ['access', 'add', 'laptop', '--role', 'admin', '--out', files]);
   await until('h2 has a certificate of the new root', async () => (await docker('', 'version')).code === 0);
   assert.equal(await said('', 'service', 'ls', '--format', '{{.Name}}'), 'web');
 });

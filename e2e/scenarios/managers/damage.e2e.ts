@@ -28,7 +28,7 @@ test('damage: the only manager recovers from lost files and a damaged log, and i
     });
     assert.deepEqual([await cluster.containers('h1', 'web'), await cluster.containers('h2', 'web')], before);
   };
-  await cluster.on('h1', 'backup', BACKUP);
+  await cluster.on('h1', 'manager', 'backup', BACKUP);
 
   await chapter('small files that are empty or gone are put back', async () => {
     assert.match(await damaged('rm node.json && : > manager-keys.json && rm -r certificates'), /^Swarm: active/);
@@ -38,7 +38,7 @@ test('damage: the only manager recovers from lost files and a damaged log, and i
   await chapter('a damaged log: the backup takes its place', async () => {
     const info = await damaged('rm raft/log/CURRENT');
     assert.match(info, /Error: the raft log in \S+ is damaged: .* run "swarm manager restore FILE" here/);
-    const restored = await cluster.tryOn('h1', 'restore', '--advertise-addr', cluster.address('h1'), BACKUP);
+    const restored = await cluster.tryOn('h1', 'manager', 'restore', '--advertise-addr', cluster.address('h1'), BACKUP);
     assert.equal(restored.code, 0, restored.stderr);
     assert.match(restored.stdout, /is that node again/);
     assert.match(restored.stderr, /The damaged state that was on this host is in \/var\/lib\/swarm\/replaced-/);

@@ -128,7 +128,7 @@ test('prometheus: the rules pass promtool, and each query of the dashboard retur
     const keys = ['--access-key-id-file', write('id', ACCESS_KEY_ID)];
     keys.push('--secret-access-key-file', write('key', SECRET_ACCESS_KEY));
     const target = ['--password-file', write('password', BACKUP_PASSWORD), '--managers-schedule', '@daily'];
-    await cluster.swarm('volume', 'target', 'create', ...keys, ...target, 'vault', s3.address);
+    await cluster.swarm('backup-target', 'create', ...keys, ...target, 'vault', s3.address);
 
     let empty = QUERIES;
     const allAnswer = async (): Promise<boolean> => {

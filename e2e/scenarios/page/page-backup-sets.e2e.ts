@@ -158,6 +158,6 @@ test('page-backup-sets', { skip }, async (t) => {
   const write = folder(t);
   const password = write('password', 'a long password');
   const keys = ['--password-file', password, '--recovery-key-file', write('key', 'a recovery key that is long enough')];
-  const createTarget = ['volume', 'target', 'create', ...keys, 'vault', dirname(password)];
+  const createTarget = ['backup-target', 'create', ...keys, 'vault', dirname(password)];
   await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, (stage) => tour(stage, createTarget)));
 });

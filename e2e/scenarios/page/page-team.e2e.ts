@@ -50,7 +50,7 @@ test('the page for a team: three managers serve it over TLS', { skip: browserPro
       text.test((await visitor.ask('GET', '/').catch(() => null))?.body ?? ''),
     );
   for (const visitor of [h1, h2, h3]) await answers(visitor, /<html/);
-  const invite = (name: string, role = 'operate') => cluster.swarm('ui', 'token', name, '--role', role);
+  const invite = (name: string, role = 'admin') => cluster.swarm('access', 'add', '--ui', name, '--role', role);
   let ana = '';
 
   await chapter(
@@ -69,7 +69,7 @@ test('the page for a team: three managers serve it over TLS', { skip: browserPro
   await chapter('revoking closes the tabs at every manager, and the timeline tells it all', async () => {
     const bob = await h1.signIn(await invite('bob', 'view'));
     const tabs = await Promise.all([h1, h2, h3].map((visitor) => visitor.openTab(bob)));
-    await cluster.on('h2', 'ui', 'revoke', 'bob');
+    await cluster.on('h2', 'access', 'revoke', 'bob');
     await patiently('the tabs close', Promise.all(tabs.map(closed)));
     assert.equal((await h3.ask('GET', SIGN_IN_PATH, bearer(bob))).status, 401);
     const told = await cluster.on('h3', 'timeline', '--since', '1h');
@@ -89,7 +89,7 @@ test('the page for a team: three managers serve it over TLS', { skip: browserPro
       onFault: assert.fail,
       context,
     });
-    await tab.open(await cluster.swarm('ui', 'token', 'cleo', '--role', 'operate', '--url', h2.origin));
+    await tab.open(await cluster.swarm('access', 'add', '--ui', 'cleo', '--role', 'admin', '--url', h2.origin));
     await tab.open('/access');
     await tab.sees('this browser');
     await tab.check();

@@ -55,7 +55,7 @@ async function work(laptop: Laptop, word: string): Promise<void> {
     swarm cp -q bytes shop_web:/data/bytes; swarm cp -q shop_web:/data/bytes back; cmp bytes back
     swarm volume cp --live h3:shop_data data.tar; tar xOf data.tar --wildcards '*bytes' | cmp - bytes
     swarm volume cp data.tar h2:copy_${word}
-    swarm backup saved; swarm restore --verify saved`);
+    swarm manager backup saved; swarm manager restore --verify saved`);
 
   const forward = laptop.start('swarm port-forward shop_web :80');
   const [address] = await forward.line(/127\.0\.0\.1:\d+/);

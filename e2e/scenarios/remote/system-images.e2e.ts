@@ -43,7 +43,7 @@ test('system images: a node that joins while the registry is down gets its proxy
   mkdirSync(vault);
   await cluster.swarm('update', '--proxy-image', proxy);
   const access = ['--image', restic, '--password-file', password];
-  await cluster.swarm('volume', 'target', 'create', ...access, 'vault', vault);
+  await cluster.swarm('backup-target', 'create', ...access, 'vault', vault);
   await deploy('shop', 'h1', {});
   await new Curl(cluster, 'h1', 'h1').until(200, 'http://shop.test/');
   const first = await listProxies();
@@ -51,7 +51,7 @@ test('system images: a node that joins while the registry is down gets its proxy
   // The first target comes before its pin, so h1 may have pulled the tag. For the second one, it pulls the pin.
   await lab.exec('h1', ['docker', 'rmi', '--force', restic]);
   mkdirSync(`${vault}-2`);
-  await cluster.swarm('volume', 'target', 'create', ...access, 'second', `${vault}-2`);
+  await cluster.swarm('backup-target', 'create', ...access, 'second', `${vault}-2`);
   await registry.stop();
   await lab.must('h1', ['docker', 'image', 'prune', '--force']);
   await cluster.swarm('image', 'prune', '--all', '--force');

@@ -106,7 +106,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
       'swarm exec --privileged shop_web id',
       'docker run --rm busybox id',
       'swarm join-token worker',
-      'swarm backup stolen',
+      'swarm manager backup stolen',
       'swarm access add more --role admin',
     ])
       await ci.isRefused(line, /needs the role admin/);

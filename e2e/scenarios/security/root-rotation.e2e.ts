@@ -26,7 +26,7 @@ test('root rotation: no request fails, no container restarts, and the old root i
   const containers = () => Promise.all(NODES.map((host) => cluster.containers(host)));
   const before = await containers();
   const backup = folder(t)('swarm.backup');
-  await cluster.swarm('backup', backup);
+  await cluster.swarm('manager', 'backup', backup);
   const token = await cluster.token();
   const digestOf = (text: string): string => must(/SWMTKN-1-(\w+)-/.exec(text)?.[1], 'the digest of a token');
 

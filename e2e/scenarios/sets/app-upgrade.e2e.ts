@@ -48,7 +48,7 @@ test('an app is rehearsed, upgraded and taken back', async (t) => {
   const [git, chapter] = [new GiteaStack(t, cluster, registry), chapters(t)];
   const rehearse = printedIn(GUIDE, '## Rehearse and upgrade');
   const restore = (set: string) =>
-    git.type(printedIn(GUIDE, 'in place of `ID`:').replace('--set ID', `--replace --set ${set}`));
+    git.type(printedIn(GUIDE, 'in place of `ID`:').replace('--set ID', `--yes --set ${set}`));
   const findContainer = async () => (await cluster.containers('h1', 'git_app')).find(({ running }) => running);
   const copyRuns = () => cluster.services.some(({ spec }) => spec.name === COPY) && cluster.running(COPY).length > 0;
   await Promise.all([registry.add(images), cluster.waitLongForNodes()]);

@@ -90,10 +90,7 @@ test('backup sets: after a failure, the writers run again and the previous set s
 
   await chapter('a restore that lacks one volume changes none, and stops nothing', async () => {
     const containers = await running();
-    assert.match(
-      (await swarm('stack', 'restore', '--replace', 'app')).stderr,
-      /app_b.*No service or volume was changed/,
-    );
+    assert.match((await swarm('stack', 'restore', '--yes', 'app')).stderr, /app_b.*No service or volume was changed/);
     assert.deepEqual(await running(), containers);
     assert.deepEqual(await inWriters('cat /data/text'), ['later\n', 'later\n']);
     renameSync(`${repository}.away`, repository);
@@ -101,7 +98,7 @@ test('backup sets: after a failure, the writers run again and the previous set s
 
   await chapter("a volume's own backups do not expire its part of the set", async () => {
     await cluster.swarm('volume', 'backup', 'app_a');
-    await cluster.swarm('stack', 'restore', '--replace', 'app');
+    await cluster.swarm('stack', 'restore', '--yes', 'app');
     assert.deepEqual(await inWriters('cat /data/text'), ['first\n', 'first\n']);
   });
 
@@ -126,7 +123,7 @@ test('backup sets: after a failure, the writers run again and the previous set s
       async () => !(await lab.must('h4', ['docker', 'ps'])).includes('restic'),
     );
     await inWriters('rm /data/text');
-    await lab.swarm(manager, ['stack', 'restore', '--replace', 'app']);
+    await lab.swarm(manager, ['stack', 'restore', '--yes', 'app']);
     assert.deepEqual(await inWriters('cat /data/text'), ['third\n', 'third\n']);
   });
 });

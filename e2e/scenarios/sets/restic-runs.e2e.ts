@@ -46,12 +46,12 @@ const EXPECTED: [string, string[]][] = [
   ['volume backup shop_files', [TWO_PASSES]],
   ['volume backups shop_files', ['snapshots']],
   ['volume restore --test shop_files', ['snapshots', 'restore']],
-  ['volume restore --replace shop_files', ['snapshots', 'restore']],
+  ['volume restore --yes shop_files', ['snapshots', 'restore']],
   ['stack backup shop', ['snapshots', TWO_PASSES, `${CREATE}, backup, ${CONFIRM}, check, prune`]],
   ['stack backup shop', ['snapshots', TWO_PASSES, `snapshots, backup, ${CONFIRM}`]],
   ['stack backups shop', ['snapshots, snapshots']],
   ['stack restore --test shop', SET_RESTORE],
-  ['stack restore --replace shop', SET_RESTORE],
+  ['stack restore --yes shop', SET_RESTORE],
 ];
 const OF_ARCHIVE = {
   shipment: 'snapshots, backup',

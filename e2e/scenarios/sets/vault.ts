@@ -25,7 +25,7 @@ export class Vault {
     for (const name of ['_index', ...repositories.map((each) => join(id, each))])
       if (!existsSync(join(this.address, name))) await initWithCheapKey(join(this.address, name), this.password);
     const keys = ['--password-file', this.password, '--recovery-key-file', this.#recoveryKey];
-    await cluster.swarm('volume', 'target', 'create', ...keys, 'vault', this.address);
+    await cluster.swarm('backup-target', 'create', ...keys, 'vault', this.address);
   }
 
   /** Runs commands of the manual in the folder with the user's files. */

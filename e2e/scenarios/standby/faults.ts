@@ -88,7 +88,7 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
   await chapter('managers from before a failover do not go back to the former primary', async () => {
     const { primary, standby } = await bank.isProtected();
     const { id: lost } = cluster.node('h1');
-    await cluster.swarm('backup', BACKUP);
+    await cluster.swarm('manager', 'backup', BACKUP);
     await lab.cut(primary);
     await until('the standby has taken over', () => bank.serves(standby), { everyMs: 200 });
     await bank.hasAllRows();
@@ -96,7 +96,7 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
     for (const host of [primary, standby]) await lab.must(host, ['rm', '-r', '/var/lib/swarm/raft']);
     await lab.heal(primary);
     await lab.swarm('h1', ['leave', '--force']);
-    await lab.swarm('h1', ['restore', '--advertise-addr', cluster.address('h1'), BACKUP]);
+    await lab.swarm('h1', ['manager', 'restore', '--advertise-addr', cluster.address('h1'), BACKUP]);
     await lab.swarm('h1', ['node', 'rm', '--force', lost]);
     await lab.startSwarmd(primary);
     const states = () => lab.swarm('h1', ['node', 'ls', '--format', '{{.Hostname}} {{.Status}}']);

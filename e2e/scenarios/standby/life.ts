@@ -36,7 +36,7 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
 
   await chapter('it goes back to moments on both sides of a failover, and gets a new standby', async () => {
     const password = folder(t)('password', 'a long password');
-    await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+    await cluster.swarm('backup-target', 'create', '--password-file', password, 'vault', dirname(password));
     await bank.deploy({ 'x-standby': true, 'x-backup': { to: 'vault', method: 'postgres' } });
     const hasBase = () =>
       bank.until(
@@ -60,7 +60,7 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
       [before, 'a', '--allow-partial'],
     ] as const) {
       await hasBase();
-      await cluster.swarm('volume', 'restore', '--replace', ...flags, '--at', moment, 'shop_db');
+      await cluster.swarm('volume', 'restore', '--yes', ...flags, '--at', moment, 'shop_db');
       await bank.isProtected();
       assert.equal(await bank.sql(`SELECT string_agg(DISTINCT note, ' ' ORDER BY note) FROM notes`), notes);
     }

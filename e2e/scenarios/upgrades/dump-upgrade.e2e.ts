@@ -36,9 +36,9 @@ test('dump upgrade: it restores beside base backups, and the error says which ke
   await shop.isProtected();
   assert.equal(await shop.copy('latest', [], 'TABLE notes'), 'later');
 
-  assert.match(await shop.refusal('--replace', '--at', at, 'shop_db'), /Add "load" to the x-backup of shop_db/);
+  assert.match(await shop.refusal('--yes', '--at', at, 'shop_db'), /Add "load" to the x-backup of shop_db/);
   await shop.deploy({ backup: LOADING });
   assert.equal(await shop.copy('earlier', ['--at', at], 'TABLE notes'), 'dumped');
-  assert.match(await shop.restore('--replace', '--at', at, 'shop_db'), /That is the last one before /);
+  assert.match(await shop.restore('--yes', '--at', at, 'shop_db'), /That is the last one before /);
   assert.equal(await shop.sql('TABLE notes'), 'dumped');
 });

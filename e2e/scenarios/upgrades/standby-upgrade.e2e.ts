@@ -76,7 +76,7 @@ test('standby upgrade: operations under way end well, and a failover loses no co
   const chapter = chapters(t);
 
   await chapter('the managers are upgraded while a stack is staged and a volume is copied', async () => {
-    await cluster.swarm('stack', 'restore', '--detach', '--replace', 'wiki');
+    await cluster.swarm('stack', 'restore', '--detach', '--yes', 'wiki');
     await until(
       'the dump is loaded',
       async () => (await lab.exec('h5', ['sh', '-c', `ls ${GATE}`])).code === 0,

@@ -8,15 +8,15 @@ export function anyCommand(site: Site): string {
   const volume = dice.pick([DB, ...site.setup.volumes]);
   const { hostname: node } = dice.pick([site.primary, site.standby, site.anyHost()]);
   const past = formatRfc3339(clock.now() - dice.pick([2_000, 10_000, 40_000]));
-  const ofSets = ['backup', 'backup', 'restore', 'restore --replace', 'restore --test', 'cancel'];
+  const ofSets = ['backup', 'backup', 'restore', 'restore --yes', 'restore --test', 'cancel'];
   return dice.pick([
     `volume move ${volume}`,
     `volume move ${volume}`,
     `volume move ${volume} ${node}`,
     `volume backup ${volume}`,
     `volume restore ${volume}`,
-    `volume restore --replace ${dice.pick(['', `--node ${node} `])}${volume}`,
-    `volume restore --replace --at ${past} ${volume}`,
+    `volume restore --yes ${dice.pick(['', `--node ${node} `])}${volume}`,
+    `volume restore --yes --at ${past} ${volume}`,
     `volume restore --test ${volume}`,
     `volume use ${volume} ${node}`,
     `volume use ${dice.pick(['--empty', '--standby'])} ${volume}`,

@@ -195,7 +195,7 @@ const redeploy: Story = async (site, user) => {
 };
 
 const restore: Story = ({ setup }, user) =>
-  user.run(setup.hasSets ? `stack restore --replace ${STACK}` : `volume restore --replace ${DB}`);
+  user.run(setup.hasSets ? `stack restore --yes ${STACK}` : `volume restore --yes ${DB}`);
 const command: Story = (site, user) => user.run(anyCommand(site));
 
 /** The backup may be from the middle of an operation. */

@@ -80,7 +80,7 @@ export class Ledger implements DiskObserver {
     this.#forced.delete(`${host.hostname} ${name}`);
     if (host === inUse && outcome !== 'refused') account.giveUp(account.pruned);
   }
-  /** `volume restore --replace`, of the data on this host. It holds for the next restore of the name. */
+  /** `volume restore --yes`, of the data on this host. It holds for the next restore of the name. */
   async noteReplacement(name: string, home: Host, answer: Promise<Answer>): Promise<void> {
     if ((await answer) !== 'refused') this.#replaced.set(name, home);
   }

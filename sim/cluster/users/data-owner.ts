@@ -68,7 +68,7 @@ export class DataOwner {
       alone: false,
       replace: replace && isUp,
     };
-    const what = `restore ${volume.id}${request.replace ? ' --replace' : ''}`;
+    const what = `restore ${volume.id}${request.replace ? ' --yes' : ''}`;
     const answer = this.#ask(what, (api, call) => api.restoreVolume(request, call));
     if (request.replace && home) void this.#ledger.noteReplacement(volume.name, home, answer);
     return answer;

@@ -8,22 +8,22 @@ import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
 beforeEach(async () => {
-  fake = await FakeSwarm.start();
+  fake = await FakeSwarm.start({ RevokeGrants: () => ({}) });
 });
 afterEach(() => fake.stop());
 
-const cert = (...args: string[]) => fake.swarm(['api', 'cert', ...args], { cwd: fake.dir });
+const cert = (name: string) => fake.swarm(['access', 'add', name, '--role', 'admin', '--out', name], { cwd: fake.dir });
 
-test('api cert: only the owner can read the files, even if others could read the old ones', async () => {
+test('access add --out: only the owner can read the files, even if others could read the old ones', async () => {
   const folder = join(fake.dir, 'laptop');
   mkdirSync(folder);
   for (const file of ['key.pem', 'notes']) {
     writeFileSync(join(folder, file), 'old');
     chmodSync(join(folder, file), 0o644);
   }
-  const { code, out, err } = await cert('laptop', '--days', '30');
+  const { code, out, err } = await cert('laptop');
   assert.deepEqual([code, out], [0, `${folder}\n`]);
-  assert.match(err, /valid until 2026-01-31/, 'the user learns when to renew it');
+  assert.match(err, /until 2026-01-31/, 'the user learns when to renew it');
   assert.deepEqual(readdirSync(folder).sort(), ['ca.pem', 'cert.pem', 'key.pem', 'notes']);
   for (const file of ['ca.pem', 'cert.pem', 'key.pem'])
     assert.equal(statSync(join(folder, file)).mode & 0o777, 0o600, file);
@@ -31,7 +31,7 @@ test('api cert: only the owner can read the files, even if others could read the
   assert.equal(readFileSync(join(folder, 'notes'), 'utf8'), 'old');
 });
 
-test('api cert: names a manager that serves the API, or says how to serve it', async () => {
+test('access add --out: names a manager that serves the API, or says how to serve it', async () => {
   const add = (id: string, docker_api: string, addr?: string, { isUp = true, swarm_version = '1.2.3' } = {}): void => {
     const status = { state: isUp ? ('ready' as const) : ('down' as const) };
     const description = { docker_api, swarm_version };
@@ -57,13 +57,13 @@ test('api cert: names a manager that serves the API, or says how to serve it', a
   assert.doesNotMatch((await cert('laptop')).err, /No manager/);
 });
 
-test('api cert: the error says that a file is in the place of the folder', async () => {
+test('access add --out: the error says that a file is in the place of the folder', async () => {
   writeFileSync(join(fake.dir, 'laptop'), '');
   const { code, err } = await cert('laptop');
   assert.deepEqual([code, err], [1, `Error: cannot write ${join(fake.dir, 'laptop')}: it is a file, not a folder\n`]);
 });
 
-test('api cert: files of this swarm are replaced, and those of another one stay', async () => {
+test('access add --out: files of this swarm are replaced, and those of another one stay', async () => {
   const folder = join(fake.dir, 'laptop');
   fake.apiRoot = await rootOf('one');
   for (const _ of [1, 2]) assert.equal((await cert('laptop')).code, 0);
