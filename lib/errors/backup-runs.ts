@@ -75,10 +75,6 @@ export const backupRunErrors = {
     'the last backup of {name} is suspect: it has only {size}. {choices}',
     'FAILED_PRECONDITION',
   ),
-  BACKUP_NOT_ACCEPTED: defineError(
-    'a manager runs an older version of swarm-ts, and has begun the backup of {name} without --accept. Upgrade all managers',
-    'FAILED_PRECONDITION',
-  ),
   ARCHIVE_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
   STANDBY_FAILED: defineError('{why}', 'FAILED_PRECONDITION'),
   BACKUP_OVERTIME: defineError('the {work} did not finish within {limit}', 'DEADLINE_EXCEEDED'),

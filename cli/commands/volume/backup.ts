@@ -3,11 +3,8 @@
  * services the backup will interrupt. The stack file's `x-backup` key sets where the backup is stored (the target) and
  * how it is taken (the method).
  *
- * A backup that is empty or has shrunk a lot is "suspect": it is stored, but counts as good only with --accept. If that
- * flag is given, but the operation that the manager returns lacks it, the manager has ignored the flag, and the command
- * fails.
+ * A backup that is empty or has shrunk a lot is "suspect": it is stored, but counts as good only with --accept.
  */
-import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { renderBackupPreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
@@ -38,8 +35,6 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
         }
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeBackup({ ref, accept })));
         const volume = await app.cluster.backupVolume({ ref, accept }, { checkCommand: 'swarm volume backups' });
-        if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
-          throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });
         return followVolumeOperation(app, { volume, ref }, flags);
       }),
     );

@@ -19,7 +19,7 @@ import { jsonOf } from '../../testing/results.js';
 
 type Swarm = (line: string, io?: Partial<Io>) => Promise<Result>;
 
-async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = true } = {}): Promise<Swarm> {
+async function commandsFor(t: TestContext, world: BackupWorld): Promise<Swarm> {
   const { targets, backups, cluster } = world;
   const fake = await FakeSwarm.start();
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
@@ -34,7 +34,7 @@ async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = t
     UpdateBackupTarget: slow(targets.update.bind(targets)),
     GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
     ListBackupTargets: unary(() => ({ targets: targets.list() })),
-    BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept && knowsAccept)),
+    BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept)),
     GetCluster: unary(() => cluster.view.cluster()!),
     ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
     ListServices: unary(() => ({ services: [...cluster.view.services.values()].map((service) => ({ service })) })),
@@ -174,13 +174,6 @@ test('volume backup: a suspect one ends with 1, and shows in both lists until it
   assert.match((await swarm('volume backups data')).out, /^aaaaaaa1 .* good\naaaaaaa2 .* suspect$/m);
   assert.equal((await swarm('volume backup --accept data')).code, 0);
   assert.match((await swarm('volume backups')).out, /^data .* 0B +never +ok$/m);
-});
-
-test('volume backup: it says if a manager has dropped --accept', async (t) => {
-  const swarm = await commandsFor(t, await BackupWorld.withDatabase(), { knowsAccept: false });
-  const { code, err } = await swarm('volume backup --accept data');
-  assert.equal(code, 1);
-  assert.match(err, /has begun the backup of data without --accept/);
 });
 
 test('volume backups: the state is not "ok" while the data is in doubt', async (t) => {
