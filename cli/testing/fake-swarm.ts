@@ -42,6 +42,7 @@ import type { Terminal } from '../terminal.js';
 import { run } from '../program.js';
 import { FakeNetworks } from './fake-networks.js';
 import { FakePayloads, hasLabels } from './fake-payloads.js';
+import { withListStreams } from './list-streams.js';
 
 export const NOW = Date.UTC(2026, 0, 1, 12);
 
@@ -338,91 +339,97 @@ export class FakeSwarm {
       method,
       noted(method, handle),
     ]);
-    this.#server.addService(Control.service, {
-      ...(Object.fromEntries(notedOthers) as Record<string, ReturnType<typeof noted>>),
-      ResolveImage: noted('ResolveImage', ({ image }: { image: string }) => this.resolves(image)),
-      Rebalance: noted('Rebalance', () => this.rebalances),
-      Preview: noted('Preview', () => {
-        if (this.refusesPreview) throw this.refusesPreview;
-        return this.previews;
-      }),
-      ExplainTask: noted('ExplainTask', ({ ref }: { ref: string }) => this.explains(ref)),
-      GetCluster: noted('GetCluster', () => this.cluster),
-      UpdateCluster: noted('UpdateCluster', () => this.cluster),
-      AddCertificate: noted('AddCertificate', () => ({
-        grant: { id: 'g1', until: '2026-01-31T12:00:00.000Z' },
-        certificate: Buffer.from('a certificate'),
-        root: Buffer.from(this.apiRoot),
-      })),
-      GetUnlockKey: noted('GetUnlockKey', () => ({ unlock_key: this.unlockKey })),
-      ListNodes: noted('ListNodes', () => ({ nodes: [...this.nodes.values()] })),
-      GetNode: noted('GetNode', ({ ref }: { ref: string }) => {
-        if (this.managerGone) throw this.managerGone;
-        return this.#node(ref);
-      }),
-      UpdateNode: noted('UpdateNode', ({ ref, spec }: { ref: string; spec: NodeSpec }) => {
-        const before = this.#node(ref);
-        const node = makeNode({ ...before, spec });
-        this.nodes.set(ref, spec.role === before.spec.role ? node : this.takesRole(node));
-        return node;
-      }),
-      RemoveNode: noted('RemoveNode', ({ ref }: { ref: string }) => (this.#node(ref), {})),
-      CreateService: noted('CreateService', ({ spec }: { spec: object }) => this.put(makeServiceSpec(spec))),
-      ListServices: noted('ListServices', ({ filters }: ListRequest) => ({
-        services: [...this.services.values()]
-          .filter(({ spec }) => hasLabels(spec.labels, filters['label']?.values))
-          .map((service) => ({ service, running_tasks: 1, desired_tasks: 1 })),
-      })),
-      GetService: noted('GetService', ({ ref }: { ref: string }) => this.#find(ref)),
-      UpdateService: noted(
-        'UpdateService',
-        ({ ref, version, spec, rollback }: { ref: string; version: number; spec: object; rollback: boolean }) => {
-          const stored = this.#find(ref);
-          this.beforeUpdate(stored);
-          const { id, version: now } = this.#find(ref);
-          if (now.index !== version)
-            throw swarmError('OUT_OF_DATE', { kind: 'service', id, stored: now.index, expected: version });
-          if (!rollback) return this.put(makeServiceSpec(spec), stored);
-          if (!stored.previous_spec) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
-          return this.put(stored.previous_spec, stored, { state: 'rollback_completed', message: 'rollback completed' });
+    this.#server.addService(
+      Control.service,
+      withListStreams({
+        ...(Object.fromEntries(notedOthers) as Record<string, ReturnType<typeof noted>>),
+        ResolveImage: noted('ResolveImage', ({ image }: { image: string }) => this.resolves(image)),
+        Rebalance: noted('Rebalance', () => this.rebalances),
+        Preview: noted('Preview', () => {
+          if (this.refusesPreview) throw this.refusesPreview;
+          return this.previews;
+        }),
+        ExplainTask: noted('ExplainTask', ({ ref }: { ref: string }) => this.explains(ref)),
+        GetCluster: noted('GetCluster', () => this.cluster),
+        UpdateCluster: noted('UpdateCluster', () => this.cluster),
+        AddCertificate: noted('AddCertificate', () => ({
+          grant: { id: 'g1', until: '2026-01-31T12:00:00.000Z' },
+          certificate: Buffer.from('a certificate'),
+          root: Buffer.from(this.apiRoot),
+        })),
+        GetUnlockKey: noted('GetUnlockKey', () => ({ unlock_key: this.unlockKey })),
+        ListNodes: noted('ListNodes', () => ({ nodes: [...this.nodes.values()] })),
+        GetNode: noted('GetNode', ({ ref }: { ref: string }) => {
+          if (this.managerGone) throw this.managerGone;
+          return this.#node(ref);
+        }),
+        UpdateNode: noted('UpdateNode', ({ ref, spec }: { ref: string; spec: NodeSpec }) => {
+          const before = this.#node(ref);
+          const node = makeNode({ ...before, spec });
+          this.nodes.set(ref, spec.role === before.spec.role ? node : this.takesRole(node));
+          return node;
+        }),
+        RemoveNode: noted('RemoveNode', ({ ref }: { ref: string }) => (this.#node(ref), {})),
+        CreateService: noted('CreateService', ({ spec }: { spec: object }) => this.put(makeServiceSpec(spec))),
+        ListServices: noted('ListServices', ({ filters }: ListRequest) => ({
+          services: [...this.services.values()]
+            .filter(({ spec }) => hasLabels(spec.labels, filters['label']?.values))
+            .map((service) => ({ service, running_tasks: 1, desired_tasks: 1 })),
+        })),
+        GetService: noted('GetService', ({ ref }: { ref: string }) => this.#find(ref)),
+        UpdateService: noted(
+          'UpdateService',
+          ({ ref, version, spec, rollback }: { ref: string; version: number; spec: object; rollback: boolean }) => {
+            const stored = this.#find(ref);
+            this.beforeUpdate(stored);
+            const { id, version: now } = this.#find(ref);
+            if (now.index !== version)
+              throw swarmError('OUT_OF_DATE', { kind: 'service', id, stored: now.index, expected: version });
+            if (!rollback) return this.put(makeServiceSpec(spec), stored);
+            if (!stored.previous_spec) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
+            return this.put(stored.previous_spec, stored, {
+              state: 'rollback_completed',
+              message: 'rollback completed',
+            });
+          },
+        ),
+        SetStopped: noted('SetStopped', ({ refs, stopped }: { refs: string[]; stopped: boolean }) => {
+          for (const ref of refs) this.services.set(ref, { ...this.#find(ref), stopped });
+          return {};
+        }),
+        RemoveService: noted('RemoveService', ({ ref }: { ref: string }) => {
+          if (this.refusesRemoval) throw this.refusesRemoval;
+          const service = this.#find(ref);
+          this.services.delete(service.id);
+          this.tell({ action: 'remove', service });
+          for (const task of this.tasks.values()) if (task.service_id === service.id) this.#drop(task);
+          return {};
+        }),
+        ListTasks: noted('ListTasks', () => ({ tasks: [...this.tasks.values()] })),
+        GetTask: noted('GetTask', ({ ref }: { ref: string }) => {
+          const task = this.tasks.get(ref);
+          if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref });
+          return task;
+        }),
+        Timeline: (call: ServerWritableStream<TimelineRequest, TimelineResponseInput>) => {
+          call.write({ ...this.timeline(call.request), synced: true });
+          call.end();
         },
-      ),
-      SetStopped: noted('SetStopped', ({ refs, stopped }: { refs: string[]; stopped: boolean }) => {
-        for (const ref of refs) this.services.set(ref, { ...this.#find(ref), stopped });
-        return {};
+        Watch: (call: WatchCall) => this.#watch(call),
+        SearchLogs: (call: ServerWritableStream<SearchLogsRequest, SearchLogsResponseInput>) => {
+          this.requests.push({ method: 'SearchLogs', request: call.request });
+          for (const response of this.search(call.request)) call.write(response);
+          call.end();
+        },
+        PurgeLogs: noted('PurgeLogs', () => ({ pending: this.unpurged })),
+        ServiceLogs: (call: ServerWritableStream<ServiceLogsRequest, ServiceLogsResponseInput>) => {
+          this.requests.push({ method: 'ServiceLogs', request: call.request });
+          for (const response of this.logs) call.write(response);
+          if (this.breaksLogs) endWithError(call, this.breaksLogs);
+          else call.end();
+        },
       }),
-      RemoveService: noted('RemoveService', ({ ref }: { ref: string }) => {
-        if (this.refusesRemoval) throw this.refusesRemoval;
-        const service = this.#find(ref);
-        this.services.delete(service.id);
-        this.tell({ action: 'remove', service });
-        for (const task of this.tasks.values()) if (task.service_id === service.id) this.#drop(task);
-        return {};
-      }),
-      ListTasks: noted('ListTasks', () => ({ tasks: [...this.tasks.values()] })),
-      GetTask: noted('GetTask', ({ ref }: { ref: string }) => {
-        const task = this.tasks.get(ref);
-        if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref });
-        return task;
-      }),
-      Timeline: (call: ServerWritableStream<TimelineRequest, TimelineResponseInput>) => {
-        call.write({ ...this.timeline(call.request), synced: true });
-        call.end();
-      },
-      Watch: (call: WatchCall) => this.#watch(call),
-      SearchLogs: (call: ServerWritableStream<SearchLogsRequest, SearchLogsResponseInput>) => {
-        this.requests.push({ method: 'SearchLogs', request: call.request });
-        for (const response of this.search(call.request)) call.write(response);
-        call.end();
-      },
-      PurgeLogs: noted('PurgeLogs', () => ({ pending: this.unpurged })),
-      ServiceLogs: (call: ServerWritableStream<ServiceLogsRequest, ServiceLogsResponseInput>) => {
-        this.requests.push({ method: 'ServiceLogs', request: call.request });
-        for (const response of this.logs) call.write(response);
-        if (this.breaksLogs) endWithError(call, this.breaksLogs);
-        else call.end();
-      },
-    });
+    );
     this.#server.addService(LocalNode.service, {
       GetStatus: noted('GetStatus', () => ({
         state: this.state,

@@ -7,7 +7,7 @@ import { roleIncludes, type Role } from '../../lib/roles.js';
 import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
-/** Translates the legacy role name "operate", which the web UI of 0.5.0 and 0.6.0 stored for `admin`. */
+/** The stored role "operate" is another name for `admin`. */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
 /**

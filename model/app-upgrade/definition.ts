@@ -1,20 +1,15 @@
 /** Decides which changes are app upgrades: those that give another image to a service that may convert its data. */
-import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { areOverlapping, isHostFolder, listDirectoryMounts, type DirectoryMount } from '../directories/directory.js';
 import { hasBuiltImage } from '../directories/programs.js';
 import { isDatabasePath, recognizeContainerServer } from '../directories/servers.js';
 import { holdsData } from '../directories/state.js';
 import { classifyStorage } from '../directories/storage.js';
 import { getSettingsText, mentionsServiceHost } from '../disruption/callers.js';
-import { APP_UPGRADES_LEVEL } from '../features/levels.js';
 import { getImageDigest, toFullImageName, withoutDigest } from '../image/reference.js';
 import { ARCHIVE_LABEL, CONVERTS_DATA_LABEL, STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
-
-/** Whether all managers can back up before app upgrades, and keep older images off their data. */
-export const guardsAppUpgrades = (cluster: Pick<Cluster, 'feature_level'> | undefined): boolean =>
-  cluster !== undefined && cluster.feature_level >= APP_UPGRADES_LEVEL;
 
 /** `neighbors` are the services that `after` may use as its database. Others among them do no harm. */
 export const isAppUpgrade = (before: ServiceSpec, after: ServiceSpec, neighbors: readonly ServiceSpec[]): boolean =>

@@ -1,10 +1,8 @@
 /** A rehearsal tries a change on an isolated copy of its stack, which is restored from a new backup set. */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
 import { formatWait } from '../../lib/format.js';
-import type { AppUpgradeGate, Cluster, ServiceSpec } from '../../proto/types.js';
+import type { AppUpgradeGate, ServiceSpec } from '../../proto/types.js';
 import { REHEARSE_LABEL } from '../labels.js';
-import { guardsAppUpgrades } from './definition.js';
 
 /** Whether each app upgrade of the service is rehearsed (`x-rehearse`). */
 export const wantsRehearsals = ({ labels }: ServiceSpec): boolean =>
@@ -13,13 +11,6 @@ export const wantsRehearsals = ({ labels }: ServiceSpec): boolean =>
 /** Whether the gate's backup is, or will be, the one that the rehearsal restores. */
 export const awaitsRehearsal = ({ rehearses, rehearsal_result }: AppUpgradeGate): boolean =>
   rehearses && rehearsal_result === '';
-
-/** Throws REHEARSAL_IMPOSSIBLE. An older manager would ignore the request, and upgrade at once. */
-export function ensureRehearsalsAvailable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
-  if (guardsAppUpgrades(cluster)) return;
-  const why = 'a manager is too old. Use "swarm upgrade"';
-  throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
-}
 
 export const describeExpectedDowntime = (downtime: Nanos): string =>
   downtime > 0 ? `Expect about ${formatWait(nanosToMillis(downtime))} of downtime` : 'Expect no downtime';

@@ -17,12 +17,6 @@ export interface Feature {
   readonly indicators: readonly string[];
 }
 
-export const SET_ENV_FEATURE: Feature = {
-  name: '--set-env',
-  level: 21,
-  indicators: ['DeployStackRequest.set_variables', 'StackRevision.deployed_values'],
-};
-
 export const FEATURES: readonly Feature[] = [
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },

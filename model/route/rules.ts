@@ -11,9 +11,6 @@ export const isPrivateRoute = ({ allow, users }: Route): boolean => allow.length
 /** Whether the route rejects some requests, by access control or by a rate limit. */
 export const isGuardedRoute = (route: Route): boolean => isPrivateRoute(route) || route.rate !== null;
 
-/** Whether an older proxy without support for rules would serve the route wrongly. */
-export const hasRouteRules = (route: Route): boolean => isGuardedRoute(route) || route.strip_path;
-
 /** Returns the URL path below which the tasks get the route's requests. */
 export const getBackendPath = ({ path, strip_path }: Route): string => (strip_path ? '' : path);
 

@@ -5,7 +5,6 @@
  * depend neither on the node nor on the task id are considered.
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
-import { VOLUMES_LEVEL } from '../features/levels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
@@ -31,12 +30,6 @@ export interface VolumeBinding {
    */
   volume: Volume | undefined;
 }
-
-/**
- * Whether the store has records of volumes. It has none until all managers support them, which the cluster's feature
- * level shows.
- */
-export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
 /**
  * Whether only one task of the service at a time uses the volume with this mount source. That is also true if each slot

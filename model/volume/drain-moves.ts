@@ -19,11 +19,10 @@ import {
   listBoundVolumesOnNode,
   hasLocalData,
   fetchVolumeRecords,
-  type VolumeRecordAccess,
   type VolumeRecords,
 } from '../warnings/volume-context.js';
 import { isBeingMoved } from './activity.js';
-import { resolveOnLossPolicy, tracksVolumes } from './binding.js';
+import { resolveOnLossPolicy } from './binding.js';
 import { formatExactVolumeRef, listNodeIndependentVolumeNames, writesToVolume } from './names.js';
 import { getDataNodeId } from './sharing.js';
 
@@ -37,13 +36,6 @@ export interface DrainMoves<Response> {
   unmovable: { volume: Volume; why: string }[];
   /** DRAIN_WITHOUT_MOVE, if `--move-volumes` is refused as a whole. */
   refusal: Error | undefined;
-}
-
-/** Returns the managers' records of all volumes. Throws USAGE if the managers are too old to have any. */
-export async function fetchMovableVolumes(access: VolumeRecordAccess): Promise<VolumeRecords> {
-  const records = await fetchVolumeRecords(access);
-  if (tracksVolumes(records.cluster)) return records;
-  throw swarmError('USAGE', { why: '--move-volumes needs a newer version of swarm-ts on all managers' });
 }
 
 /**

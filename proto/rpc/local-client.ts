@@ -269,7 +269,7 @@ function forwardToCallback(call: ClientCall, callback: ResponseCallback): void {
 
 /**
  * Calls `client.method(request)`. Throws the error of the other side with its code, or UNREACHABLE on a timeout. A list
- * method is called as a stream, so that its result may have any size, unless the daemon is too old for that.
+ * method is called as a stream, so that its result may have any size.
  */
 export async function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
@@ -278,8 +278,8 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
   { timeoutMs }: { timeoutMs: Millis },
 ): Promise<RpcResponse<C, M>> {
   const deadlineOptions = { deadline: systemClock.now() + timeoutMs };
-  const list = isListMethod(method) ? await fetchStreamedList(client, method, request, deadlineOptions) : undefined;
-  if (list) return list as RpcResponse<C, M>;
+  if (isListMethod(method))
+    return (await fetchStreamedList(client, method, request, deadlineOptions)) as RpcResponse<C, M>;
   const invoke = client[method] as (...args: [unknown, DeadlineOptions, ResponseCallback]) => unknown;
   return new Promise((resolve, reject) => {
     invoke(request, deadlineOptions, (error, response) => {
@@ -289,16 +289,13 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
   });
 }
 
-/**
- * Returns the response of `method`, joined from the chunks ("slices") of its stream. Undefined if the daemon lacks that
- * stream.
- */
+/** Returns the response of `method`, joined from the chunks ("slices") of its stream. */
 function fetchStreamedList(
   client: Client,
   method: ListMethod,
   request: unknown,
   deadlineOptions: DeadlineOptions,
-): Promise<object | undefined> {
+): Promise<object> {
   const { stream, field } = LISTS[method];
   const open = (client as Client & Record<typeof stream, (request: unknown, options: DeadlineOptions) => ClientCall>)[
     stream
@@ -308,10 +305,7 @@ function fetchStreamedList(
     open(request, deadlineOptions)
       .on('data', (slice: ListSlice<ListMethod>) => slices.push(slice[field]))
       .on('end', () => resolve({ [field]: slices.flat() }))
-      .on('error', (error: CallError) => {
-        if (error.code === GRPC_STATUS.UNIMPLEMENTED) resolve(undefined);
-        else reject(toCallError(client, method, error));
-      });
+      .on('error', (error: CallError) => reject(toCallError(client, method, error)));
   });
 }
 

@@ -3,9 +3,8 @@
  * drained node while its volume moves.
  */
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { fetchMovableVolumes } from '../../../model/volume/drain-moves.js';
 import { formatExactVolumeRef } from '../../../model/volume/names.js';
-import { listBoundVolumesOnNode } from '../../../model/warnings/volume-context.js';
+import { fetchVolumeRecords, listBoundVolumesOnNode } from '../../../model/warnings/volume-context.js';
 import { fetchMoveWarnings } from '../../../model/warnings/volume-move.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -22,7 +21,7 @@ import { printWarning } from '../../render/warning.js';
 export async function warnAboutMoves(app: App, node: Node): Promise<void> {
   const context = createClusterContext(app);
   /** The volumes on this node that tie a service to it. */
-  const volumes = listBoundVolumesOnNode(node, (await fetchMovableVolumes(context)).volumes);
+  const volumes = listBoundVolumesOnNode(node, (await fetchVolumeRecords(context)).volumes);
   /**
    * An empty `node` lets the managers choose the destination, and a `max_pause` of 0 means the default limit on how
    * long the service may be stopped for the move.

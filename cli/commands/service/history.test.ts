@@ -13,20 +13,24 @@ import { Control } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/handlers.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
+import { withListStreams } from '../../testing/list-streams.js';
 
 async function setUp(t: TestContext, spec: ServiceSpecInput = {}) {
   const w = await HistoryWorld.with(t, spec);
   const fake = await FakeSwarm.start();
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
   const { api, store } = w;
-  server.addService(Control.service, {
-    GetService: unary(({ ref }: GetRequest) => api.get(ref)),
-    UpdateService: unary((request: UpdateServiceRequest, { author }) => api.update(request, author)),
-    ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.listRevisions(ref) })),
-    ListServices: unary(() => ({ services: [...api.list({ filters: {} })] })),
-    ListTasks: unary(() => ({ tasks: [...store.view.tasks.values()] })),
-    ListNetworks: unary(() => ({ networks: [] })),
-  });
+  server.addService(
+    Control.service,
+    withListStreams({
+      GetService: unary(({ ref }: GetRequest) => api.get(ref)),
+      UpdateService: unary((request: UpdateServiceRequest, { author }) => api.update(request, author)),
+      ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.listRevisions(ref) })),
+      ListServices: unary(() => ({ services: [...api.list({ filters: {} })] })),
+      ListTasks: unary(() => ({ tasks: [...store.view.tasks.values()] })),
+      ListNetworks: unary(() => ({ networks: [] })),
+    }),
+  );
   const path = join(fake.dir, 'own.sock');
   await server.listenUnix(path);
   t.after(() => server.close({ graceMs: 0 }).then(() => fake.stop()));

@@ -16,6 +16,7 @@ import type { Io } from '../../app.js';
 import { FakeSwarm, type Result } from '../../testing/fake-swarm.js';
 import { HurriedClock } from '../../testing/hurried-clock.js';
 import { jsonOf } from '../../testing/results.js';
+import { withListStreams } from '../../testing/list-streams.js';
 
 type Swarm = (line: string, io?: Partial<Io>) => Promise<Result>;
 
@@ -27,24 +28,27 @@ async function commandsFor(t: TestContext, world: BackupWorld): Promise<Swarm> {
     handle: (request: Request, signal: AbortSignal) => Promise<Answer>,
   ) => unary((request: Request) => world.answer(handle(request, NEVER)));
   const volumes = new VolumeApi({ ...cluster.options, callNode: () => assert.fail('no node is asked') });
-  server.addService(Control.service, {
-    UseVolume: slow(volumes.use.bind(volumes)),
-    PreviewVolumeReplacement: unary(volumes.previewReplacement.bind(volumes)),
-    CreateBackupTarget: slow(targets.create.bind(targets)),
-    UpdateBackupTarget: slow(targets.update.bind(targets)),
-    GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
-    ListBackupTargets: unary(() => ({ targets: targets.list() })),
-    BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept)),
-    GetCluster: unary(() => cluster.view.cluster()!),
-    ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
-    ListServices: unary(() => ({ services: [...cluster.view.services.values()].map((service) => ({ service })) })),
-    RestoreVolume: slow(backups.restore.bind(backups)),
-    PreviewVolumeBackup: unary(({ ref }: GetRequest) => backups.previewBackup(ref)),
-    PreviewVolumeRestore: slow(backups.previewRestore.bind(backups)),
-    ListBackups: slow(backups.list.bind(backups)),
-    ListVolumes: unary(() => ({ volumes: [...cluster.view.volumes.values()] })),
-    GetVolume: unary(({ ref }: GetRequest) => world.pass(10_000).then(() => resolveVolume(cluster.view, ref))),
-  });
+  server.addService(
+    Control.service,
+    withListStreams({
+      UseVolume: slow(volumes.use.bind(volumes)),
+      PreviewVolumeReplacement: unary(volumes.previewReplacement.bind(volumes)),
+      CreateBackupTarget: slow(targets.create.bind(targets)),
+      UpdateBackupTarget: slow(targets.update.bind(targets)),
+      GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
+      ListBackupTargets: unary(() => ({ targets: targets.list() })),
+      BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept)),
+      GetCluster: unary(() => cluster.view.cluster()!),
+      ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
+      ListServices: unary(() => ({ services: [...cluster.view.services.values()].map((service) => ({ service })) })),
+      RestoreVolume: slow(backups.restore.bind(backups)),
+      PreviewVolumeBackup: unary(({ ref }: GetRequest) => backups.previewBackup(ref)),
+      PreviewVolumeRestore: slow(backups.previewRestore.bind(backups)),
+      ListBackups: slow(backups.list.bind(backups)),
+      ListVolumes: unary(() => ({ volumes: [...cluster.view.volumes.values()] })),
+      GetVolume: unary(({ ref }: GetRequest) => world.pass(10_000).then(() => resolveVolume(cluster.view, ref))),
+    }),
+  );
   const socket = join(fake.dir, 'world.sock');
   await server.listenUnix(socket);
   t.after(() => server.close({ graceMs: 0 }).then(() => fake.stop()));

@@ -1,5 +1,5 @@
 /**
- * Manages the versions of swarm-ts on a host. A "build" is the exact name of a version, such as "0.7.0+1a2b3c4d". The
+ * Manages the versions of swarm-ts on a host. A "build" is the exact name of a version, such as "1.2.3+1a2b3c4d". The
  * layout below npm's prefix:
  *
  *     lib/swarm-ts/BUILD/           a version, with its own Node.js if the host has none (runtime/layout.ts)
@@ -8,7 +8,6 @@
  *
  * The last two are laid out as npm does it, so `npm install -g` can replace them at any time.
  */
-import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
@@ -31,7 +30,7 @@ import { trySystemCall } from '../../../lib/system-errors.js';
 import type { DaemonIo } from '../../system-service.js';
 import { getFileMode, type PackageFiles } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
-import { LAUNCHERS, UPLOAD_PATH } from '../runtime/layout.js';
+import { LAUNCHERS } from '../runtime/layout.js';
 
 /**
  * The timeout for the test start of a package. It is long, since a small, busy host is slow even if the package is
@@ -58,20 +57,7 @@ export function findUnpackedFolder(program: string): string | undefined {
 export const findBundledNodejs = (folder: string): string | undefined => [join(folder, RUNTIME_FILE)].find(existsSync);
 
 /** Returns the Node.js that runs a version. */
-export const resolveNodejs = (folder: string): string => findBundledNodejs(folder) ?? findHostNodejs();
-
-/** No earlier version runs on a Node.js before 20. */
-const PRINT_USABLE_NODEJS = 'parseInt(process.versions.node) >= 20 ? process.execPath : process.exit(1)';
-
-/** If the host's own Node.js is too old for the installer, an earlier version must still go back to it. */
-function findHostNodejs(): string {
-  if (process.execPath !== UPLOAD_PATH) return process.execPath;
-  const { status, stdout } = spawnSync('node', ['-p', PRINT_USABLE_NODEJS], {
-    encoding: 'utf8',
-    timeout: START_TIMEOUT,
-  });
-  return status === 0 ? stdout.trim() : process.execPath;
-}
+export const resolveNodejs = (folder: string): string => findBundledNodejs(folder) ?? process.execPath;
 
 export class InstalledVersions {
   readonly bin: string;

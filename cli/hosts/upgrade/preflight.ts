@@ -1,5 +1,6 @@
-/** The first step of `swarm upgrade`: asks the managers of the earlier release what the new rules would affect. */
+/** The first step of `swarm upgrade`: asks the managers of the last release what the new rules would affect. */
 import { X509Certificate } from 'node:crypto';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/features/levels.js';
 import { getEncryptionState } from '../../../model/network/encryption.js';
 import { listIngressPorts } from '../../../model/network/listeners.js';
 import { getNodeName } from '../../../model/node/name.js';
@@ -10,7 +11,7 @@ import type { App } from '../../app.js';
 import { listAllServices, listVolumes } from '../../commands/volume/records.js';
 import type { Release } from '../release.js';
 import { PATH_TEST_TIMEOUT_MS } from '../test-paths.js';
-import { findUpgradeQuestions, SAFE_DEFAULTS_LEVEL } from './questions.js';
+import { findUpgradeQuestions } from './questions.js';
 
 /** Returns the nodes that would get the new rules by an upgrade to `target`. */
 export const listNodesGainingRules = (nodes: readonly Node[], target: Release): Node[] =>

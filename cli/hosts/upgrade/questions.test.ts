@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/features/levels.js';
 import { BRIDGE_FILTER_MISSING } from '../../../model/node/faults.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeNode, makeService, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
-import { findUpgradeQuestions, SAFE_DEFAULTS_LEVEL, type UpgradeFacts } from './questions.js';
+import { findUpgradeQuestions, type UpgradeFacts } from './questions.js';
 
 const createNode = (id: string, { description, ...fields }: NodeInput = {}): Node =>
   makeNode({

@@ -10,6 +10,7 @@ import {
   listKeptDirectories,
   type SharedWriterView,
 } from '../../../model/directories/shared-writers.js';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/features/levels.js';
 import { findSecondServer, type RunningTaskView } from '../../../model/health/directories.js';
 import { DATA_PATH_PORT_DEFAULT, getEncryptionState, getWireguardPort } from '../../../model/network/encryption.js';
 import { groupListenerHosts, isSshServer, listIngressPorts } from '../../../model/network/listeners.js';
@@ -24,9 +25,6 @@ import { isDesiredToRun } from '../../../model/task/state.js';
 import { hasExplicitPolicy } from '../../../model/volume/policy.js';
 import type { NodeListener } from '../../../proto/gen/swarm/v1/NodeListener.js';
 import type { Cluster, Node, Service, Task, Volume } from '../../../proto/types.js';
-
-/** The feature level of the release that has these rules. */
-export const SAFE_DEFAULTS_LEVEL = 24;
 
 /** What the managers report before the upgrade. */
 export interface UpgradeFacts {

@@ -7,7 +7,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { getVolumeActivity } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
-import { tracksVolumes, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { parseMarkEpoch } from '../../../model/volume/marks.js';
 import type { Cluster, StackBackup, Task, Volume } from '../../../proto/types.js';
 import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation.js';
@@ -54,12 +54,11 @@ function planBackupCancellation(record: StackBackup): StoreChange[] {
   ];
 }
 
-/**
- * Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. A
- * cluster whose managers are too old to keep records of volumes is returned unchanged.
- */
-export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster =>
-  tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
+/** Returns the cluster with all nodes listed as unsurveyed: each may have volumes that the store has no record of. */
+export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster => ({
+  ...cluster,
+  unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id),
+});
 
 /**
  * Sets the standby of a PostgreSQL volume to the phase `in_doubt`, because it may have been removed or promoted since

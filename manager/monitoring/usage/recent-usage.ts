@@ -100,10 +100,7 @@ export class RecentUsage implements LeaderLoop {
     this.requests.addSamples(nodeId, { at, slot }, requests);
   }
 
-  /**
-   * What a node uses now. Undefined if the node has sent no recent sample, e.g. because its agent is too old to send
-   * any.
-   */
+  /** What a node uses now. Undefined if the node has sent no recent sample. */
   getHostSample(nodeId: string): HostSample | undefined {
     return this.#findFreshFrame(nodeId)?.host ?? undefined;
   }

@@ -2,7 +2,6 @@
 import type { Commit, StoreView } from '../../../manager/store/types.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
-import { hasRouteRules } from '../../../model/route/rules.js';
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
 import { plain } from './addresses.js';
@@ -31,17 +30,11 @@ export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void
   ]);
   const { routes, targets } = daemon?.inbox ?? {};
   const has = [
-    ...[...(routes?.values() ?? [])].flatMap(({ key, guarded_id, routes: all }) =>
-      all.map((one) => `${one.host}${one.path} to ${guarded_id || key}`),
+    ...[...(routes?.values() ?? [])].flatMap(({ key, routes: all }) =>
+      all.map((one) => `${one.host}${one.path} to ${key}`),
     ),
     ...[...(targets?.values() ?? [])].map(({ service_id, address }) => `${service_id} at ${address}`),
   ];
-  for (const { key, routes: all } of routes?.values() ?? [])
-    rule(
-      !all.some(hasRouteRules) || !view.services.get(key),
-      'no rules for old proxies',
-      () => `${key} has its own id`,
-    );
   const [a, b] = [has, wanted].map((lines) => lines.sort().join('; '));
   rule(a === b, 'routes as stored', () => `${nodeId} has [${String(a)}], not [${String(b)}]`);
 }

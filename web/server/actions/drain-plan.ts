@@ -5,8 +5,9 @@
 import { compareNaturally } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { getNodeName } from '../../../model/node/name.js';
-import { fetchMovableVolumes, previewDrainMoves } from '../../../model/volume/drain-moves.js';
+import { previewDrainMoves } from '../../../model/volume/drain-moves.js';
 import { predictDataLeft } from '../../../model/warnings/data-left.js';
+import { fetchVolumeRecords } from '../../../model/warnings/volume-context.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { Node, NodeSpec } from '../../../proto/types.js';
@@ -20,7 +21,7 @@ import { TASKS_NAMED_MAX } from './stack-plan.js';
  * them.
  */
 export async function previewVolumeMoves(context: WebUiCallContext, node: Node): Promise<MovePreview[]> {
-  const { moves, refusal } = await previewDrainMoves(context, node, await fetchMovableVolumes(context));
+  const { moves, refusal } = await previewDrainMoves(context, node, await fetchVolumeRecords(context));
   if (refusal) throw refusal;
   return moves.flatMap(({ answer }) => answer ?? []);
 }
