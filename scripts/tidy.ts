@@ -16,6 +16,7 @@ import { checkPromises } from './tidy/promises.js';
 import { checkShape } from './tidy/shape.js';
 import { checkUnused } from './tidy/unused.js';
 import { checkUnfinished } from './tidy/unfinished.js';
+import { checkVersions } from './tidy/versions.js';
 
 /*
  * Checks the project's own rules (CONTRIBUTING.md), which no general linter knows. Runs with the linter: `npm run
@@ -39,6 +40,7 @@ const checks = [
   checkPrinted,
   checkPromises,
   checkUnused,
+  checkVersions,
   checkGeneratedTypes,
 ];
 const findings = [...checks.flatMap((check) => check(files)), ...checkGeneratedDocs(files, await generatedDocs())];
