@@ -12,6 +12,7 @@ import { convertProject } from '../stackfiles/convert/convert.js';
 import { loadFiles } from '../stackfiles/testing/files.js';
 import type { DeployContext } from './context.js';
 import { deploy } from './stack/deploy.js';
+import { fetchStackHistory } from './history.js';
 import { planDeploy } from './stack/make-plan.js';
 import { makeRollbackPlan } from './stack/make-rollback.js';
 import { predictPlanImpact } from './stack/impact.js';
@@ -60,6 +61,11 @@ test("a deploy's clean-up keeps a secret exactly as long as a kept revision has 
   for (let version = 2; version <= last; version++) {
     assert.ok(await isKept(), `before deploy ${version}`);
     await deployed(WITH_SECRET, version);
+    // If all were superseded, the first revision would stay as the last good one.
+    await until('it has succeeded', async () => {
+      const { revisions } = await fetchStackHistory(context, 'shop');
+      return revisions.at(-1)?.state === 'succeeded';
+    });
   }
   await until('the first revision is gone', async () => (await holders()) === undefined);
   await deployed(WITH_SECRET, last);
