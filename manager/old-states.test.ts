@@ -35,7 +35,7 @@ const MIGRATED = [
     'service_revisions.new',
     'services.database_mounts',
   ],
-  ...['backup_targets.password_known_to', 'volumes.purposes'],
+  ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes'],
 ];
 /** What a new leader notes about itself, and while no node answers. */
 const UNANSWERED = ['nodes.manager_status', 'nodes.status', 'volumes.operation', 'stack_backups.operation'];

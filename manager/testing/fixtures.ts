@@ -25,6 +25,7 @@ export interface FixtureHost {
 }
 
 export interface Fixture {
+  /** Names the file. It has a suffix if the commit has another fixture. */
   commit: string;
   written_at: string;
   /** All objects, by the .proto files of that commit. */
