@@ -8,7 +8,7 @@ import { backupFile } from './testing/backup-file.js';
 
 const facts = {
   ...{ cluster: 'c1', version: '0.1.0', created: '2026-01-01T00:00:00.000Z', index: 1234, node: 'n1' },
-  contents: { nodes: 3, services: 2, tasks: 9 },
+  contents: { nodes: 3, services: 2, tasks: 9, secrets: 4, configs: 1 },
 };
 const objects = new Uint8Array(Buffer.from('all of the objects\nof the cluster\n'));
 const key = new Uint8Array(32).fill(7);
@@ -22,6 +22,12 @@ test('backup file: it is read back as it was written, and its beginning is reada
   const [first = '', ...rest] = file.toString().split('\n');
   assert.equal(first, `swarm-ts backup 1 sha256:${backup.digest}`);
   assert.equal(createHash('sha256').update(rest.join('\n')).digest('hex'), backup.digest);
+});
+
+test('backup file: a header without the counts of secrets and configs is read', async () => {
+  const contents = { nodes: 3, services: 2, tasks: 9 } as typeof facts.contents;
+  const { header } = decodeBackup(await backupFile({ ...facts, contents }, objects), PATH);
+  assert.deepEqual(header.contents, { ...contents, secrets: 0, configs: 0 });
 });
 
 test('backup file: only the unlock key opens the objects of a sealed one, but its digest is checked without it', async () => {

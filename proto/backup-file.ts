@@ -12,6 +12,7 @@ import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { processInTurns, countPiecesBytes, type BufferList } from '../lib/pieces.js';
 import { openSealed, sealPieces } from '../lib/seal.js';
+import { migrateBackupHeader } from './migrations/backup-header.js';
 
 const FORMAT = 1;
 const MAGIC = 'swarm-ts backup';
@@ -33,13 +34,13 @@ export interface BackupHeader {
   readonly node: string;
   /** Whether the objects are sealed with the cluster's unlock key. */
   readonly sealed: boolean;
-  /** Number of objects of each kind. Older files lack the kinds that were added later. */
+  /** Number of objects of each kind. */
   readonly contents: {
     readonly nodes: number;
     readonly services: number;
     readonly tasks: number;
-    readonly secrets?: number;
-    readonly configs?: number;
+    readonly secrets: number;
+    readonly configs: number;
   };
 }
 
@@ -122,7 +123,7 @@ function parseBackupHeader(header: string | undefined, path: string): BackupHead
   try {
     const facts = JSON.parse(header ?? '') as Partial<BackupHeader> | null;
     if (typeof facts?.cluster === 'string' && typeof facts.index === 'number' && facts.contents)
-      return facts as BackupHeader;
+      return migrateBackupHeader(facts as BackupHeader);
   } catch (error) {
     throw swarmError('BACKUP_FOREIGN', { path, detail: `its second line cannot be read: ${getErrorMessage(error)}` });
   }

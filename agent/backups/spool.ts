@@ -49,7 +49,7 @@ const FIND_SEGMENT = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_S
 const DIGEST_SCRIPT = `${FIND_SEGMENT}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
 /** The time and the WAL position that the receiver has reached, as confirmed by the database. */
-export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
+export type ReceivedWal = Pick<ArchivePart, 'until' | 'position'>;
 
 export interface GatheredSegments extends ReceivedWal {
   /** The segment names in order, without the suffix that marks the open segment. */

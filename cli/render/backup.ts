@@ -13,8 +13,8 @@ export function describeBackup({ header, digest }: ClusterBackupFile, headline: 
     formatCount(contents.nodes, 'node'),
     formatCount(contents.services, 'service'),
     formatCount(contents.tasks, 'task'),
-    formatCount(contents.secrets ?? 0, 'secret'),
-    formatCount(contents.configs ?? 0, 'config'),
+    formatCount(contents.secrets, 'secret'),
+    formatCount(contents.configs, 'config'),
   ];
   return (
     `${headline}\n` +

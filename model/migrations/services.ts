@@ -42,10 +42,6 @@ export const CONFINED_STACKS: ServiceMigration = {
 /** In the order of the managers' list, which a test checks. */
 export const SERVICE_MIGRATIONS: readonly ServiceMigration[] = [CONFINED_STACKS];
 
-/** Returns a service of any earlier version in today's form. */
-export const migrateService = (service: Service): Service =>
-  SERVICE_MIGRATIONS.reduce((result, migration) => convertService(migration, result), service);
-
 export function convertServiceSpec(
   { convertSpec, convertTemplate }: ServiceMigration,
   stored: ServiceSpec,

@@ -50,7 +50,7 @@ export function listPartsSinceBase(
   parts: readonly ArchivePart[],
 ): ArchivePart[] {
   // A replaced receiver may deliver late, so the time at which a part was stored only breaks ties.
-  const toSortKey = ({ last, until, fingerprint = '' }: ArchivePart): string => `${last} ${until} ${fingerprint}`;
+  const toSortKey = ({ last, until, fingerprint }: ArchivePart): string => `${last} ${until} ${fingerprint}`;
   const candidates = parts
     .filter(({ chain, last }) => chain === base.chain && last >= base.first)
     .sort((a, b) => Number(toSortKey(a) > toSortKey(b)) - Number(toSortKey(a) < toSortKey(b)));
@@ -76,9 +76,9 @@ export function listReplayableParts(
 }
 
 export const getLastFingerprint = (parts: readonly Pick<ArchivePart, 'fingerprint'>[]): string =>
-  parts.reduce((last, { fingerprint = '' }) => (fingerprint > last ? fingerprint : last), '');
+  parts.reduce((last, { fingerprint }) => (fingerprint > last ? fingerprint : last), '');
 
-type PartExtent = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprint'>;
+type PartExtent = Pick<ArchivePart, 'until' | 'position' | 'fingerprint'>;
 
 /**
  * Returns the snapshot tags that say how far the WAL of a new part reaches. The new part continues the `stored` parts
@@ -94,7 +94,7 @@ export function computePartExtent(
   const all = [part, ...stored.filter(({ fingerprint }) => isLastFingerprintInPart && fingerprint === lastFingerprint)];
   return {
     until: all.reduce((last, { until }) => (until > last ? until : last), ''),
-    position: all.map(({ position = '' }) => position).reduce(pickFurtherPosition),
+    position: all.map(({ position }) => position).reduce(pickFurtherPosition),
     fingerprint: getLastFingerprint(all),
   };
 }

@@ -67,7 +67,7 @@ export function withStoredUntil(parts: readonly ArchivePart[], archive?: Archive
   const extendPart = (part: ArchivePart): ArchivePart => ({
     ...part,
     until: pickLaterTime(until, part.until),
-    position: pickFurtherPosition(position, part.position ?? ''),
+    position: pickFurtherPosition(position, part.position),
   });
   return parts.map((part) => (part === last && until !== '' ? extendPart(part) : part));
 }

@@ -65,7 +65,7 @@ export async function listHostnameRisks(
   });
 }
 
-/** Sets of earlier versions have no host names. `tasks` are those of the service that the restore replaces. */
+/** A set may have no host names. `tasks` are those of the service that the restore replaces. */
 export function listRestoredHostnameWarnings(
   { spec, restored_hostnames }: Pick<Service, 'spec' | 'restored_hostnames'>,
   tasks: readonly Task[],

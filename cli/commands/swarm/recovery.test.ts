@@ -17,7 +17,7 @@ afterEach(() => fake.stop());
 
 const facts = {
   ...{ cluster: 'c1', version: '0.1.0', created: '2026-01-01T00:00:00.000Z', index: 42, node: 'n1' },
-  contents: { nodes: 3, services: 1, tasks: 9 },
+  contents: { nodes: 3, services: 1, tasks: 9, secrets: 0, configs: 0 },
 };
 const key = new Uint8Array(32).fill(3);
 const objects = Buffer.alloc(3_000_000, 'objects '); // three chunks

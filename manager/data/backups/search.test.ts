@@ -25,7 +25,16 @@ function base(chain: string, hour: number, first: string): StoredBackup {
   };
 }
 function part(chain: string, hour: number, first: string, last: string): ArchivePart {
-  return { snapshot: `${chain}:${first}-${last}`, time: at(hour), chain, first, last, until: at(hour) };
+  return {
+    snapshot: `${chain}:${first}-${last}`,
+    time: at(hour),
+    chain,
+    first,
+    last,
+    until: at(hour),
+    position: '',
+    fingerprint: '',
+  };
 }
 
 /** A database that was restored between 8 and 10 o'clock. Its receiver on h2 has more than the target. */

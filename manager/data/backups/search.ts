@@ -169,7 +169,7 @@ class WalSearch {
       replay: { parts: needed.map(({ snapshot }) => snapshot), at },
       until: computeArchivedUntil(base, allParts),
       position: (lastNeededIndex < 0 ? recordedPositions : needed)
-        .map(({ position = '' }) => position)
+        .map(({ position }) => position)
         .reduce(pickFurtherPosition, ''),
       holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',
       unflushed,

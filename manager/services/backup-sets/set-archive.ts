@@ -14,6 +14,7 @@ import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 import { getBackupSetRepository } from './catalog.js';
+import { migrateManifest } from './migrations/manifest.js';
 import { openManifest } from './seal.js';
 
 export const MANIFEST_FILE = 'manifest.sealed';
@@ -46,7 +47,7 @@ export async function readBackupSet<Result>(
       throw createRestoreError(
         `a newer version of swarm-ts has made the backup set ${backupSet.id}. Upgrade this cluster first`,
       );
-    return await consume(withTargetNamed(manifest, backupSet.target), entries);
+    return await consume(withTargetNamed(migrateManifest(manifest, getClusterLevel(view)), backupSet.target), entries);
   } finally {
     await entries.return(undefined);
   }

@@ -19,10 +19,10 @@ export interface ArchivePart {
   last: string;
   /** This part and the earlier ones contain at least all commits up to this time (RFC 3339). Empty if unknown. */
   until: string;
-  /** A replay up to this part must reach this WAL position. Unset if the part's tags lack it. */
-  position?: string;
-  /** The fingerprint of a position near the end of the part. */
-  fingerprint?: string;
+  /** A replay up to this part must reach this WAL position. Empty if unknown. */
+  position: string;
+  /** The fingerprint of a position near the end of the part. Empty if unknown. */
+  fingerprint: string;
 }
 
 /**

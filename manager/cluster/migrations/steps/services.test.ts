@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { isForeignVolume } from '../../../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { migrateService, SERVICE_MIGRATIONS, type ServiceMigration } from '../../../../model/migrations/services.js';
+import { SERVICE_MIGRATIONS, type ServiceMigration } from '../../../../model/migrations/services.js';
 import { isUpToDate } from '../../../../model/task/up-to-date.js';
 import { getCodec } from '../../../../proto/messages.js';
 import { makeService, makeServiceRevision, makeStackRevision, makeTask } from '../../../../proto/objects.js';
@@ -54,7 +54,6 @@ test('migrations: a confinement without stacks keeps its volumes wherever it is 
     view.stackRevisions.get('r')?.confinements['shop_web'],
     view.removedObjects.get('x')?.service?.confinement,
     view.stackBackups.get('x')?.operation?.services[0]?.confinement,
-    migrateService(service).confinement,
   ];
   for (const migrated of confinements) {
     const isForeign = (name: string): boolean =>

@@ -349,7 +349,10 @@ test('archive: a set gets its WAL at the second attempt, although the first one 
     folder: '/data/pg',
     ended: formatRfc3339(clock.now() - MINUTE),
   };
-  const listings = [[], [{ snapshot: 's', time: at, chain, first, last: first, until: at }]];
+  const listings = [
+    [],
+    [{ snapshot: 's', time: at, chain, first, last: first, until: at, position: '', fingerprint: '' }],
+  ];
   world.nodes.before = (name) => (name === 'archive-list' ? 2 * MINUTE : undefined);
   world.nodes.more['archive-list'] = () => ({ parts: listings.shift() ?? [] });
   const caller = { view, clock, callNode: world.nodes.call, signal: t.signal };

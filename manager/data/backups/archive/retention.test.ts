@@ -9,7 +9,7 @@ import { listObsoleteParts } from './call-results.js';
 const parts = (...texts: string[]): ArchivePart[] =>
   texts.map((snapshot) => {
     const [chain = '', first = '', last = '', until = ''] = snapshot.split(/[:@-]/);
-    return { snapshot, time: '', chain, first, last, until };
+    return { snapshot, time: '', chain, first, last, until, position: '', fingerprint: '' };
   });
 const base = (chain: string, first: string): BaseBackup => ({
   chain,

@@ -1,9 +1,11 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
+import { buffer } from 'node:stream/consumers';
 import { generateId } from '../../../../lib/id.js';
 import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../../model/labels.js';
 import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { FilesetRef } from '../../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { RestoreStackRequest } from '../../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { StackBackupPolicyInput } from '../../../../proto/gen/swarm/v1/StackBackupPolicy.js';
 import { getCodec } from '../../../../proto/messages.js';
@@ -14,6 +16,7 @@ import { createSetBackupProcedure } from '../../../data/backups/set-backup.js';
 import { createSetRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
 import { FakeNodes } from '../../../data/backups/testing/fake-nodes.js';
+import { getFilesetKey } from '../../../data/filesets/fileset-store.js';
 import { VolumeOperationLoop } from '../../../data/volumes/operations.js';
 import { Allocator } from '../../../routes/allocator/allocator.js';
 import type { LeaderLoop } from '../../../store/types.js';
@@ -27,11 +30,8 @@ import type { BackupSetOptions } from '../stack-run.js';
 
 export const RECOVERY_KEY = 'a recovery key for tests';
 const VOLUMES = ['a', 'b'];
-/** The stack has neither project files nor built images. */
-const NO_ARTIFACTS = {
-  cache: { layerSupply: { options: {} } },
-  filesets: { replicate: () => Promise.resolve() },
-} as unknown as Pick<BackupSetOptions, 'cache' | 'filesets'>;
+/** The stack has no built images. */
+const NO_IMAGES = { layerSupply: { options: {} } };
 
 /** Virtual time would run away while another thread hashes, or while modules load. `isCheap`: keys differ from real ones. */
 export async function prepareVirtualTime({ isCheap = true } = {}): Promise<void> {
@@ -49,13 +49,21 @@ export class SetWorld {
   readonly nodes: FakeNodes;
   readonly api: BackupSetApi;
   /** A test with images adds what it needs. */
-  readonly cache = { ...NO_ARTIFACTS.cache } as BackupSetOptions['cache'];
+  readonly cache = { ...NO_IMAGES } as BackupSetOptions['cache'];
+  /** The packed project files that restores have stored, by the names of their files. */
+  readonly filesets = new Map<string, Buffer>();
   readonly loops: LeaderLoop[];
 
   private constructor(cluster: VolumeCluster) {
     this.cluster = cluster;
     this.nodes = new FakeNodes(cluster.clock);
-    const options = { ...cluster.options, ...NO_ARTIFACTS, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
+    const disk = {
+      save: async (ref: FilesetRef, content: AsyncIterable<Buffer>) =>
+        this.filesets.set(getFilesetKey(ref), await buffer(content)),
+      has: (ref: FilesetRef) => this.filesets.has(getFilesetKey(ref)),
+    };
+    const filesets = { disk, replicate: () => Promise.resolve() } as unknown as BackupSetOptions['filesets'];
+    const options = { ...cluster.options, filesets, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
     const procedures = {
       backup: createBackupProcedure(options.callNode),
       'set backup': createSetBackupProcedure(options.callNode),
