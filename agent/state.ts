@@ -13,6 +13,7 @@ import type { TaskInput } from '../proto/gen/swarm/v1/Task.js';
 import type { Task } from '../proto/types.js';
 import { BatchWriter, isDatabaseLocked } from './batch-writer.js';
 import { createDiskDatabase, type AgentDatabase, type DatabaseFactory, type DatabaseOperation } from './database.js';
+import { migrateStoredTask } from './migrations/files.js';
 
 const NODE_KEY = 'node';
 const TASK_PREFIX = 'task/';
@@ -136,7 +137,7 @@ async function loadTasks(db: AgentDatabase, nodeId: string): Promise<Task[]> {
   }
   const tasks: Task[] = [];
   for await (const [, value] of db.iterator({ gt: TASK_PREFIX, lt: `${TASK_PREFIX}~` })) {
-    tasks.push(makeTask(taskCodec.decode(value)));
+    tasks.push(migrateStoredTask(makeTask(taskCodec.decode(value))));
   }
   return tasks;
 }

@@ -6,7 +6,6 @@
  */
 import { generateId } from '../lib/id.js';
 import type { Random } from '../lib/random.js';
-import type { EngineClient } from './client.js';
 import { TASK_LABEL } from './labels.js';
 
 /** A container as our engine interface describes it, or as the Docker API lists it. */
@@ -65,21 +64,4 @@ export interface ListedContainer {
   ImageID: string;
   /** "created": it has never run. */
   State: string;
-}
-
-/**
- * Whether this is our container of this kind, with this label. A leftover may lack a recognizable name. So a container
- * with an unrecognized name also counts as ours if it has never run, and its image still exists and does not set the
- * label itself.
- */
-export async function isOwnContainer(
-  engine: Pick<EngineClient, 'find'>,
-  container: ListedContainer,
-  { kind, label }: { kind?: NeverStartedKind; label: string },
-): Promise<boolean> {
-  if (!(label in container.Labels)) return false;
-  const kindByName = classifyOwnContainer(container);
-  if (kindByName !== undefined || container.State !== 'created') return kind !== undefined && kindByName === kind;
-  const image = await engine.find<{ Config?: { Labels?: object | null } | null }>(`/images/${container.ImageID}/json`);
-  return image !== undefined && !(label in (image.Config?.Labels ?? {}));
 }

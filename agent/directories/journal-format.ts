@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { WriteRecord } from '../../proto/types.js';
+import { migrateJournalRecord } from '../migrations/files.js';
 
 /** A write record, with what only its node needs. */
 export interface JournalEntry extends WriteRecord {
@@ -45,7 +46,7 @@ export function parseJournal(text: string): ParsedJournal {
     () => [...(JSON.parse(text) as { records: StoredRecord[] }).records],
     () => [...text.matchAll(RECORD)].flatMap(([record]) => attempt(() => [JSON.parse(record) as StoredRecord])),
   );
-  const entries = records.flatMap((record) => attempt(() => [parseRecord(record)]));
+  const entries = records.flatMap((record) => attempt(() => [parseRecord(migrateJournalRecord(record))]));
   return { entries, damage };
 }
 
@@ -55,20 +56,20 @@ type StoredRecord = Partial<Record<keyof JournalEntry, unknown>>;
 function parseRecord(record: StoredRecord): JournalEntry {
   return {
     service: parseText(record.service),
-    former_name: parseText(record.former_name ?? ''),
+    former_name: parseText(record.former_name),
     stack: parseText(record.stack),
     target: parseText(record.target),
     volume: parseText(record.volume),
     path: parseText(record.path),
-    device: parseText(record.device ?? ''),
-    data_folder: parseText(record.data_folder ?? ''),
-    database: parseText(record.database ?? ''),
+    device: parseText(record.device),
+    data_folder: parseText(record.data_folder),
+    database: parseText(record.database),
     is_project_folder: record.is_project_folder === true,
-    start_epoch: parseEpoch(record.start_epoch ?? 0),
-    change_epoch: parseEpoch(record.change_epoch ?? 0),
-    ready_epoch: parseEpoch(record.ready_epoch ?? 0),
+    start_epoch: parseEpoch(record.start_epoch),
+    change_epoch: parseEpoch(record.change_epoch),
+    ready_epoch: parseEpoch(record.ready_epoch),
     epoch: parseEpoch(record.epoch),
-    unverified_since: parseEpoch(record.unverified_since ?? 0),
+    unverified_since: parseEpoch(record.unverified_since),
     last_write: parseText(record.last_write, (value) => !Number.isNaN(parseTime(value))),
     in_use: record.in_use === true,
   };

@@ -11,6 +11,7 @@ import { compareByTime, getChangeEpoch, getStartEpoch, isWritten } from '../../m
 import type { KnownNodeFault } from '../../model/node/faults.js';
 import { isSameMessage } from '../../proto/objects.js';
 import type { WriteRecord } from '../../proto/types.js';
+import { findRecordWithoutDevice } from '../migrations/files.js';
 import type { DirectoryProbe } from './directory-probe.js';
 import { JournalDamage, type DamagedJournalStorage } from './journal-damage.js';
 import { formatJournal, parseJournal, toWriteRecord, type JournalEntry } from './journal-format.js';
@@ -80,7 +81,8 @@ export class WriteJournal {
   recordStart(taskId: string, record: WriteRecord, { isWatched }: { isWatched: boolean }): void {
     const now = this.#options.clock.now();
     const key = formatKey(record);
-    const old = this.#entries.get(key) ?? this.#takeEntryWithoutDevice(record);
+    const old = this.#entries.get(key) ?? findRecordWithoutDevice(record, (each) => this.#entries.get(formatKey(each)));
+    if (old && formatKey(old) !== key) this.#entries.delete(formatKey(old));
     const start_epoch = Math.max(record.start_epoch, old ? getStartEpoch(old) : 0);
     const change_epoch = old && isWritten(old) ? Math.max(getChangeEpoch(old), Math.min(1, start_epoch)) : 0;
     const unverified_since = isWatched && change_epoch < start_epoch ? old?.unverified_since || Math.floor(now) : 0;
@@ -170,13 +172,6 @@ export class WriteJournal {
     const isOlderWrite = isWritten(entry) && getChangeEpoch(entry) < entry.start_epoch;
     const last_write = isOlderWrite ? entry.last_write : formatRfc3339(this.#options.clock.now());
     return { ...entry, last_write, in_use: false };
-  }
-
-  /** Returns the stored entry for the same mount that has no device and no epoch, and removes it. */
-  #takeEntryWithoutDevice(record: WriteRecord): JournalEntry | undefined {
-    const key = formatKey({ ...record, device: '', data_folder: '' });
-    const entry = this.#entries.get(key);
-    return entry?.start_epoch === 0 && this.#entries.delete(key) ? entry : undefined;
   }
 
   #update(record: WriteRecord, change: (entry: JournalEntry) => JournalEntry): void {

@@ -10,6 +10,7 @@
  * Users save their firewall with `nft list ruleset`. If one saved rule cannot be loaded again, none of their rules is
  * loaded. So no rule may need a device to exist, or use a match that nft cannot translate, such as an ICMP code.
  */
+import { OBSOLETE_OPENING } from '../migrations/kernel.js';
 import { collectError, runForOutput, runIfInstalled, type CommandRunner } from './commands.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
 import { NAME_SERVER_PORT, REDIRECTED_QUERY_MATCH } from '../../host/network/dns-rules.js';
@@ -160,8 +161,7 @@ export interface FirewallOpening {
  * VXLAN port within the WireGuard tunnel, or undefined if there is no encrypted network.
  */
 export const listOpenings = (hasNetworks: boolean, port: number | undefined): FirewallOpening[] => [
-  // A host may still have a rule with this comment, which opens port 53. It is deleted.
-  { family: 'ip', comment: RULE_COMMENT, match: undefined },
+  OBSOLETE_OPENING,
   {
     family: 'ip',
     comment: `${RULE_COMMENT} names`,

@@ -19,6 +19,7 @@ import type { Log } from '../../lib/log.js';
 import { buildErrorFilterLines, buildErrorPairLines, TOO_BIG_MATCHES } from '../../host/network/device-lines.js';
 import { OPTIONAL_PARTS } from '../../host/network/optional-parts.js';
 import { createDegradedFault, type FaultTracker } from '../faults.js';
+import { removeObsoleteTable } from '../migrations/kernel.js';
 import { collectError, runForOutput, type CommandRunner } from './commands.js';
 import { DedupedWarning } from './deduped-warning.js';
 import { safeLine } from '../../host/network/safe-line.js';
@@ -32,8 +33,6 @@ import {
 import type { HostRoute } from './plan-devices.js';
 import { type HostDevice } from './readback.js';
 
-/** A host may still have this nftables table, whose rules the filters replace. */
-const OBSOLETE_TABLE = 'netdev swarm';
 const TC_BATCH = ['tc', '-force', '-batch', '-'];
 
 const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
@@ -119,8 +118,7 @@ export class MtuErrorRelay {
     await this.#runBatch(TC_BATCH, changes);
   }
   async #removeObsoleteTable(): Promise<void> {
-    // Fails if there is no such table.
-    if (this.#mayHaveObsoleteTable) await this.#commands.run(['nft', 'delete', 'table', ...OBSOLETE_TABLE.split(' ')]);
+    if (this.#mayHaveObsoleteTable) await removeObsoleteTable(this.#commands);
     this.#mayHaveObsoleteTable = false;
   }
   async #runBatch(argv: readonly string[], lines: readonly string[]): Promise<string> {

@@ -15,7 +15,7 @@
  * administrator decides (unfilled.ts).
  */
 import { existsSync, readdirSync } from 'node:fs';
-import { isTaskContainer, isOwnContainer, generateHelperName } from '../../engine/own-containers.js';
+import { isTaskContainer, classifyOwnContainer, generateHelperName } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -23,6 +23,7 @@ import type { Random } from '../../lib/random.js';
 import { Mutex } from '../../lib/mutex.js';
 import { isSameCopy, type ExpectedVolume } from '../../model/volume/marks.js';
 import type { CopySuccessor } from '../../proto/types.js';
+import { isUnnamedHelper } from '../migrations/containers.js';
 import { readMark, removeNotice, writeMark, type VolumeMarkResult } from './marks.js';
 import { UnfilledVolumeTracker, createUnfilledError, type UnfilledVolumeDetails } from './unfilled.js';
 import {
@@ -38,7 +39,6 @@ import { openArchive } from '../../engine/archives/volume-root.js';
 
 /** Label of every placeholder: the name of the volume to discard after the copy, or "". */
 const DISPOSABLE_VOLUME_LABEL = 'com.docker.swarm.half-volume';
-const PLACEHOLDER = { kind: 'placeholder', label: DISPOSABLE_VOLUME_LABEL } as const;
 /** Label of a placeholder: the name of the volume that gets the new data in the end. */
 const TARGET_LABEL = 'com.docker.swarm.copied-volume';
 /** Label of a placeholder: the labels for the target volume, as JSON. */
@@ -143,16 +143,19 @@ export class VolumeGuard {
 
   #createPlaceholder(volume: string | undefined, Image: string, Labels: Record<string, string>): Promise<string> {
     return this.engine.createPlaceholder(volume, {
-      name: generateHelperName(PLACEHOLDER.kind, this.#random),
+      name: generateHelperName('placeholder', this.#random),
       Image,
       Labels,
     });
   }
   async #filterPlaceholders(containers: readonly VolumeUserContainer[]): Promise<VolumeUserContainer[]> {
     const placeholders: VolumeUserContainer[] = [];
-    for (const candidate of containers)
-      if (await isOwnContainer(this.engine.client, candidate, PLACEHOLDER)) placeholders.push(candidate);
+    for (const candidate of containers) if (await this.#isPlaceholder(candidate)) placeholders.push(candidate);
     return placeholders;
+  }
+  async #isPlaceholder(container: VolumeUserContainer): Promise<boolean> {
+    if (classifyOwnContainer(container) === 'placeholder') return DISPOSABLE_VOLUME_LABEL in container.Labels;
+    return isUnnamedHelper(this.engine.client, container, DISPOSABLE_VOLUME_LABEL);
   }
 
   /** Runs `use` while a placeholder mounts the volume. */

@@ -9,6 +9,7 @@ import type { Log } from '../../lib/log.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import { isIdentitySealed, loadIdentity } from '../identity/files.js';
 import { KeyFile } from '../keys/key-file.js';
+import { migrateNodeFiles } from '../migrations/list.js';
 import { refreshCopies } from '../state/copies.js';
 import { toNodeDamagedError } from '../state/damage.js';
 import {
@@ -35,7 +36,7 @@ export function isBlockingError(error: unknown): error is SwarmError {
 /**
  * Returns what a host needs to resume its membership, or undefined if it has none. Lost files are first restored from
  * their spare copies, and the copies are updated once everything has loaded. Throws SWARM_LOCKED, UNLOCK_KEY_WRONG,
- * STATE_FORMAT, NODE_DAMAGED.
+ * STATE_FORMAT, NODE_DAMAGED, FILE_UNWRITABLE.
  */
 export async function loadMembership(
   { stateDir, log }: { stateDir: string; log: Log },
@@ -48,6 +49,7 @@ export async function loadMembership(
         { folder },
         'this folder holds the state that a restore has replaced, and its keys. Delete the folder when you no longer need it',
       );
+    await migrateNodeFiles(stateDir, log);
     const state = await loadNodeState(stateDir);
     if (state) {
       const loaded = await loadIdentityAndKeys({ stateDir, log }, state, unlockKey);

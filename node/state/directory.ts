@@ -87,7 +87,7 @@ export function parseNodeState(text: string, path: string): NodeState {
   if ((state.role !== 'worker' && state.role !== 'manager') || !Array.isArray(state.managers)) {
     throw swarmError('STATE_DAMAGED', { path, detail: 'role or managers missing' });
   }
-  return { advertiseInterface: '', ...state } as NodeState; // files of earlier versions lack this field
+  return state as NodeState;
 }
 
 /**

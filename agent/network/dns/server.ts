@@ -15,7 +15,8 @@ import { type DnsClient, DnsNameTable } from './names.js';
 import type { PendingNameChanges } from './scope.js';
 import { HostResolvConf } from './resolv-conf.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
-import { type TaskNameServers, TaskUpstreamCache } from './upstreams.js';
+import { TaskUpstreamCache } from '../../migrations/name-servers.js';
+import type { TaskNameServers } from './upstreams.js';
 
 const DNS_PORT = 53;
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { network } from '../../testing/dns.js';
-import { splitUpstreams, TaskUpstreamCache } from './upstreams.js';
+import { TaskUpstreamCache } from '../../migrations/name-servers.js';
+import { splitUpstreams } from './upstreams.js';
 
 const networks = [network('front', { '10.0.1.0/24': '10.0.1.1', 'fd00:1::/64': 'fd00:1::1' })];
 

@@ -6,9 +6,7 @@
  * from within the container. So the container lists those servers after our gateway, and the engine's resolver moves on
  * to them when the node's DNS server answers SERVFAIL.
  */
-import { getErrorMessage } from '../../../lib/errors.js';
 import { containsAddress } from '../../../lib/ip.js';
-import type { Log } from '../../../lib/log.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 
 const ENGINE_RESOLVER = '127.0.0.11';
@@ -46,43 +44,4 @@ export interface TaskNameServers {
   specified(taskId: string): readonly string[];
   /** Returns the name servers with which the task's container was created. */
   ofContainer(taskId: string): Promise<readonly string[]>;
-}
-
-/**
- * Finds the upstream servers of running tasks. An adopted container may list only our gateway. Then we query all their
- * servers ourselves.
- */
-export class TaskUpstreamCache {
-  readonly #servers: TaskNameServers;
-  readonly #log: Log;
-  /** By task: whether its container has servers besides our gateway. That never changes. */
-  readonly #hasExtraServers = new Map<string, Promise<boolean>>();
-
-  constructor(servers: TaskNameServers, log: Log) {
-    this.#servers = servers;
-    this.#log = log;
-  }
-
-  /** Never rejects. If the container cannot be inspected, it is assumed to list the extra servers. */
-  async getUpstreams(taskId: string, networks: readonly NodeNetwork[]): Promise<SplitUpstreams> {
-    const split = splitUpstreams(this.#servers.specified(taskId), networks);
-    if (split.byEngine.length === 0 || (await (this.#hasExtraServers.get(taskId) ?? this.#inspect(taskId))))
-      return split;
-    return { byNode: [...split.byNode, ...split.byEngine], byEngine: [] };
-  }
-
-  #inspect(taskId: string): Promise<boolean> {
-    for (const id of this.#hasExtraServers.keys())
-      if (this.#servers.specified(id).length === 0) this.#hasExtraServers.delete(id);
-    const hasExtraServers = this.#servers.ofContainer(taskId).then(
-      (servers) => servers.length > 1,
-      (error: unknown) => {
-        this.#log.debug({ task: taskId, err: getErrorMessage(error) }, 'cannot read the name servers of a container');
-        this.#hasExtraServers.delete(taskId);
-        return true;
-      },
-    );
-    this.#hasExtraServers.set(taskId, hasExtraServers);
-    return hasExtraServers;
-  }
 }
