@@ -1,9 +1,9 @@
 /** Turns the bytes of a text file into text, and an edited text back. */
 
-export type DecodedText = { text: string } | { error: string };
+export type TextOrError = { text: string } | { error: string };
 
 /** Returns the text without its byte-order mark, and with line endings normalized to LF. No encoding is guessed. */
-export function decodeText(bytes: Uint8Array, encoding = 'utf-8'): DecodedText {
+export function decodeText(bytes: Uint8Array, encoding = 'utf-8'): TextOrError {
   let text: string;
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);

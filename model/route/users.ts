@@ -3,7 +3,7 @@
  * a secret in htpasswd format. No message quotes a line, since it may contain a password.
  */
 import { createHash } from 'node:crypto';
-import type { DecodedText } from '../../lib/decode-text.js';
+import type { TextOrError } from '../../lib/decode-text.js';
 import { limits } from '../../lib/limits.js';
 import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { Route, Secret } from '../../proto/types.js';
@@ -42,7 +42,7 @@ const findCostProblem = (what: string, cost: number, max: number): string | unde
   cost <= max ? undefined : `has ${what} ${cost}, and more than ${max} would stall the proxy. ${REMEDY}`;
 
 /** Accepts lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
-export function parseHtpasswd(decoded: DecodedText): ParsedUsers {
+export function parseHtpasswd(decoded: TextOrError): ParsedUsers {
   if ('error' in decoded) return { why: decoded.error };
   const users = new Map<string, SiteUser>();
   for (const [index, line] of decoded.text.split('\n').entries()) {

@@ -4,7 +4,7 @@
  * (`wanted`).
  */
 import { COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES } from '../../../lib/compose-names.js';
-import { decodeText, encodeTextLike, type DecodedText } from '../../../lib/decode-text.js';
+import { decodeText, encodeTextLike, type TextOrError } from '../../../lib/decode-text.js';
 import { webUiLimits } from '../../../lib/limits/web-ui.js';
 import type { UploadCheckResult } from '../../protocol/deploy.js';
 import { formatSize } from '../ui/format.js';
@@ -15,7 +15,7 @@ export interface DraftFile {
   bytes: Uint8Array;
   /** The bytes before any edit. An edit keeps their byte-order mark and line endings. */
   originalBytes: Uint8Array;
-  content: DecodedText;
+  content: TextOrError;
   /**
    * Whether `swarm stack deploy` would get this file with -c. Other files are read only if a Compose file refers to
    * them.
