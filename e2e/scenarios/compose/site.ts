@@ -6,6 +6,7 @@ import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { available } from '../available.js';
+import { findBackupCommands } from '../backup-commands.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { Laptop } from '../laptop.js';
@@ -35,17 +36,8 @@ export async function siteWithFolders(t: TestContext, release?: string) {
   const [password, key] = [write('password', 'a password'), write('key', 'a recovery key of the site')];
   const vault = join(dirname(password), 'vault');
   mkdirSync(vault);
-  await cluster.swarm(
-    'volume',
-    'target',
-    'create',
-    '--password-file',
-    password,
-    '--recovery-key-file',
-    key,
-    'vault',
-    vault,
-  );
+  const { target } = await findBackupCommands(cluster);
+  await cluster.swarm(...target, 'create', '--password-file', password, '--recovery-key-file', key, 'vault', vault);
   const ssh = await LabSsh.of(lab);
   await ssh.serve('h1');
   const laptop = new Laptop(lab, 'h2', { ...(await ssh.client('h2')), SWARM_HOST: 'ssh://root@h1' });
