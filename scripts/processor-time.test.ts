@@ -29,6 +29,17 @@ test('room: one more file uses what the others leave for some time, up to the li
   assert.equal(filesAfter(...lasting(0, 0)), 3);
 });
 
+test('room: a third file that ends is replaced at once, unless the three have left no time unused', () => {
+  const isReplaced = (used: number): boolean => {
+    const room = new Room(2, { always: 1, most: 1.5 });
+    for (const measured of lasting(1, 1)) room.note(...measured);
+    assert.ok(room.admit(2));
+    for (const measured of lasting(used, used)) room.note(...measured);
+    return room.admit(2);
+  };
+  assert.deepEqual([1.8, 2].map(isReplaced), [true, false]);
+});
+
 test('processor time: what this process and its children use counts as ours', () => {
   const before = takeStock();
   const end = performance.now() + 50;

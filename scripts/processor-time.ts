@@ -44,6 +44,8 @@ export interface PerCore {
 const WEIGHT = 0.4;
 /** The unused cores for which one more file starts. */
 const UNUSED = 0.4;
+/** The same for a file that replaces one that has ended. Waiting to measure the gap would leave it unused meanwhile. */
+const UNUSED_TO_REPLACE = 0.1;
 
 /** Decides how many files run at a time, by how the cores were used in the last seconds. */
 export class Room {
@@ -52,6 +54,8 @@ export class Room {
   /** The cores that other programs use. */
   #others: number | undefined;
   #unused = 0;
+  /** How many files ran after the last decision. */
+  #running = 0;
 
   constructor(cores: number, perCore: PerCore) {
     this.#cores = cores;
@@ -67,10 +71,13 @@ export class Room {
 
   /** Returns whether one more file may start beside those that run. It then gets the unused time. */
   admit(running: number): boolean {
-    const perCore = this.#unused >= UNUSED ? this.#perCore.most : this.#perCore.always;
+    const needed = running < this.#running ? UNUSED_TO_REPLACE : UNUSED;
+    this.#running = running;
+    const perCore = this.#unused >= needed ? this.#perCore.most : this.#perCore.always;
     const free = this.#cores - (this.#others ?? this.#cores);
     if (running >= Math.max(1, Math.round(perCore * free))) return false;
     this.#unused = 0;
+    this.#running += 1;
     return true;
   }
 }
