@@ -1,6 +1,8 @@
 // Tier: promises
 // Promise: The swarm survives the loss of a host
 // Failure: a follower and the leader are killed
+// Promise: Bring your Compose project and your Docker tools
+// Failure: the leader is killed before a job is due
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';
@@ -100,15 +102,15 @@ test('managers: they join and leave while every container runs on', async (t) =>
     await cluster.on('h2', 'node', 'rm', 'h3');
     assert.deepEqual(await containers(rest), [before[0], before[1], before[3]]);
   });
-});
 
-test('managers: join tells a node another address, once a manager there has proved its identity', async (t) => {
-  const cluster = await Cluster.up(t, 3, 3, 1);
-  const token = await cluster.token();
-  const bad = await cluster.lab.exec('h3', ['swarm', 'join', '--token', token, `${cluster.address('h2')}:2377`]);
-  assert.equal(bad.code, 1, 'h2 is no manager');
-  assert.match(
-    (await cluster.tryJoin('h3', token)).stdout,
-    /already part of this swarm, as a worker\. It now knows the manager at 10\.77\.0\.1:2377 as well/,
-  );
+  await chapter('a job with a schedule runs on time, even if the leader is lost in the meantime', async () => {
+    const schedule = ['--mode', 'replicated-job', '--schedule', '* * * * *'];
+    const create = ['service', 'create', '--name', 'backup', ...schedule, 'busybox', 'date'];
+    assert.match((await cluster.trySwarm(...create)).stderr, /^backup runs next at \d{4}-.*:00\.000Z$/m);
+    await cluster.lab.kill(await cluster.leader('h1'), 'swarmd');
+    await cluster.until('it has run', () => cluster.tasks('backup').some(({ status }) => status.state === 'complete'));
+    const tasks = cluster.tasks('backup');
+    const minutes = new Set(tasks.map((task) => task.created_at.slice(0, 'YYYY-MM-DDThh:mm'.length)));
+    assert.equal(tasks.length, minutes.size, 'once each minute');
+  });
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { until } from '../../lab/run.js';
+import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
@@ -22,7 +23,7 @@ const found = (cluster: Cluster, host: string, text: string, ...folders: string[
   shell(cluster, host, `grep -rlF ${text} ${folders.join(' ')} || true`);
 
 test('secrets: exist only on nodes with their tasks, only in memory, and only as long as these tasks', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+  const cluster = await Cluster.up(t, 3, 2);
   await cluster.lab.swarm('h1', ['secret', 'create', 'key', '-'], { input: 'hunter2-in-memory' });
   await cluster.lab.swarm('h1', ['secret', 'create', 'other', '-'], { input: 'other-data' });
   const conf = 'host={{.Node.Hostname}} slot={{.Task.Slot}} mode={{env "MODE"}} key={{secret "key"}}';
@@ -91,37 +92,34 @@ test('secrets: exist only on nodes with their tasks, only in memory, and only as
 
   await cluster.swarm('service', 'rm', 'web');
   await until('the files are gone', async () => (await shell(cluster, 'h2', `ls ${TASKS}`)) === '');
-});
 
-test('secrets: if the state directory is on a disk, the daemon mounts a tmpfs until the host leaves', async (t) => {
-  const cluster = await Cluster.up(t, 2, 1);
-  await cluster.lab.startSwarmd('h2', ['--state-dir', '/var/lib/elsewhere']);
-  await cluster.join('h2', await cluster.token());
-  await cluster.lab.swarm('h1', ['secret', 'create', 'key', '-'], { input: 'hunter2-in-memory' });
-  const where = ['--constraint', 'node.hostname==h2', '--stop-grace-period', '1s'];
-  await cluster.swarm('service', 'create', '--name', 'web', '--secret', 'key', ...where, ...LOOP);
-  assert.equal(
-    await inside(cluster, 'h2', 'web', 'cat /run/secrets/key; stat -f -c %T /run/secrets/key'),
-    'hunter2-in-memorytmpfs',
-  );
-  const mounted = 'grep -c " /var/lib/elsewhere/run tmpfs " /proc/mounts || true';
-  assert.equal(await shell(cluster, 'h2', mounted), '1');
-  await cluster.on('h2', 'leave');
-  assert.equal(await shell(cluster, 'h2', mounted), '0');
-  assert.equal(await shell(cluster, 'h2', 'ls /var/lib/elsewhere'), '');
-});
+  const chapter = chapters(t);
 
-test('opt-ins: a task runs only on nodes that allow its options, or waits and shows the reason', async (t) => {
-  const cluster = await Cluster.up(t, 2, 1);
-  const flags = ['--pid', 'host', '--stop-grace-period', '1s'];
-  await cluster.swarm('service', 'create', '-d', '--name', 'web', ...flags, ...LOOP);
-  await cluster.until('the task says why it waits', () => {
-    const [task] = cluster.tasks('web');
-    return task?.status.state === 'pending' && /host-namespaces/.test(`${task.status.err} ${task.status.message}`);
+  await chapter('a task runs only on nodes that allow its options, or waits and shows the reason', async () => {
+    const options = ['--pid', 'host', '--stop-grace-period', '1s'];
+    await cluster.swarm('service', 'create', '-d', '--name', 'top', ...options, ...LOOP);
+    await cluster.until('the task says why it waits', () => {
+      const [task] = cluster.tasks('top');
+      return task?.status.state === 'pending' && /host-namespaces/.test(`${task.status.err} ${task.status.message}`);
+    });
+    await cluster.lab.startSwarmd('h3', ['--allow', 'devices,host-namespaces', '--state-dir', '/var/lib/elsewhere']);
+    await cluster.join('h3', await cluster.token());
+    await cluster.until('it runs on the node that allows it', () => cluster.running('top').length === 1);
+    // Sees the processes of the host, not only those of the container.
+    assert.equal(await inside(cluster, 'h3', 'top', 'cat /proc/[0-9]*/comm | grep -c dockerd'), '1');
   });
-  await cluster.lab.startSwarmd('h2', ['--allow', 'devices,host-namespaces']);
-  await cluster.join('h2', await cluster.token());
-  await cluster.until('it runs on the node that allows it', () => cluster.running('web').length === 1);
-  // Sees the processes of the host, not only those of the container.
-  assert.equal(await inside(cluster, 'h2', 'web', 'cat /proc/[0-9]*/comm | grep -c dockerd'), '1');
+
+  await chapter('if the state directory is on a disk, the daemon mounts a tmpfs until the host leaves', async () => {
+    const where = ['--constraint', 'node.hostname==h3', '--stop-grace-period', '1s'];
+    await cluster.swarm('service', 'create', '--name', 'app', '--secret', 'key', ...where, ...LOOP);
+    assert.equal(
+      await inside(cluster, 'h3', 'app', 'cat /run/secrets/key; stat -f -c %T /run/secrets/key'),
+      'hunter2-in-memorytmpfs',
+    );
+    const mounted = 'grep -c " /var/lib/elsewhere/run tmpfs " /proc/mounts || true';
+    assert.equal(await shell(cluster, 'h3', mounted), '1');
+    await cluster.on('h3', 'leave');
+    assert.equal(await shell(cluster, 'h3', mounted), '0');
+    assert.equal(await shell(cluster, 'h3', 'ls /var/lib/elsewhere'), '');
+  });
 });
