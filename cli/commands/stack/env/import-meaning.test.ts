@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * For any project, a deploy after `stack env import` does the same as before, except for the variables that the import
  * has named. The judge asks the code of nodes and managers, and nothing of stackfiles/import/.

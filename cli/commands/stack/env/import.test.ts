@@ -1,3 +1,4 @@
+// Tier: promises
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { makeBackupTarget } from '../../../../proto/objects.js';
