@@ -4,7 +4,6 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { getFolderVersions } from '../../model/project/folder-versions.js';
 import {
   findLastGoodStackRevision,
   hasRevisionFailed,
@@ -58,12 +57,7 @@ export async function makeRollbackPlan(
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // A revision without services is the state before the stack's first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
-  const plan = await withFileChanges(
-    context,
-    planRollback({ ...objects, ...history, target }),
-    {},
-    getFolderVersions(target),
-  );
+  const plan = await withFileChanges(context, planRollback({ ...objects, ...history, target }), {}, target.folders);
   return { plan, services: objects.services, history: { revisions }, credentials };
 }
 

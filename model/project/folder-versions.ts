@@ -4,7 +4,7 @@
  * uploaded files. Pure.
  */
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
-import type { ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { listFolderMounts } from './mounts.js';
 
 /**
@@ -27,11 +27,3 @@ export function deriveFolderVersions(specs: readonly ServiceSpec[], since: strin
       is_reverted: false,
     }));
 }
-
-/**
- * Returns the revision's folder versions. Older managers did not store `folders`, so they are then derived from the
- * services. The first service has the right version, because a revision lists the deployed services before those that
- * the deploy left unchanged.
- */
-export const getFolderVersions = ({ folders, services, created_at }: StackRevision): FolderVersion[] =>
-  folders.length > 0 ? folders : deriveFolderVersions(services, created_at);
