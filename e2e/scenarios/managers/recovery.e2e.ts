@@ -24,7 +24,7 @@ function assertUntouched(before: readonly ContainerFacts[], now: readonly Contai
 
 test('recovery: force-new-cluster after the loss of two of three managers; backup, leave and restore', async (t) => {
   const cluster = await Cluster.up(t, 4, 4, 3);
-  await loadProbeImage(cluster.lab);
+  await loadProbeImage(cluster.lab, ['h3', 'h4']);
   await cluster.swarm('service', 'create', '--name', 'web', '--replicas', '8', 'busybox', 'sleep', '100000');
   const before = { h3: await cluster.containers('h3', 'web'), h4: await cluster.containers('h4', 'web') };
   assert.deepEqual([before.h3.length, before.h4.length], [2, 2]);
@@ -69,13 +69,13 @@ test('recovery: force-new-cluster after the loss of two of three managers; backu
   });
 
   await chapter('a backup is restored after the manager has left', async () => {
-    const backup = await cluster.on('h3', 'backup', FILE);
+    const backup = await cluster.on('h3', 'manager', 'backup', FILE);
     assert.match(backup, /Contents: 4 nodes, 2 services, \d+ tasks, .*\nsha256:[0-9a-f]{64}\n$/);
     assert.equal((await cluster.lab.exec('h3', ['stat', '-c', '%a', FILE])).stdout.trim(), '600');
-    assert.match(await cluster.on('h3', 'restore', '--verify', FILE), /is a complete backup/);
+    assert.match(await cluster.on('h3', 'manager', 'restore', '--verify', FILE), /is a complete backup/);
     const workers = await cluster.containers('h4', 'web');
     await cluster.on('h3', 'leave', '--force');
-    const restored = await cluster.on('h3', 'restore', '--advertise-addr', cluster.address('h3'), FILE);
+    const restored = await cluster.on('h3', 'manager', 'restore', '--advertise-addr', cluster.address('h3'), FILE);
     assert.match(restored, /The nodes know that address and reconnect by themselves\./);
     await cluster.on('h3', 'service', 'scale', 'web=12');
     assertUntouched(workers, await cluster.containers('h4', 'web'));
