@@ -7,7 +7,7 @@ import { roleIncludes, type Role } from '../../lib/roles.js';
 import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
-/** The stored role "operate" is another name for `admin`. */
+/** Commands and managers of 0.24.0 may send or store "operate" for `admin`. */
 export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
 /**

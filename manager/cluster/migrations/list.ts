@@ -1,6 +1,7 @@
 /** The migrations of the cluster's state, in the order in which they run. README.md says how to add one. */
 import { CONFINED_STACKS } from '../../../model/migrations/services.js';
 import type { Migration } from './migration.js';
+import { ROLE_NAMES } from './steps/access.js';
 import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
 import { toStateMigration } from './steps/services.js';
@@ -20,4 +21,5 @@ export const MIGRATIONS: readonly Migration[] = [
 
   // 0.25.0, at level 24
   CLUSTER_DEFAULTS,
+  ROLE_NAMES,
 ];
