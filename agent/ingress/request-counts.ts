@@ -54,7 +54,7 @@ export class RequestCounter {
   #canaryServiceIds = new Map<string, string>();
   #periodStart: Millis;
   /** Held and lost requests, by service id. These counts are cumulative: a new period does not reset them. */
-  readonly #disruptions = new Map<string, Required<DisruptionCounts>>();
+  readonly #disruptions = new Map<string, DisruptionCounts>();
   /** Cut requests, by service id. These are cumulative too. */
   readonly #cutCounts = new Map<string, number>();
 
@@ -101,7 +101,7 @@ export class RequestCounter {
     }
   }
 
-  #addDisruptions(backend: string, delta: Required<DisruptionCounts>): void {
+  #addDisruptions(backend: string, delta: DisruptionCounts): void {
     const { serviceId } = parseBackendName(backend);
     this.#disruptions.set(serviceId, addDisruptions(this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS, delta));
   }
@@ -152,7 +152,7 @@ export class RequestCounter {
  * those of its servers, since the rest come from the proxy itself. So the backend's row adds its errors, and each
  * server's row subtracts its own. A held request may be counted as failed twice.
  */
-function estimateDisruptions({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
+function estimateDisruptions({ backend, server, answers, errors }: StatsRow): [string, DisruptionCounts] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
   return [backend, { ...NO_DISRUPTIONS, held, lost: server === undefined ? errors : -errors }];
 }

@@ -109,8 +109,7 @@ export async function planDeploy(
   const { stack, prune, credentials, settings = [] } = request;
   const localValueWarnings = await checkLocalValues(context, stack, request.localValues ?? [], settings);
   const withBackups = await withFeasibleBackups(context, request.wanted);
-  const cluster = await context.cluster.getCluster({}, context.call);
-  const withOrders = await withDefaultUpdateOrders(withBackups, cluster, request.files?.filesets ?? []);
+  const withOrders = await withDefaultUpdateOrders(withBackups, request.files?.filesets ?? []);
   const history = await fetchStackHistory(context, stack);
   const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, withOrders, settings);
   const { services, networks, secrets, configs: listedConfigs } = await fetchClusterObjects(context);

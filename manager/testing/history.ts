@@ -31,10 +31,10 @@ export class HistoryWorld extends World {
   readonly recorder = new RevisionRecorder(this.loopOptions);
 
   /** Creates the service, and lets it run. */
-  static async with(t: TestContext, spec: ServiceSpecInput, { revisions = true } = {}): Promise<HistoryWorld> {
+  static async with(t: TestContext, spec: ServiceSpecInput): Promise<HistoryWorld> {
     const w = new HistoryWorld();
     w.fails = (task) => task.spec.container_spec.image.startsWith('bad');
-    if (revisions) await w.keepRevisions();
+    await w.keepRevisions();
     await w.addNode('n1');
     w.recorder.start();
     t.after(() => w.recorder.stop());

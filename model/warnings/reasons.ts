@@ -47,8 +47,6 @@ export const WARNING_REASONS = {
     rate_limit_dropped: 'A route loses its rate limit. Who may see its pages does not change.',
     name_of_several_services:
       'A name means services of several stacks. The change that made it so for a caller has asked, and full names stay exact.',
-    proxy_too_old:
-      "A node's proxy does not know an option. It refuses the requests, and serves none without its rules.",
   },
   'Volumes and backups': {
     new_anonymous_volume:
@@ -117,7 +115,6 @@ export const WARNING_REASONS = {
     backup_before_upgrade: 'A backup comes before an app upgrade. Its pause is all that it costs.',
     upgrade_of_unprotected_stack:
       'An app without backups is upgraded, as its user has asked. No earlier image starts on its data unasked.',
-    first_start_on_old_node: 'A node from before 0.24 has no slow first start. A supported swarm has no such node.',
     deploy_without_revision: 'The command applies the deploy itself. If it is killed, a second run finishes that.',
     rollback_skips_deploy: 'The last deploy before a removal had failed. The stack returns to one that has served.',
     rollback_to_failure: 'The chosen revision has failed before. If it fails again, the command does too.',

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeCluster } from '../../proto/objects.js';
 import { convertProject } from './convert.js';
 import { loadFiles, web } from '../testing/files.js';
 import { withDefaultUpdateOrders } from './default-orders.js';
@@ -8,7 +7,7 @@ import { withDefaultUpdateOrders } from './default-orders.js';
 /** Returns the orders of updates and rollbacks. */
 async function ordersOf(keys: string): Promise<string> {
   const wanted = convertProject(loadFiles({ 'a.yml': web(keys, 'volumes: {data: {}}') }).project, 'shop');
-  const [spec] = (await withDefaultUpdateOrders(wanted, makeCluster({}), [])).services;
+  const [spec] = (await withDefaultUpdateOrders(wanted, [])).services;
   return [spec?.update_config, spec?.rollback_config].map((config) => config?.order ?? 'unset').join();
 }
 const ROUTE = 'x-route: "a.test:80"';
@@ -43,7 +42,7 @@ async function completeApi(api: string, front: string, { rest = '' } = {}) {
   const image = api.includes('image:') ? '' : 'image: api, ';
   const text = `services:\n  api: {${image}${api}}\n  front: {image: nginx, ${front}}\n${rest}`;
   const wanted = convertProject(loadFiles({ 'a.yml': text }).project, 'shop');
-  const { services } = await withDefaultUpdateOrders(wanted, makeCluster({}), []);
+  const { services } = await withDefaultUpdateOrders(wanted, []);
   return services[0]?.update_config;
 }
 const startsFirst = async (...args: Parameters<typeof completeApi>) =>

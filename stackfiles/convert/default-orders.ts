@@ -17,7 +17,7 @@ import { parseManifest } from '../../model/project/manifest.js';
 import { fillPlaceholders, listPayloadVariables } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import type { LocalFileset } from '../project-files/reader.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 import { fillServiceTexts } from './variables.js';
@@ -35,7 +35,6 @@ interface StackContents {
  */
 export async function withDefaultUpdateOrders(
   stackSpecs: StackSpecs,
-  _cluster: Cluster,
   filesets: readonly LocalFileset[],
 ): Promise<StackSpecs> {
   /**

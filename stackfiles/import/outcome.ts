@@ -13,7 +13,7 @@ import { diffServiceSpecs, type SettingDifference } from '../../model/words/diff
 import { VARIABLES_LABEL } from '../../model/labels.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import { convertProject } from '../convert/convert.js';
 import { fillServiceTexts } from '../convert/variables.js';
 import { withDefaultUpdateOrders } from '../convert/default-orders.js';
@@ -44,7 +44,6 @@ export interface OutcomeDifference {
 export interface OutcomeInput {
   input: LoadInput;
   stack: string;
-  cluster: Cluster;
   /** The known values of sealed variables. The other sealed variables stay placeholders. */
   values: ReadonlyMap<string, string>;
 }
@@ -61,7 +60,7 @@ const DUMMY_TASK: TemplateContext = {
  * the values come from (`environment_recipe`, `variables`) are cleared, since they always change with an import.
  */
 export async function predictOutcome(
-  { input, stack, cluster, values }: OutcomeInput,
+  { input, stack, values }: OutcomeInput,
   stored: VariableList,
 ): Promise<DeployOutcome> {
   const { project, builds, problems } = examineStack({ ...input, stored });
@@ -79,7 +78,6 @@ export async function predictOutcome(
     const specs = convertProject(project, stack);
     const { services: servicesWithUpdateOrders } = await withDefaultUpdateOrders(
       { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
-      cluster,
       [],
     );
     const services = specs.services.map((original, index) => {

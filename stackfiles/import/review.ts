@@ -10,7 +10,6 @@ import { maskSpec, maskValue } from '../../model/access/passwords.js';
 import { splitVariableName } from '../../model/variables/names.js';
 import { UNSET } from '../../model/words/formatters.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
-import type { Cluster } from '../../proto/types.js';
 import { examineStack, type LoadInput } from '../load.js';
 import { getVariable } from '../origin.js';
 import { parseDotenv } from '../variables/dotenv.js';
@@ -26,7 +25,6 @@ import { createWarning, type Warning } from '../../model/warnings/warning.js';
 
 export interface EnvImport {
   stack: string;
-  cluster: Cluster;
   /**
    * The env file's path as the stack file refers to it, and the text that is imported, which may come from elsewhere.
    */

@@ -84,7 +84,6 @@ export async function reviewImportedVariables(
   }
   const { plain, warnings } = await reviewImport(input, {
     stack,
-    cluster: await app.cluster.getCluster({}),
     file: imported_file,
     text,
     values: new Map(set.map(({ name, value }) => [name, value])),

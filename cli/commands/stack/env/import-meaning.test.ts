@@ -54,8 +54,7 @@ async function observeDeploy(
     throw error;
   }
   const specs = convertProject(loaded.project, stack);
-  const cluster = must(view.cluster(), 'a cluster');
-  const { services, networks, secrets, configs } = await withDefaultUpdateOrders(specs, cluster, []);
+  const { services, networks, secrets, configs } = await withDefaultUpdateOrders(specs, []);
   const known = {
     secret: (id: string) =>
       view.secrets.get(id) ??
