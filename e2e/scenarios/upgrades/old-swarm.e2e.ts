@@ -113,6 +113,8 @@ test('old swarm: 0.1.0 is upgraded host by host, with the same containers and da
   await during('the first manager waits for a second one, and refuses an old command', async () => {
     await upgrade('h1');
     await untilSays('h1', ['node', 'ls'], namesStep('(h2, h3|h3, h2)'));
+    const findRefusal = ['grep', '-q', '"raft".*swarmd on .*:2377 is older', '/var/lib/swarm/swarmd.log'];
+    await until('raft sends the old managers nothing', async () => (await lab.exec('h1', findRefusal)).code === 0);
     assert.match((await runCommand('h1', old, 'node', 'ls')).stderr, /^Error[^:]*: this swarm command is older than/);
   });
 
