@@ -33,6 +33,7 @@ import type { TaskLogs } from './kept-logs/kept-logs.js';
 import type { ContainerProbes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { ConcurrencyLimiter } from './task/concurrency-limiter.js';
+import type { FolderWatchDeps } from './task/folder-watch.js';
 import { ImageCoordinator, type ImagePuller } from './task/images.js';
 import { PodCoordinator } from './task/pod.js';
 import type { TaskPreparer } from './task/prepare.js';
@@ -59,6 +60,7 @@ export interface TaskWorkerOptions extends RemovalHooks {
   logs: TaskLogs | undefined;
   /** Records which services have run on this node with which writable directories. */
   journal: WriteJournal;
+  listUnresponsivePaths: FolderWatchDeps['listUnresponsivePaths'];
   /**
    * Called with each status for the manager. Only the latest status of each task matters. Its report may be delayed by
    * `delay`.
@@ -335,6 +337,7 @@ export class TaskWorker {
       findBlockingContainer,
       onFreed,
       journal,
+      listUnresponsivePaths: this.#options.listUnresponsivePaths,
     };
     const { task, status, isConfirmed } = entry;
     /**

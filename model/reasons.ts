@@ -19,6 +19,7 @@ const TASK_REASONS = [
   'awaits_node', // the task's node is down, and the task waits a while before it moves
   'awaits_volume', // cannot run on the node with its data, or a task on a down node may still write to that data
   'awaits_path', // no eligible node has the source of the task's bind mount, or the data in it
+  'path_unresponsive', // the file system with the source of the task's bind mount hangs
   'directory_in_use', // the task would be a second server on a data directory
   'older_data', // would start on outdated data, which no user has confirmed
   'volume_held', // stopped or waiting: a move, a backup or a restore briefly needs the task's volume

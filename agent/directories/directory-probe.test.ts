@@ -83,4 +83,5 @@ test('directory probe: a lookup of links that fails says nothing of the paths', 
   const seesEngineFiles = () => Promise.reject(new Error('spawn sh EAGAIN'));
   const probe = new FileProbe({ findVolume: () => Promise.resolve(undefined), seesEngineFiles, clock: new SimClock() });
   assert.deepEqual(await probe.resolveLinks(['/srv/db']), new Map());
+  assert.deepEqual(await probe.listUnresponsive(['/srv/db']), []);
 });

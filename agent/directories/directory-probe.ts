@@ -24,6 +24,8 @@ export interface DirectoryProbe {
   inspect(location: DataLocation, since: Millis | undefined): Promise<DirectoryFacts>;
   /** Returns the real paths, by path, without those of which the node cannot tell. Never rejects. */
   resolveLinks(paths: readonly string[]): Promise<Map<string, string>>;
+  /** Returns the paths whose file system does not respond, as far as the node can tell. Never rejects. */
+  listUnresponsive(paths: readonly string[]): Promise<string[]>;
 }
 
 const UNKNOWN: DirectoryFacts = { mayHaveChanged: true, database: undefined };
@@ -32,6 +34,7 @@ const UNKNOWN: DirectoryFacts = { mayHaveChanged: true, database: undefined };
 export const BLIND_PROBE: DirectoryProbe = {
   inspect: () => Promise.resolve(UNKNOWN),
   resolveLinks: () => Promise.resolve(new Map()),
+  listUnresponsive: () => Promise.resolve([]),
 };
 
 /** The file that each database has at the top of its data folder. */
@@ -88,6 +91,17 @@ export class FileProbe implements DirectoryProbe {
   async resolveLinks(paths: readonly string[]): Promise<Map<string, string>> {
     const [result] = await Promise.allSettled([this.#resolveLinks(paths)]);
     return result.status === 'fulfilled' ? result.value : new Map();
+  }
+
+  async listUnresponsive(paths: readonly string[]): Promise<string[]> {
+    const [result] = await Promise.allSettled([this.#listUnresponsive(paths)]);
+    return result.status === 'fulfilled' ? result.value : [];
+  }
+
+  async #listUnresponsive(paths: readonly string[]): Promise<string[]> {
+    if (!(await this.#options.seesEngineFiles())) return [];
+    const answers = await this.#links.inspect(paths);
+    return paths.filter((path) => !answers.has(path));
   }
 
   async #resolveLinks(paths: readonly string[]): Promise<Map<string, string>> {

@@ -57,6 +57,10 @@ export class DataSubsystem {
     await this.#serverGuard.admit(task);
   }
 
+  listUnresponsivePaths(paths: readonly string[]): Promise<string[]> {
+    return (this.#deps.probe ?? BLIND_PROBE).listUnresponsive(paths);
+  }
+
   handleVolumeRemoved(): Promise<void> {
     return this.journal.prune();
   }

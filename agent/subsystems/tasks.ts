@@ -82,6 +82,7 @@ function createWorker(options: AgentOptions, deps: TaskDependencies, { state, ta
       preparer: createPreparer(options, deps, { store, listRunningTasks }),
       logs: deps.logKeeper,
       journal: deps.data.journal,
+      listUnresponsivePaths: (paths) => deps.data.listUnresponsivePaths(paths),
       keptVolumes: deps.tunnels?.keptVolumes,
       countCores: () => deps.engine.info.cpus,
       onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),

@@ -35,6 +35,7 @@ import {
   type ContainerWatchEvent,
 } from './container-watch.js';
 import { TaskEffectExecutor, type TaskEffect, type TaskEffectDeps, type TaskRunnerHandle } from './effects.js';
+import { watchHostFolders, type FolderWatchDeps } from './folder-watch.js';
 import { RetryTracker } from './retry-tracker.js';
 import { mayHaveFiles } from './prepare.js';
 import { OomKillTracker } from './oom-kills.js';
@@ -43,7 +44,7 @@ import { addRedaction } from './redaction.js';
 import { decideRemovalStep, decideNextStep, type TaskStep, type TaskStepInput } from './step.js';
 import { Wakeup } from './wakeup.js';
 
-export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
+export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps, FolderWatchDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called whenever the task has no next step. */
@@ -375,6 +376,10 @@ export class TaskRunner implements PodTask {
    */
   async #runEffect(effect: TaskEffect): Promise<void> {
     const { log, backoff } = this.#deps;
+    const isStarting = effect === 'create' || effect === 'start';
+    const cancelWatch = isStarting
+      ? watchHostFolders(this.#deps, this.#task, (err) => this.#reportPaths(err))
+      : undefined;
     try {
       await this.#effects.run(effect);
       if (effect === 'start') this.#reportBlocker('');
@@ -383,7 +388,6 @@ export class TaskRunner implements PodTask {
       backoff.reset();
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
-      const isStarting = effect === 'create' || effect === 'start';
       if (hasCode(error, 'CONTAINER_NOT_FOUND')) this.#applyEvent({ is: 'not-found' });
       else if (isStarting && (!error.retryable || this.#retries.hasTimedOut(error))) {
         const { container_spec: spec } = this.#task.spec;
@@ -401,6 +405,8 @@ export class TaskRunner implements PodTask {
         if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this clears quickly, and the service is waiting
         await this.#wakeup.pause(backoff.next());
       }
+    } finally {
+      cancelWatch?.();
     }
   }
 
@@ -443,6 +449,11 @@ export class TaskRunner implements PodTask {
   /** Reports why the task makes no progress. "" means that nothing blocks it any more. */
   #reportBlocker(err: string, reason_code: TaskReason | '' = ''): void {
     if (err !== this.#status.err) this.#report({ ...this.#status, err, reason_code });
+  }
+  #reportPaths(err: string): void {
+    if (this.#isHalted) return;
+    if (err !== '') this.#reportBlocker(err, 'path_unresponsive');
+    else if (getTaskReason(this.#status) === 'path_unresponsive') this.#reportBlocker('');
   }
   #send(): void {
     this.#needsResend = false;

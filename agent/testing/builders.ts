@@ -33,6 +33,7 @@ const createTestJournal = (clock: Clock): WriteJournal =>
 export const buildRunnerDoubles = (clock: Clock) => ({
   runtime: RESPONSIVE_RUNTIME,
   journal: createTestJournal(clock),
+  listUnresponsivePaths: (paths: readonly string[]) => BLIND_PROBE.listUnresponsive(paths),
   logs: undefined,
   keptVolumes: undefined,
   onWaiting: ignore,

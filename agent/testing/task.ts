@@ -23,6 +23,8 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
   const statuses = new StatusLog();
   const backoff = new Backoff({ first: 100, most: 1000, random: new SeededRandom(1) });
   const { preparer } = testPreparer(engine, networks && { networks });
+  /** The host paths whose file system hangs. */
+  const unresponsive = new Set<string>();
   const checks = new FakeProbes();
   const deps = {
     engine,
@@ -36,13 +38,15 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     log: silentLog,
     ...buildRunnerDoubles(clock),
     ...ALONE,
+    listUnresponsivePaths: (paths: readonly string[]) =>
+      Promise.resolve(paths.filter((path) => unresponsive.has(path))),
   };
   const run = (more: TaskInput = {}, isConfirmed = true, containerId?: string) => {
     const task = assignedTask(more.id ?? 't1', more);
     const start = { task, status: task.status, containerId, isConfirmed, isAwaited: false };
     return new TaskRunner({ ...deps, onStatus: statuses.add }, start);
   };
-  return { clock, engine, preparer, statuses, checks, run };
+  return { clock, engine, preparer, statuses, checks, unresponsive, run };
 }
 
 export const TO_RUNNING = ['accepted', 'preparing', 'ready', 'starting', 'running'];

@@ -246,6 +246,8 @@ function buildShortageFinding(
 
 function adviseOnUnhealthySlot({ state, task }: SlotHealth, service: Service): string {
   if (state === 'no_place') return adviseOnUnscheduledTask(task);
+  if (state === 'slow' && getTaskReason(task.status) === 'path_unresponsive')
+    return truncateToBytes(task.status.err, REASON_BYTES_MAX);
   if (state !== 'lost' && isInFirstStart(task)) return adviseOnFirstStart(task);
   return adviseOnPullFailure(task) ?? adviseCheckingLogs(service);
 }

@@ -56,5 +56,6 @@ export function createDirectoryProbe({ disk, world }: Machine, clock: Clock): Di
   return {
     inspect: (location, since) => Promise.resolve(inspect(location, since)),
     resolveLinks: (paths) => Promise.resolve(new Map(paths.map((path) => [path, disk.folders?.resolve(path) ?? path]))),
+    listUnresponsive: () => Promise.resolve([]),
   };
 }
