@@ -64,6 +64,7 @@ export async function predictPlanImpact(
     is_rollback,
     stack: plan.stack,
     ...(filledVolumes.length > 0 && { populated_volumes: { values: filledVolumes } }),
+    ...(plan.stopped && { stopped_services: { values: plan.stopped } }),
     ...(sources && { sources }),
     unstored: selectUnstoredValues(plan, unstoredVariables ?? settings),
     ...encodeSkipBackup(options),

@@ -30,6 +30,8 @@ export interface DeployPlan {
    * running again.
    */
   skipped?: string[];
+  /** For a rollback: the names of the services that were stopped when the stack was removed, and return stopped. */
+  stopped?: string[];
   /** For a rollback: the objects that were removed with the stack, and are created again first. */
   recovered?: ObjectName[];
   /**

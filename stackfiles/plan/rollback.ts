@@ -52,7 +52,11 @@ export function planRollback(input: RollbackInput): DeployPlan {
       kind === 'network' ? makeNetwork({ id, spec: { name } }) : [],
     ),
   ];
-  const { replicas = {}, target: numberBeforeRemoval } = findRemovalAfter(revisions, number)?.removal ?? {};
+  const {
+    replicas = {},
+    stopped = [],
+    target: numberBeforeRemoval,
+  } = findRemovalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
   const reasons = pairs.flatMap(({ current, spec }) =>
@@ -86,6 +90,7 @@ export function planRollback(input: RollbackInput): DeployPlan {
     stack,
     restores: number,
     ...(objectsToRecreate.length > 0 && { recovered: objectsToRecreate }),
+    ...(stopped.length > 0 && { stopped }),
     skipped: skipped.map(({ name }) => name),
     warnings: [
       ...listRollbackWarnings(target, revisions),

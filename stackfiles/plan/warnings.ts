@@ -26,9 +26,13 @@ export function listPlanWarnings(plan: DeployPlan, services: readonly Service[])
  * Warns that the deploy does not start services that a user has stopped. A new service counts as stopped if its stack
  * is.
  */
-export function listStoppedWarnings({ stack, operations }: DeployPlan, services: readonly Service[]): Warning[] {
+export function listStoppedWarnings(plan: DeployPlan, services: readonly Service[]): Warning[] {
+  const { stack, operations } = plan;
   const wanted = operations.flatMap((operation) => (operation.kind === 'service' && operation.spec ? [operation] : []));
-  const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));
+  const stopped = wanted.filter(
+    ({ name, current, spec }) =>
+      current?.stopped ?? (plan.stopped?.includes(name) || joinsStoppedStack(spec, services)),
+  );
   if (stopped.length === 0) return [];
   const note =
     stopped.length === wanted.length

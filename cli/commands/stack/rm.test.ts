@@ -69,6 +69,24 @@ test('a rollback brings a removed stack back as it was, and its history goes on'
   assert.deepEqual([world.revisions.map(({ number }) => number), view.removedObjects.size], [[1, 2, 4, 5], 0]);
 });
 
+test('the plan that brings a stack back starts no task of a service that was stopped', async (t) => {
+  const { world, succeed } = await start(t);
+  const plan = async (): Promise<string> => {
+    await succeed('stack rm shop');
+    const { out, err } = await succeed('stack rollback --dry-run shop');
+    await succeed('stack rollback shop');
+    return out + err;
+  };
+  await succeed('service stop -d shop_cron');
+  const partly = await plan();
+  assert.deepEqual([partly.match(/starts .*/g), world.serving], [['starts 1 task'], ['web:1']]);
+  assert.match(partly, /shop_cron is stopped/);
+  await succeed('service stop -d shop_web');
+  const wholly = await plan();
+  assert.deepEqual([wholly.match(/starts .*/g), world.serving], [null, []]);
+  assert.match(wholly, /stack shop is stopped\. Use "swarm stack start shop"/);
+});
+
 test('after a failed release, the undo returns to what has served', async (t) => {
   const { world, deploy, succeed } = await start(t);
   await deploy('bad');

@@ -54,6 +54,8 @@ export interface SchedulingPreviewInput {
   /** If set, jobs get their specifications, but do not run. */
   skips_jobs?: boolean | undefined;
   is_rollback?: boolean | undefined;
+  /** The names of new services that are created stopped. */
+  stopped_services?: { values: readonly string[] } | null | undefined;
 }
 
 /**
@@ -63,7 +65,7 @@ export interface SchedulingPreviewInput {
  */
 export function* simulateChanges(
   view: StoreView,
-  { specs, remove_services, skips_jobs, is_rollback }: SchedulingPreviewInput,
+  { specs, remove_services, skips_jobs, is_rollback, stopped_services }: SchedulingPreviewInput,
   now: Millis,
 ): PausableWork<Pick<PreviewResponse, 'services' | 'downtimes'>> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
@@ -89,7 +91,10 @@ export function* simulateChanges(
   });
   let replicaBudget: number = limits.preview_replicas_max;
   for (const [index, spec] of specs.entries()) {
-    const service = withAssumedConsent({ view, now }, buildProposedService(view, spec, index));
+    const service = withAssumedConsent(
+      { view, now },
+      buildProposedService(view, spec, index, stopped_services?.values),
+    );
     const isSkipped = skips_jobs && isOneOffJob(spec);
     // At least one task of each service is simulated, since it reveals requirements that no node meets.
     const taskChanges = isSkipped
@@ -205,13 +210,19 @@ const hasVolumes = (task: Task): boolean => listNodeIndependentVolumeNames(task)
 /**
  * Returns the service as it would be stored with the spec. If the spec is unchanged, this is the stored service itself.
  */
-function buildProposedService(view: StoreView, spec: ServiceSpec, index: number): Service {
+function buildProposedService(
+  view: StoreView,
+  spec: ServiceSpec,
+  index: number,
+  stoppedNames: readonly string[] = [],
+): Service {
   const stored = view.services.byName(spec.name);
   if (stored && isSameMessage(stored.spec, spec)) return stored;
   const version = { index: view.index + 1 };
   const job_status = isNewRun(spec, stored?.spec) ? { job_iteration: version } : (stored?.job_status ?? null);
   if (stored) return { ...makeService({ ...stored, job_status, spec }), spec, version, spec_version: version };
-  const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
+  const stopped =
+    stoppedNames.includes(spec.name) || joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   return makeService({ id: `preview-${index + 1}`, spec, stopped, version, spec_version: version, job_status });
 }
 

@@ -19,6 +19,7 @@ export interface PreviewRequestInput {
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'unstored'?: (_swarm_v1_UnstoredValuesInput | null);
   'populated_volumes'?: (_swarm_v1_StringListInput | null);
+  'stopped_services'?: (_swarm_v1_StringListInput | null);
   '_skips_jobs'?: "skips_jobs";
   '_is_rollback'?: "is_rollback";
   '_skip_backup'?: "skip_backup";
@@ -28,6 +29,7 @@ export interface PreviewRequestInput {
   '_sources'?: "sources";
   '_unstored'?: "unstored";
   '_populated_volumes'?: "populated_volumes";
+  '_stopped_services'?: "stopped_services";
 }
 
 export interface PreviewRequest {
@@ -43,4 +45,5 @@ export interface PreviewRequest {
   'sources'?: (_swarm_v1_DeploySources | null);
   'unstored'?: (_swarm_v1_UnstoredValues | null);
   'populated_volumes'?: (_swarm_v1_StringList | null);
+  'stopped_services'?: (_swarm_v1_StringList | null);
 }
