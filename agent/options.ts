@@ -25,7 +25,7 @@ import type { UsageMeter } from './usage/meter.js';
 
 export interface AgentOptions {
   nodeId: string;
-  /** Connects to managers: `createGrpcTransport(identity)`. */
+  /** Connects to managers: `createGrpcTransport`. */
   transport: AgentTransport;
   /** Addresses (host:port) of the known managers. Called before each attempt. */
   managers: () => readonly string[];

@@ -69,7 +69,7 @@ const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => (
 test('session: sends hello with the node’s facts first, heartbeats twice in each period, and changed facts at once', async () => {
   const { clock, transport, sessions, end } = setUp(['a']);
   await clock.advance(0);
-  assert.deepEqual(transport.sent(), [{ hello: { description, network_position: null, unpacks_records: true } }]);
+  assert.deepEqual(transport.sent(), [{ hello: { description, network_position: null } }]);
   transport.receive(welcome);
   await clock.advance(PERIOD);
   assert.deepEqual(transport.sent(), [{ heartbeat: {} }, { heartbeat: {} }]);
@@ -90,7 +90,7 @@ test('session: is renewed with the same manager when the node has a certificate 
   await clock.advance(0);
   assert.deepEqual(transport.opened, ['a', 'a']);
   assert.deepEqual(transport.sent().at(-1), {
-    hello: { description: certified('new'), network_position: null, unpacks_records: true },
+    hello: { description: certified('new'), network_position: null },
   });
   await end();
 });

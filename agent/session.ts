@@ -210,8 +210,7 @@ export class SessionClient {
   }
 
   /**
-   * Connects to a manager, and sends the hello. `network_position` says which network updates this node already has,
-   * and `unpacks_records` says that it understands their packed encoding.
+   * Connects to a manager, and sends the hello. `network_position` says which network updates this node already has.
    */
   #connect(attempt: ConnectionAttempt, description: NodeDescription): void {
     const { transport, clock } = this.#options;
@@ -240,7 +239,7 @@ export class SessionClient {
     });
     this.#attempts.add(connection);
     connection.send({
-      hello: { description, network_position: this.#receiver.networkPosition, unpacks_records: true },
+      hello: { description, network_position: this.#receiver.networkPosition },
     });
   }
   /**

@@ -16,6 +16,8 @@ import { toStatus } from '../proto/rpc/to-status.js';
 import { GrpcLink } from './transport-grpc.js';
 
 /** Starts a dispatcher without certificates. The tests of proto/rpc cover those. */
+const START = { name: 'first', isCopy: false };
+
 async function setUp(t: TestContext, handlers: Partial<DispatcherHandlers>) {
   const dir = await mkdtemp(join(tmpdir(), 'transport-'));
   const unix = join(dir, 'socket');
@@ -27,7 +29,7 @@ async function setUp(t: TestContext, handlers: Partial<DispatcherHandlers>) {
       error ? reject(error) : resolve(),
     );
   });
-  const link = new GrpcLink('manager', () => connect(Dispatcher, { unix }));
+  const link = new GrpcLink('manager', () => connect(Dispatcher, { unix }), START);
   t.after(async () => {
     link.close();
     server.forceShutdown();
@@ -109,7 +111,7 @@ test('transport: a host that accepts the connection but sends nothing is not con
   const mute = createServer((socket) => void sockets.push(socket));
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
   const addr = `127.0.0.1:${(mute.address() as AddressInfo).port}`;
-  const link = new GrpcLink(addr, (options) => connect(Dispatcher, { addr, trust: 'nobody' }, options));
+  const link = new GrpcLink(addr, (options) => connect(Dispatcher, { addr, trust: 'nobody' }, options), START);
   t.after(() => {
     for (const socket of sockets) socket.destroy();
     mute.close();
@@ -137,7 +139,7 @@ test('transport: a link that found no manager does not reconnect after it is clo
   const { port } = server.address() as AddressInfo;
   t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
   const client = connect(Dispatcher, { addr: `127.0.0.1:${port}`, trust: 'nobody' });
-  const link = new GrpcLink('manager', () => client);
+  const link = new GrpcLink('manager', () => client, START);
   await new Promise((resolve) => {
     const stream = link.openSession({
       onAccepted: () => undefined,

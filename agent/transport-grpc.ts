@@ -1,6 +1,6 @@
 /** The agent's transport to managers: gRPC over mutual TLS. */
 import { createConnection } from 'node:net';
-import { connectivityState, Metadata, type ServiceError } from '@grpc/grpc-js';
+import { connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { swarmError } from '../lib/errors.js';
 import { Dispatcher } from '../proto/load.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
@@ -15,9 +15,9 @@ import type { ManagerLink, SessionEvents, SessionStream, AgentTransport } from '
  * `getDaemonStart` returns the incarnation of this daemon, which tells one start of its process from another. It is
  * called for each session.
  */
-export function createGrpcTransport(identity: LiveIdentity, getDaemonStart?: () => DaemonIncarnation): AgentTransport {
+export function createGrpcTransport(identity: LiveIdentity, getDaemonStart: () => DaemonIncarnation): AgentTransport {
   const open = (addr: string): ManagerLink =>
-    new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), getDaemonStart?.());
+    new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), getDaemonStart());
   return { open, canConnect };
 }
 
@@ -64,8 +64,8 @@ export class GrpcLink implements ManagerLink {
    * Closing the link also closes the client. gRPC keepalive pings are sent `seldom`, since the agent monitors the
    * manager itself.
    */
-  constructor(addr: string, createClient: (options: ConnectOptions) => Client, daemonStart?: DaemonIncarnation) {
-    this.#metadata = daemonStart ? incarnationToMetadata(daemonStart) : new Metadata();
+  constructor(addr: string, createClient: (options: ConnectOptions) => Client, daemonStart: DaemonIncarnation) {
+    this.#metadata = incarnationToMetadata(daemonStart);
     this.#addr = addr;
     const onConnection = (connection: TcpConnection): void => {
       this.#connection = connection;

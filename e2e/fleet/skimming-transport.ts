@@ -47,7 +47,7 @@ const Skimming = makeClientConstructor(
 
 export function skimmingTransport(identity: LiveIdentity, start: () => DaemonIncarnation): AgentTransport {
   return {
-    ...createGrpcTransport(identity),
+    ...createGrpcTransport(identity, start),
     open: (addr) => new GrpcLink(addr, (options) => connect(Skimming, { addr, identity }, options), start()),
   };
 }

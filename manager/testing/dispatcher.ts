@@ -8,6 +8,7 @@ import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { getCodec } from '../../proto/messages.js';
 import { makeNode, makeNodeDescription, makeService, makeTask } from '../../proto/objects.js';
+import { RecordUnpacker } from '../../proto/packed-records.js';
 import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
 import type { NodeState, Task, TaskState } from '../../proto/types.js';
 import { createAgentLinks } from '../agent-links.js';
@@ -39,7 +40,6 @@ export const hello = (hostname = 'h'): AgentMessage => ({
   hello: {
     description: makeNodeDescription({ hostname, feature_level: FEATURE_LEVEL }),
     network_position: null,
-    unpacks_records: false,
   },
 });
 export const report = (sequence: number, ...updates: [taskId: string, state: TaskState][]): AgentMessage => ({
@@ -61,9 +61,13 @@ export class Agent {
   ended: Error | 'quietly' | undefined;
 
   constructor(sessions: SessionServer, node: string | ConnectingNode, isHostResponsive?: () => Promise<boolean>) {
+    const unpacker = new RecordUnpacker();
     const wire: AgentStream = {
       send: (message) => {
-        this.got.push(decoded(message));
+        const received = decoded(message);
+        const { networks, packed_records } = received.assignments ?? {};
+        if (networks && packed_records) unpacker.unpack(packed_records, networks);
+        this.got.push(received);
         return this.takesMore;
       },
       close: (error) => (this.ended = error ?? 'quietly'),
@@ -72,7 +76,7 @@ export class Agent {
         hasTimedOut: () => this.hasTimedOut,
       },
     };
-    this.session = sessions.open(typeof node === 'string' ? { id: node, addr: ADDR } : node, wire);
+    this.session = sessions.open(typeof node === 'string' ? { id: node, addr: ADDR, start: 'first' } : node, wire);
   }
   /** Assignments so far, short: "full 1 +a +b", "increment 2 -a". */
   get assignments(): string[] {

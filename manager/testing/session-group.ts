@@ -129,7 +129,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     join: async (id: string, at: string, network_position: NetworkPosition | null = null): Promise<Agent> => {
       const agent = new Agent(member(at).sessions, id);
       const description = makeNodeDescription({ hostname: id, feature_level: FEATURE_LEVEL, tunnels: true });
-      agent.session.receive({ hello: { description, network_position, unpacks_records: false } });
+      agent.session.receive({ hello: { description, network_position } });
       agents.add(agent);
       await clock.advance(0);
       return agent;

@@ -396,7 +396,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "WithdrawalRequest": () => ({  }),
   "WithdrawalAck": () => ({  }),
   "Farewell": () => ({ why: "", returns: false, leaves: false, keeps_containers: false }),
-  "AgentHello": () => ({ description: null, network_position: null, unpacks_records: false }),
+  "AgentHello": () => ({ description: null, network_position: null }),
   "Heartbeat": () => ({  }),
   "HeartbeatResponse": () => ({ delay: 0 }),
   "NetworkAck": () => ({ sequence: 0, err: "" }),

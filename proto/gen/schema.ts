@@ -390,7 +390,7 @@ export const schema: Readonly<Record<string, string>> = {
   WithdrawalRequest: `{"fields":{}}`,
   WithdrawalAck: `{"fields":{}}`,
   Farewell: `{"fields":{"why":{"type":"string","id":1},"returns":{"type":"bool","id":2},"leaves":{"type":"bool","id":3},"keeps_containers":{"type":"bool","id":4}}}`,
-  AgentHello: `{"fields":{"description":{"type":"NodeDescription","id":1},"network_position":{"type":"NetworkPosition","id":2},"unpacks_records":{"type":"bool","id":3}}}`,
+  AgentHello: `{"fields":{"description":{"type":"NodeDescription","id":1},"network_position":{"type":"NetworkPosition","id":2}},"reserved":[[3,3]]}`,
   Heartbeat: `{"fields":{}}`,
   HeartbeatResponse: `{"fields":{"delay":{"type":"uint32","id":1}}}`,
   NetworkAck: `{"fields":{"sequence":{"type":"uint64","id":1},"err":{"type":"string","id":2}}}`,

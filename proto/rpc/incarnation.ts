@@ -23,9 +23,7 @@ export function incarnationToMetadata({ name, isCopy }: DaemonIncarnation): Meta
   return metadata;
 }
 
-/** Returns undefined if the caller sends none. */
-export function incarnationFromMetadata(metadata: Metadata): DaemonIncarnation | undefined {
-  const [name] = metadata.get(INCARNATION_KEY);
-  if (name === undefined) return undefined;
+export function incarnationFromMetadata(metadata: Metadata): DaemonIncarnation {
+  const [name = ''] = metadata.get(INCARNATION_KEY);
   return { name: String(name).slice(0, ID_LENGTH_MAX), isCopy: metadata.get(CLONE_KEY).length > 0 };
 }

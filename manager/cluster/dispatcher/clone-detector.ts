@@ -62,11 +62,9 @@ export class CloneDetector {
   }
   /**
    * Called when a node requests a session. Throws NODE_COPIED if it is a clone. `isCopy`: the machine says that an
-   * earlier leader has refused it as a clone. `lastAddr`: last known address of the node. An agent that sends no
-   * incarnation id (`start`) cannot be checked, and is admitted.
+   * earlier leader has refused it as a clone. `lastAddr`: last known address of the node.
    */
   checkAdmission({ id, addr, start, isCopy = false }: ConnectingNode, lastAddr: string): void {
-    if (start === undefined) return;
     const history = this.#histories.getOrInsertComputed(id, () => this.#createHistory());
     if (start === history.current) return;
     if (isCopy || history.refused.has(start)) {

@@ -415,7 +415,7 @@ test('dispatcher: a node that returns with a version that is too old gets no tas
   await join('n1');
   const agent = new Agent(sessions, 'n1');
   const description = makeNodeDescription({ feature_level: LAST_RELEASE.level - 1 });
-  agent.session.receive({ hello: { description, network_position: null, unpacks_records: false } });
+  agent.session.receive({ hello: { description, network_position: null } });
   await clock.advance(600_000);
   assert.ok(hasCode(agent.ended, 'METHOD_REFUSED'));
   const { state, message } = store.view.nodes.get('n1')?.status ?? {};

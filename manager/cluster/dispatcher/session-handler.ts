@@ -139,7 +139,7 @@ export class SessionHandler {
       if (existing.continues) this.end(id, error);
       throw error;
     }
-    nodes.checkAdmission({ id, addr, start: start || undefined, isCopy: is_copy }, stored.status.addr);
+    nodes.checkAdmission({ id, addr, start, isCopy: is_copy }, stored.status.addr);
   }
 
   /**

@@ -298,7 +298,6 @@ const agentMessageRule = fields<AgentMessage>({
     fields<AgentHello>({
       description: optional(descriptionRule),
       network_position: optional(networkPositionRule),
-      unpacks_records: anything,
     }),
   ),
   heartbeat: anything,

@@ -169,7 +169,7 @@ test('dispatcher: a node always has exactly the secrets and configs that its tas
         return flow.takesMore;
       };
       const session = sessions.open(
-        { id, addr: ADDR },
+        { id, addr: ADDR, start: 'first' },
         { send: take, close: () => assert.fail('the session goes on') },
       );
       session.receive(hello());

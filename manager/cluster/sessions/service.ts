@@ -47,12 +47,12 @@ export function createSessionRpcHandler(
       // The "incarnation" describes the current process of the node's daemon: its `name` changes with each start.
       // `isCopy` means that a leader has refused this machine as a clone of the node. The known address then belongs to
       // the original machine, so use the connection's address.
-      const addr = incarnation?.isCopy ? undefined : findKnownAddr(caller.nodeId);
+      const addr = incarnation.isCopy ? undefined : findKnownAddr(caller.nodeId);
       const node = {
         id: caller.nodeId,
         addr: addr ?? normalizeHost(peer),
-        start: incarnation?.name,
-        isCopy: incarnation?.isCopy === true,
+        start: incarnation.name,
+        isCopy: incarnation.isCopy,
       };
       open({ ...node, peer }, call, signal);
     });

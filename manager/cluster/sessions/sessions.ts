@@ -76,8 +76,8 @@ export interface SessionServerOptions {
 export interface ConnectingNode {
   id: string;
   addr: string;
-  /** The incarnation id of the node's daemon, which changes with each start. Undefined if it sends none. */
-  start?: string | undefined;
+  /** The incarnation id of the node's daemon, which changes with each start. */
+  start: string;
   /** A leader has refused this machine because it is a clone: another machine runs with the same node identity. */
   isCopy?: boolean;
 }
@@ -302,7 +302,7 @@ export class SessionServer {
    */
   #handleHello(entry: SessionEntry, hello: AgentHello): void {
     const { session, node } = entry;
-    const { addr, start = '', isCopy = false } = node;
+    const { addr, start, isCopy = false } = node;
     entry.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
     this.#monitor.forget(session.id);
     this.#networks.handleHello(session, hello);

@@ -41,7 +41,7 @@ export class NodeNetworkCursor {
   readonly #recordSourceId: string;
   /** Called when the node begins or ceases to get the records of a group. */
   onGroupChange: (group: RecordGroup, isMember: boolean) => void = () => undefined;
-  /** Set if the agent supports the compact encoding of records. */
+  /** Encodes records compactly. Without it, they are all plain fields. */
   packer: SessionPacker | undefined;
   #groups: ReadonlySet<RecordGroup> = new Set();
   /**

@@ -107,10 +107,10 @@ export class NetworkDistributor {
   createCursor(nodeId: string): NodeNetworkCursor {
     return new NodeNetworkCursor(this.projection, nodeId, this.#options.source);
   }
-  handleHello(session: SessionOutbox, { network_position, unpacks_records }: AgentHello): void {
+  handleHello(session: SessionOutbox, { network_position }: AgentHello): void {
     this.#awaitingFullSet.add(session);
     if (network_position) session.networks.resumeFrom(network_position);
-    if (unpacks_records) session.networks.packer = new SessionPacker(this.#packing);
+    session.networks.packer = new SessionPacker(this.#packing);
     session.networks.onGroupChange = (group, isMember) => {
       this.#subscribe(session, group, isMember);
       if (!isMember) this.#trackLeaving(session, group);

@@ -6,11 +6,9 @@ import type { NetworkPositionInput as _swarm_v1_NetworkPositionInput, NetworkPos
 export interface AgentHelloInput {
   'description'?: (_swarm_v1_NodeDescriptionInput | null);
   'network_position'?: (_swarm_v1_NetworkPositionInput | null);
-  'unpacks_records'?: (boolean);
 }
 
 export interface AgentHello {
   'description': (_swarm_v1_NodeDescription | null);
   'network_position': (_swarm_v1_NetworkPosition | null);
-  'unpacks_records': (boolean);
 }
