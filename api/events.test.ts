@@ -94,6 +94,26 @@ async function listen(socketPath: string, path: string, headers = {}): Promise<H
 
 const words = ({ Type, Action, Actor }: ApiEvent): string => `${Type} ${Action} ${JSON.stringify(Actor.Attributes)}`;
 
+test('an entry of the timeline becomes an event, with its attributes in a fixed order', async (t) => {
+  const cluster = new Watched();
+  const { socket } = await stage(t, { cluster });
+  const { until } = await listen(socket, '/events?filters={"scope":["swarm"]}');
+  const updated = (type: string, second: number, attributes: Record<string, string>): TimelineEntryInput => ({
+    ...created(type, '', second),
+    event: { type, action: 'update', id: type, attributes },
+  });
+  cluster.tell(
+    updated('service', 3, { 'updatestate.new': 'completed', 'updatestate.old': 'updating', name: 'web' }),
+    updated('node', 4, { 'leader.new': 'false', 'leader.old': 'true', name: 'h1' }),
+  );
+  const events = await until(2);
+  assert.deepEqual(events.map(words), [
+    'service update {"name":"web","updatestate.old":"updating","updatestate.new":"completed"}',
+    'node update {"name":"h1","leader.old":"true","leader.new":"false"}',
+  ]);
+  assert.deepEqual([events[0]?.time, events[0]?.timeNano, events[0]?.scope], [SINCE + 3, (SINCE + 3) * 1e9, 'swarm']);
+});
+
 test('work in a container through another manager is an event here, and is not announced again', async (t) => {
   const cluster = new Watched();
   const { socket } = await stage(t, { cluster });

@@ -175,6 +175,21 @@ test('entries: of a service, with the events that Docker has', async () => {
   assert.ok(!JSON.stringify(all).includes(HIDDEN));
 });
 
+test("entries: Docker's events tell the state of an update, and a change of the leader", async () => {
+  const { put, all } = await setUp();
+  const listAttributes = () =>
+    all.splice(0).flatMap(({ event }) => (event?.action === 'update' ? [event.attributes] : []));
+  for (const state of [undefined, 'updating', 'completed'] as const)
+    await put('service', makeService({ id: 's', spec: { name: 'web' }, update_status: state ? { state } : null }));
+  assert.deepEqual(listAttributes(), [
+    { name: 'web', 'updatestate.new': 'updating' },
+    { name: 'web', 'updatestate.old': 'updating', 'updatestate.new': 'completed' },
+  ]);
+  for (const leader of [true, false])
+    await put('node', makeNode({ id: 'n', description: { hostname: 'h1' }, manager_status: { leader } }));
+  assert.deepEqual(listAttributes(), [{ name: 'h1', 'leader.old': 'true', 'leader.new': 'false' }]);
+});
+
 test('entries: a task makes one when it fails or completes a job, and none on its way', async () => {
   const { put, remove, all } = await setUp();
   await put('node', makeNode({ id: 'n', description: { hostname: 'h1' } }));
