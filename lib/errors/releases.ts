@@ -50,7 +50,7 @@ export const releaseErrors = {
     'INVALID_ARGUMENT',
   ),
   FILES_NOT_STORED: defineError(
-    'the files of {what} are not stored. They are missing after the restore of an old backup set, if they are too large, or if the deploy has sent none. "swarm stack history {stack}" lists other revisions',
+    'the files of {what} are not stored. They are missing if they are too large, if the deploy has sent none, or if a restored backup set had none. "swarm stack history {stack}" lists other revisions',
     'NOT_FOUND',
   ),
   EDIT_NOT_RECORDED: defineError(

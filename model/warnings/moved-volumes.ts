@@ -1,8 +1,7 @@
 /**
  * Warns about changes that send a task away from its local volumes. The task then leaves the data behind, or waits for
  * it, as the volume's on-loss policy says (`empty` means that it starts without the data). The `forecast` is the
- * managers' dry run of the change, and `context` has their records of where each volume's data is, or is undefined if
- * they keep none.
+ * managers' dry run of the change, and `context` has their records of where each volume's data is.
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';

@@ -1,8 +1,8 @@
 /**
  * Warnings about the data of local volumes that depend on the cluster's state. Each change has a service's new `spec`
- * and its spec `before` (null if it is new). `context` has the managers' records of which node has each volume's data,
- * and is undefined if they keep none. A service's "required" volumes are those that tie its tasks to a node, and it is
- * "stranded" if its constraints forbid the node with its data.
+ * and its spec `before` (null if it is new). `context` has the managers' records of which node has each volume's data.
+ * A service's "required" volumes are those that tie its tasks to a node, and it is "stranded" if its
+ * constraints forbid the node with its data.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';

@@ -10,8 +10,7 @@ import { formatNodeCount, type PlacementFilter } from './filter.js';
 export const createFeatureLevelFilter =
   (features: FeatureDetector): PlacementFilter =>
   (task) => {
-    const usedFeatures = [...features.findUsedAbove(0, 'Task', { ...task, confinement: null, prepared_ahead: false })];
-    usedFeatures.sort((a, b) => b.level - a.level);
+    const usedFeatures = features.findUsedAbove(0, 'Task', task);
     const neededLevel = usedFeatures[0]?.level;
     if (neededLevel === undefined) return undefined;
     const formatFeaturesAbove = (level: number): string =>
