@@ -5,6 +5,7 @@ import { must } from '../lib/assert.js';
 import { SystemClock } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { collectItems } from '../lib/listing.js';
+import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import { startCluster, until } from '../manager/testing/managers.js';
 import { makeServiceSpec } from '../proto/objects.js';
@@ -21,7 +22,7 @@ const credentials = (): Promise<string> => Promise.resolve('');
 const quiet = (): void => undefined;
 
 async function start(t: TestContext) {
-  const host = must((await startCluster(t, ['a']))[0], 'a host');
+  const host = must((await startCluster(t, ['a'], silentLog, 'unknown'))[0], 'a host');
   await until('it leads', () => host.manager.raftStatus.leader);
   const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
   const context: DeployContext = {

@@ -8,7 +8,6 @@ import type { InspectedImage } from '../../engine/images/platforms.js';
 import { removeImageName, type ImageRemover, type NamedImage } from '../../engine/images/remove.js';
 import { findGrantedImageStack } from '../../model/image/built.js';
 import { isPartialImage } from '../../model/image/partial.js';
-import type { NodeCallResult } from '../../model/volume/calls/calls.js';
 import type { BuiltImageCleaner } from '../disk/built-images.js';
 import type { NodeCallHandlers } from './calls.js';
 
@@ -35,7 +34,7 @@ export function createLayerHandlers(
       const images = (await engine.find<NamedImage[]>('/images/json', { signal })) ?? [];
       const ids = new Set(images.map(({ Id }) => Id));
       for (const id of layersById.keys()) if (!ids.has(id)) layersById.delete(id);
-      let best: NodeCallResult<'image-layers'> = { present: 0, image: '' };
+      let best = { present: 0, image: '' };
       const partial: string[] = [];
       for (const { Id: image, RepoTags: names } of images) {
         if (stacks && !names?.some((name) => findGrantedImageStack(stacks, name))) continue;

@@ -65,7 +65,8 @@ test('update service: the warnings are those of the swarm command, by the tasks 
   let moves = [{ ...numbers, name: 'db', unplaced_reason: '', restarted_task_ids: ['t'], moved_task_ids: ['t'] }];
   const post = await client(t, {
     getService: () => Promise.resolve(db),
-    getCluster: () => Promise.resolve(makeCluster({})),
+    getCluster: () => Promise.resolve(makeCluster({ spec: { on_loss: 'empty' } })),
+    listVolumes: () => Promise.resolve({ volumes: [] }),
     preview: () =>
       Promise.resolve({
         services: moves,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nouns, swarmVerbs } from '../../cli/registry.js';
-import { isCurrent, type CommandNoun } from '../../cli/verb.js';
+import type { CommandNoun } from '../../cli/verb.js';
 import { METHOD_NAMES } from '../../model/volume/methods/table.js';
 import { IMAGES } from '../../sim/cluster/history/containers.js';
 import { Run } from '../../sim/cluster/run.js';
@@ -19,10 +19,10 @@ const SEEDS = 300;
 
 const listGroup = (noun: CommandNoun, parent = ''): string[] => [
   ...(noun.load ? [`${parent}${noun.name}`] : []),
-  ...noun.verbs.filter(isCurrent).map(({ name }) => `${parent}${noun.name} ${name}`),
-  ...(noun.nouns ?? []).filter(isCurrent).flatMap((each) => listGroup(each, `${parent}${noun.name} `)),
+  ...noun.verbs.map(({ name }) => `${parent}${noun.name} ${name}`),
+  ...(noun.nouns ?? []).flatMap((each) => listGroup(each, `${parent}${noun.name} `)),
 ];
-const ALL = [...swarmVerbs.filter(isCurrent).map(({ name }) => name), ...nouns.flatMap((noun) => listGroup(noun))];
+const ALL = [...swarmVerbs.map(({ name }) => name), ...nouns.flatMap((noun) => listGroup(noun))];
 const covers = (name: string, line: string): boolean => `${line} `.startsWith(`${name} `);
 
 /** Returns what the operator types in a swarm where every command succeeds. */

@@ -175,7 +175,7 @@ test('metrics of real managers: writes are timed, and a change of leader is coun
 
 test('metrics of a manager: only the leader tells the requests, of services with routes and of their canaries', async () => {
   const w = await world(1);
-  await w.keepRevisions();
+  await w.createCluster();
   await w.addNetwork('ingress');
   await w.addService('site', { ...ROUTED, canary: { tasks: 1 } });
   assert.deepEqual(await managerOf(w)('service_request'), [

@@ -18,7 +18,7 @@ export async function canaryWorld(
   seed = 1,
 ): Promise<World> {
   const w = new World(seed);
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of ['n1', 'n2', 'n3']) await w.addNode(id);
   if (more.routes) await w.addNetwork('ingress');
   const task_template = { container_spec: { image: 'v1' } };

@@ -34,7 +34,7 @@ export class HistoryWorld extends World {
   static async with(t: TestContext, spec: ServiceSpecInput): Promise<HistoryWorld> {
     const w = new HistoryWorld();
     w.fails = (task) => task.spec.container_spec.image.startsWith('bad');
-    await w.keepRevisions();
+    await w.createCluster();
     await w.addNode('n1');
     w.recorder.start();
     t.after(() => w.recorder.stop());

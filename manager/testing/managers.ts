@@ -15,7 +15,7 @@ import { makeNode } from '../../proto/objects.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
 import { createTlsTransport } from '../../proto/rpc/transport.js';
-import type { Cluster, Node } from '../../proto/types.js';
+import type { Cluster, Node, NodeState } from '../../proto/types.js';
 import { testCipher } from '../../raft/testing/cipher.js';
 import { createCluster, getClusterRoot } from '../access/ca/cluster.js';
 import { issueForSelf } from '../access/ca/sign.js';
@@ -108,8 +108,16 @@ export class TestHost {
   }
 }
 
-/** Starts the first host, which founds the cluster. The other hosts only have a certificate yet. */
-export async function startCluster(t: TestContext, ids: readonly string[], log: Log = silentLog): Promise<TestHost[]> {
+/**
+ * Starts the first host, which founds the cluster. The other hosts only have a certificate yet. No agent runs, so a
+ * plan waits in vain for the answers of each node whose `state` is `ready`.
+ */
+export async function startCluster(
+  t: TestContext,
+  ids: readonly string[],
+  log: Log = silentLog,
+  state: NodeState = 'ready',
+): Promise<TestHost[]> {
   const dir = await mkdtemp(join(tmpdir(), 'swarm-managers-'));
   const cluster = await createCluster({ spec: {}, now: clock.now(), random });
   const hosts: TestHost[] = [];
@@ -133,7 +141,7 @@ export async function startCluster(t: TestContext, ids: readonly string[], log: 
   const seed: StoreChange[] = [
     { action: 'create', kind: 'cluster', object: cluster },
     ...hosts.map(({ id }): StoreChange => {
-      const node = makeNode({ id, spec: { role: 'manager' }, status: { state: 'ready' } });
+      const node = makeNode({ id, spec: { role: 'manager' }, status: { state } });
       return { action: 'create', kind: 'node', object: node };
     }),
   ];

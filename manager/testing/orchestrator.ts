@@ -4,6 +4,7 @@ import { SeededRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { isAfter, isTerminal, isDesiredToRun } from '../../model/task/state.js';
+import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
@@ -58,12 +59,11 @@ export class World {
   async write(...changes: StoreChange[]): Promise<void> {
     await this.store.update(() => changes);
   }
-  /** Creates the cluster's object. */
-  async keepRevisions(): Promise<void> {
-    const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL });
+  async createCluster(spec: ClusterSpecInput = {}): Promise<void> {
+    const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL, spec });
     await this.write({ action: 'create', kind: 'cluster', object });
   }
-  /** Sets how many tasks the reaper leaves to each slot. Call it after `keepRevisions`. */
+  /** Sets how many tasks the reaper leaves to each slot. Call it after `createCluster`. */
   async keepTasks(task_history_retention_limit: number): Promise<void> {
     const cluster = this.store.view.cluster()!;
     const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit } };

@@ -142,6 +142,7 @@ test('plan, deploy and service update warn of a task that would leave its local 
   const mounting = (image: string, volume: string) => `
 services: {db: {image: '${image}', volumes: ['${volume}:/data']}}
 volumes: {data: {}, other: {}, each: {name: 'node-{{.Task.Slot}}'}}`;
+  fake.cluster = { ...fake.cluster, spec: { ...fake.cluster.spec, on_loss: 'empty' } };
   files['shop.yml'] = mounting('db:1', 'data');
   await deploy();
   const [task = ''] = fake.tasks.keys();

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { PROXY_LABEL } from '../../../model/route/settings.js';
 import { combineVersions, computeMeanLatency, sumByVersion } from '../../../model/usage/requests.js';
 import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import { World } from '../../testing/orchestrator.js';
@@ -9,9 +10,9 @@ import { RecentUsage } from './recent-usage.js';
 
 async function setUp() {
   const w = new World();
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of ['n1', 'n2']) await w.addNode(id);
-  await w.addNode('old');
+  await w.addNode('plain', { spec: { labels: { [PROXY_LABEL]: 'false' } } });
   await w.addNetwork('ingress');
   await w.addService('web', ROUTED);
   await w.addService('db', {});
@@ -67,7 +68,7 @@ test('recent requests: a period spans the time of its requests, wherever in it t
 
 test('recent requests: only nodes with a proxy are believed, about services with routes', async () => {
   const { recent, counts } = await setUp();
-  recent.addSample('old', requestSample([{ requests: 5 }]));
+  recent.addSample('plain', requestSample([{ requests: 5 }]));
   recent.addSample('n1', requestSample(['db', 'gone'].map((service_id) => ({ service_id, requests: 5 }))));
   assert.deepEqual([counts(), recent.listRequestPeriods('db'), recent.listRequestPeriods('gone')], [[], [], []]);
 });

@@ -9,8 +9,8 @@ const digest = (digit: number): string => `sha256:${String(digit).repeat(64)}`;
 const [GOOD, BROKEN] = [`web:1@${digest(1)}`, `web:1@${digest(2)}`];
 
 /** The service has run, and has no replicas when its tag gets a broken image. */
-async function updatedWhileIdle(t: TestContext, spec: ServiceSpecInput, revisions: boolean): Promise<HistoryWorld> {
-  const w = await HistoryWorld.with(t, { ...image(GOOD), ...spec, auto_update: '* * * * *' }, { revisions });
+async function updatedWhileIdle(t: TestContext, spec: ServiceSpecInput): Promise<HistoryWorld> {
+  const w = await HistoryWorld.with(t, { ...image(GOOD), ...spec, auto_update: '* * * * *' });
   w.fails = (task) => task.spec.container_spec.image === BROKEN;
   await w.live(replicas(0));
   const registry = { distribution: () => Promise.resolve({ digest: digest(2), platforms: [] }) };
@@ -38,57 +38,53 @@ async function runBriefly(w: HistoryWorld): Promise<void> {
   await w.run(3);
 }
 
-for (const revisions of [true, false]) {
-  const where = revisions ? 'with revisions' : 'without revisions';
+test('a broken image that came automatically at 0 replicas is rolled back when it first runs', async (t) => {
+  const w = await updatedWhileIdle(t, ROLLS_BACK);
+  await w.live(replicas(2));
+  assert.deepEqual([w.running, w.web.update_status?.state], [[GOOD, GOOD], 'rollback_completed']);
+  await w.run(70);
+  assert.match(w.web.auto_update_status?.problem ?? '', /was rolled back, and is not tried again/);
+});
 
-  test(`a broken image that came automatically at 0 replicas is rolled back when it first runs, ${where}`, async (t) => {
-    const w = await updatedWhileIdle(t, ROLLS_BACK, revisions);
-    await w.live(replicas(2));
-    assert.deepEqual([w.running, w.web.update_status?.state], [[GOOD, GOOD], 'rollback_completed']);
-    await w.run(70);
-    assert.match(w.web.auto_update_status?.problem ?? '', /was rolled back, and is not tried again/);
-  });
+test("a user's version from a time without replicas is watched if rollbacks are asked for", async (t) => {
+  const w = await HistoryWorld.with(t, ROLLS_BACK);
+  await w.live(replicas(0), image('bad2'), image('bad3'), replicas(2));
+  assert.deepEqual(w.running, ['v1', 'v1']);
+  await w.live(replicas(0), image('v4'), replicas(1));
+  assert.deepEqual([w.running, w.web.update_status?.state], [['v4'], 'completed']);
+});
 
-  test(`a user's version from a time without replicas is watched if rollbacks are asked for, ${where}`, async (t) => {
-    const w = await HistoryWorld.with(t, ROLLS_BACK, { revisions });
-    await w.live(replicas(0), image('bad2'), image('bad3'), replicas(2));
-    assert.deepEqual(w.running, ['v1', 'v1']);
-    await w.live(replicas(0), image('v4'), replicas(1));
-    assert.deepEqual([w.running, w.web.update_status?.state], [['v4'], 'completed']);
-  });
+test('a database that was upgraded without replicas never gets its old image unasked', async (t) => {
+  const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
+  const db = (name: string) => ({ task_template: { container_spec: { image: name, mounts } } });
+  const w = await HistoryWorld.with(t, db('v1'));
+  await w.live(replicas(0), db('bad2'));
+  const started = new Set<string>();
+  w.afterDecision = () => w.wanted(w.web.id).forEach(({ spec }) => started.add(spec.container_spec.image));
+  await w.live(replicas(2));
+  assert.deepEqual([[...started], w.web.update_status], [['bad2'], null]);
+});
 
-  test(`a database that was upgraded without replicas never gets its old image unasked, ${where}`, async (t) => {
-    const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
-    const db = (name: string) => ({ task_template: { container_spec: { image: name, mounts } } });
-    const w = await HistoryWorld.with(t, db('v1'), { revisions });
-    await w.live(replicas(0), db('bad2'));
-    const started = new Set<string>();
-    w.afterDecision = () => w.wanted(w.web.id).forEach(({ spec }) => started.add(spec.container_spec.image));
-    await w.live(replicas(2));
-    assert.deepEqual([[...started], w.web.update_status], [['bad2'], null]);
-  });
+test('a version that has run is not rolled back when it fails after a night at 0 replicas', async (t) => {
+  const w = await HistoryWorld.with(t, ROLLS_BACK);
+  await w.live(image('v2'), replicas(0));
+  w.fails = () => true;
+  await w.live(replicas(1));
+  assert.deepEqual([imageOf(w.web.spec), w.web.update_status], ['v2', null]);
+});
 
-  test(`a version that has run is not rolled back when it fails after a night at 0 replicas, ${where}`, async (t) => {
-    const w = await HistoryWorld.with(t, ROLLS_BACK, { revisions });
-    await w.live(image('v2'), replicas(0));
-    w.fails = () => true;
-    await w.live(replicas(1));
-    assert.deepEqual([imageOf(w.web.spec), w.web.update_status], ['v2', null]);
-  });
-
-  test(`the rollback of a scheduled job skips versions that never ran, but not a very short one, ${where}`, async (t) => {
-    const w = await HistoryWorld.with(t, nightly, { revisions });
-    await runBriefly(w);
-    await w.live(image('v2'));
-    await runBriefly(w);
-    await w.live(image('v3'), image('v4'));
-    await w.undo();
-    assert.equal(imageOf(w.web.spec), 'v2');
-  });
-}
+test('the rollback of a scheduled job skips versions that never ran, but not a very short one', async (t) => {
+  const w = await HistoryWorld.with(t, nightly);
+  await runBriefly(w);
+  await w.live(image('v2'));
+  await runBriefly(w);
+  await w.live(image('v3'), image('v4'));
+  await w.undo();
+  assert.equal(imageOf(w.web.spec), 'v2');
+});
 
 test('an automatic update without rollbacks pauses when its image first fails, so that lists show it', async (t) => {
-  const w = await updatedWhileIdle(t, {}, true);
+  const w = await updatedWhileIdle(t, {});
   await w.live(replicas(1));
   assert.deepEqual([w.web.update_status?.state, imageOf(w.web.previous_spec)], ['paused', GOOD]);
 });

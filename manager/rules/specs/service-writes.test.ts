@@ -43,7 +43,7 @@ test('a revision whose secret, network or port is gone is refused before anythin
   const w = await HistoryWorld.with(t, {});
   const secret = makeSecret({ id: 's1', spec: { name: 'key' } });
   await w.write({ action: 'create', kind: 'secret', object: secret });
-  await w.addNetwork('back');
+  for (const name of ['back', 'ingress']) await w.addNetwork(name);
   const secrets = [{ secret_id: 's1', secret_name: 'key', file: { name: 'key' } }];
   const endpoint_spec = { ports: [{ target_port: 80, published_port: 80 }] };
   await w.live(

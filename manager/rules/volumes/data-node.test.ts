@@ -13,8 +13,10 @@ const database = (image: string, source: string): ServiceSpecInput => ({
   task_template: { container_spec: { image, mounts: [{ type: 'volume', source, target: '/data' }] } },
 });
 
+/** Its volumes are dispensable. For other volumes, their records decide where a task runs, and not the earlier tasks. */
 async function world(spec: ServiceSpecInput): Promise<World> {
   const w = new World();
+  await w.createCluster({ on_loss: 'empty' });
   for (const id of ['n1', 'n2', 'n3']) await w.addNode(id);
   await w.addService('db', spec);
   await w.settle();

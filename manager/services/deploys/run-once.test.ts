@@ -29,7 +29,7 @@ class OnceWorld extends DeployWorld {
 
 async function start(t: TestContext): Promise<OnceWorld> {
   const world = new OnceWorld();
-  await world.keepRevisions();
+  await world.createCluster();
   await world.addNode('n1');
   await world.changeLeader();
   t.after(() => world.stopLeader());

@@ -40,7 +40,7 @@ class SlowWorld extends DeployWorld {
 
 async function start(t: TestContext): Promise<SlowWorld> {
   const world = new SlowWorld();
-  await world.keepRevisions();
+  await world.createCluster();
   await world.addNode('n1');
   await world.changeLeader();
   t.after(() => world.stopLeader());

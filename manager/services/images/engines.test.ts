@@ -69,7 +69,7 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
     for (const part of [layers, catalog]) part.start();
     const supply = new LayerSupply({
       dial: () => Promise.resolve(connect(port, '127.0.0.1')),
-      callNode: () => Promise.resolve({ present: 1, image: 'older' }),
+      callNode: () => Promise.resolve({ present: 1, image: 'older', partial: [] }),
       ...{ layers, catalog, nodeId: 'm', log, pacer: new TransferPacer(clock) },
     });
     const pulled = createPullEngines(supply, () => undefined);

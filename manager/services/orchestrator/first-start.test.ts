@@ -47,7 +47,7 @@ function app(seconds: number, more: ServiceSpecInput = {}, convertsData = true):
 
 async function start(t: TestContext, first = app(1)): Promise<ConvertingWorld> {
   const world = new ConvertingWorld();
-  await world.keepRevisions();
+  await world.createCluster();
   await world.addNode('n1');
   await world.changeLeader();
   t.after(() => world.stopLeader());

@@ -19,7 +19,7 @@ const imagesOf = (w: World): string[] =>
 async function afterFailedMigration(changed: readonly string[]): Promise<World> {
   const w = new World();
   await w.addNode('n1');
-  await w.keepRevisions();
+  await w.createCluster();
   const job = { mode: { replicated_job: {} }, labels: { [PRE_DEPLOY_LABEL]: 'web' } };
   await w.addService('web-pre-deploy', { ...version('v1'), ...job });
   await w.addService('web', { ...version('v1'), ...after('web-pre-deploy', 'completed') });

@@ -178,7 +178,7 @@ test('with stop first, a slot never has two tasks wanted running, whatever happe
       fc.nat(),
       async (steps, parallelism, seed) => {
         const w = new World(seed);
-        await w.keepRevisions();
+        await w.createCluster();
         for (const id of NODES) await w.addNode(id);
         const update_config = { parallelism, failure_action: 'continue' as const };
         await w.addNetwork('net', 28);
@@ -213,7 +213,7 @@ test('with start first, a slot has at most two wanted tasks, and one of them rep
   await fc.assert(
     fc.property(steps, fc.integer({ min: 0, max: 3 }), fc.nat(), async (steps, parallelism, seed) => {
       const w = new World(seed);
-      await w.keepRevisions();
+      await w.createCluster();
       for (const id of NODES) await w.addNode(id);
       const update_config = { parallelism, order: 'start_first' as const, failure_action: 'continue' as const };
       await w.addNetwork('net', 28);

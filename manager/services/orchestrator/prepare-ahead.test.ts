@@ -30,7 +30,7 @@ async function workUntilWait(w: World): Promise<void> {
 /** Returns a service of three tasks whose first new task runs, and is on trial. */
 async function beginUpdate(spec: ServiceSpecInput = {}, arrange?: (w: World) => unknown): Promise<World> {
   const w = new World();
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of ['n1', 'n2', 'n3']) await w.addNode(id);
   const withImage = (image: string): ServiceSpecInput => ({
     task_template: { ...spec.task_template, container_spec: { ...spec.task_template?.container_spec, image } },

@@ -21,7 +21,7 @@ async function run(seed: number, hasPod: boolean): Promise<void> {
   const w = new World(seed);
   const { view } = w.store;
   w.fitsNode = ({ owner_task }, nodeId) => (owner_task?.node_id ?? nodeId) === nodeId;
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of NODES) await w.addNode(id);
   const names = hasPod ? ['a', 'owner', 'b'] : ['a', 'b'];
   const specFor = (name: string, image: string): ServiceSpecInput => ({

@@ -453,7 +453,7 @@ test('drain: a read-only mount, and update settings without an order, leave no g
 
 test('recording that an order is unset keeps the version that a rollback returns to', async () => {
   const w = await world(1, { update_config: { parallelism: 1 } });
-  await w.keepRevisions();
+  await w.createCluster();
   const update = async (edit: (spec: ServiceSpec) => void): Promise<Service> => {
     const api = apiWith(w);
     const { spec, version } = structuredClone(await api.getService({ ref: 'web' }, localCall()));

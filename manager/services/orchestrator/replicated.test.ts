@@ -115,9 +115,10 @@ for (const lose of ['down', 'removed'] as const) {
   });
 }
 
-test('a task with a local volume waits a while for its node, and then starts on another one', async () => {
+test('a task with a dispensable local volume waits a while for its node, and then starts on another one', async () => {
   const mounts = [{ type: 'volume', source: 'data', target: '/data' }] as const;
   const w = await world(1, { task_template: { container_spec: { mounts: [...mounts] } } }, 1);
+  await w.createCluster({ on_loss: 'empty' });
   await w.settle();
   await w.addNode('n2');
   const down = { state: 'down', down_since: formatRfc3339(w.clock.now()) } as const;

@@ -17,7 +17,7 @@ const running = (w: World): string[] =>
 /** Version 1 of a shop runs. Migrations named "bad" fail. */
 async function shop(web: ServiceSpecInput = replicas(2)): Promise<World> {
   const w = new World();
-  await w.keepRevisions();
+  await w.createCluster();
   await w.addNode('n1');
   w.fails = ({ spec }) => spec.container_spec.image.startsWith('bad');
   await w.addService('migrate', migration('m1'));

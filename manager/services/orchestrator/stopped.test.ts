@@ -20,7 +20,7 @@ const messages = (w: World, id: string) => w.wanted(id).map(({ status }) => stat
 
 async function world(services: Record<string, ServiceSpecInput>): Promise<World> {
   const w = new World();
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of ['n1', 'n2', 'n3']) await w.addNode(id);
   for (const [id, spec] of Object.entries(services)) await w.addService(id, spec);
   await rest(w);

@@ -20,7 +20,7 @@ const serving = (w: World): Task[] =>
 
 async function running(replicas: number, update_config: UpdateConfigInput, seed: number): Promise<World> {
   const w = new World(seed);
-  await w.keepRevisions();
+  await w.createCluster();
   for (const id of NODES) await w.addNode(id);
   // Each task needs addresses in two networks, and the service a published port.
   await w.addNetwork('ingress');

@@ -224,7 +224,7 @@ const transferCalls = (sent: Content[]) =>
       return { digest };
     },
     'transfer-close': () => ({}),
-    'image-layers': () => ({ present: 0, image: '' }),
+    'image-layers': () => ({ present: 0, image: '', partial: [] }),
     'image-remove-partial': () => ({}),
     'image-prepare': ({ image }, { engine }) => {
       if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });

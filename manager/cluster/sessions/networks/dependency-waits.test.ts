@@ -17,7 +17,7 @@ const ROUTE = { host: 'shop.example.com', port: 80 };
 async function shop(specs: Partial<Record<'db' | 'api' | 'web', ServiceSpecInput>> = {}) {
   const w = new World();
   const { view } = w.store;
-  await w.keepRevisions();
+  await w.createCluster();
   await w.addNode('n1');
   await w.addNetwork('ingress');
   const waits = new DependencyWaits(view);

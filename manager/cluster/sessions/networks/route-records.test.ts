@@ -61,6 +61,7 @@ const version = (image: string, ...routes: RouteInput[]) => ({
 /** Only n1 runs a proxy. */
 async function world(traffic?: number) {
   const w = await canaryWorld(2, {}, { canary: null });
+  await w.addNetwork('ingress');
   await w.setNode('n2', { spec: { labels: { [PROXY_LABEL]: 'false' } } });
   const [n1, n2] = [follow(w, 'n1'), follow(w, 'n2')];
   assert.deepEqual(n1(), nothing(), 'without a route, there is no proxy');
