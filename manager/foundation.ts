@@ -23,6 +23,7 @@ import { Timeline } from './monitoring/timeline/timeline.js';
 import { UsageHistory } from './monitoring/usage/history/history.js';
 import { connectUsagePeers } from './monitoring/usage/history/peers.js';
 import type { ManagerOptions } from './options.js';
+import { admitTransaction } from './rules/datasets/admission.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { Store } from './store/types.js';
 
@@ -58,7 +59,7 @@ export interface ManagerFoundation extends OpenedRaftGroup {
  */
 export async function openFoundation(options: ManagerOptions): Promise<ManagerFoundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
-  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });
+  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures), admit: admitTransaction });
   const { view } = store;
   const stopping = new AbortController();
   const abort = (): void => stopping.abort(swarmError('CANCELLED', { why: 'the manager is stopped' }));

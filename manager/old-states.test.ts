@@ -35,6 +35,7 @@ const MIGRATED = [
     'service_revisions.new',
     'services.database_mounts',
   ],
+  ...['datasets.new', 'services.data_switch', 'services.gives_up_no_data'],
   ...['backup_targets.password_known_to', 'volumes.new', 'volumes.purposes'],
 ];
 /** What a new leader notes about itself, and while no node answers. */

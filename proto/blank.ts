@@ -9,6 +9,7 @@ import type { BackupPolicy, BackupPolicyInput } from './gen/swarm/v1/BackupPolic
 import type { BackupRetention, BackupRetentionInput } from './gen/swarm/v1/BackupRetention.js';
 import type { BindOptions, BindOptionsInput } from './gen/swarm/v1/BindOptions.js';
 import type { ConfigReference, ConfigReferenceInput } from './gen/swarm/v1/ConfigReference.js';
+import type { DatasetUse, DatasetUseInput } from './gen/swarm/v1/DatasetUse.js';
 import type { DnsConfig, DnsConfigInput } from './gen/swarm/v1/DnsConfig.js';
 import type { Driver, DriverInput } from './gen/swarm/v1/Driver.js';
 import type { EndpointSpec, EndpointSpecInput } from './gen/swarm/v1/EndpointSpec.js';
@@ -48,6 +49,7 @@ export const makeBackupPolicy = createMaker<BackupPolicyInput, BackupPolicy>('Ba
 export const makeBackupRetention = createMaker<BackupRetentionInput, BackupRetention>('BackupRetention');
 export const makeBindOptions = createMaker<BindOptionsInput, BindOptions>('BindOptions');
 export const makeConfigReference = createMaker<ConfigReferenceInput, ConfigReference>('ConfigReference');
+export const makeDatasetUse = createMaker<DatasetUseInput, DatasetUse>('DatasetUse');
 export const makeDnsConfig = createMaker<DnsConfigInput, DnsConfig>('DnsConfig');
 export const makeDriver = createMaker<DriverInput, Driver>('Driver');
 export const makeEndpointSpec = createMaker<EndpointSpecInput, EndpointSpec>('EndpointSpec');

@@ -23,6 +23,7 @@ import type {
   ServiceRevision as ServiceRevisionMessage,
 } from './gen/swarm/v1/ServiceRevision.js';
 import type { StackRevisionInput, StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
+import type { DatasetInput } from './gen/swarm/v1/Dataset.js';
 import type { IssuerInput } from './gen/swarm/v1/Issuer.js';
 import type { SiteCertificateInput } from './gen/swarm/v1/SiteCertificate.js';
 import type { TaskInput, Task as TaskMessage } from './gen/swarm/v1/Task.js';
@@ -32,6 +33,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Dataset,
   Issuer,
   Network,
   Node,
@@ -137,6 +139,9 @@ export function makeStackRevision(input: StackRevisionInput): StackRevision {
 }
 export function makeSiteCertificate(input: SiteCertificateInput): SiteCertificate {
   return getCodec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical({ version: {}, ...input });
+}
+export function makeDataset(input: DatasetInput): Dataset {
+  return getCodec<DatasetInput, Dataset>('Dataset').canonical({ version: {}, location: {}, ...input });
 }
 export function makeIssuer(input: IssuerInput): Issuer {
   return getCodec<IssuerInput, Issuer>('Issuer').canonical({ version: {}, ...input });

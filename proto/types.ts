@@ -34,6 +34,7 @@ import type { DnsZoneSpec as DnsZoneSpecMessage } from './gen/swarm/v1/DnsZoneSp
 import type { SiteCertificate as SiteCertificateMessage } from './gen/swarm/v1/SiteCertificate.js';
 import type { Grant as GrantMessage } from './gen/swarm/v1/Grant.js';
 import type { FollowAttempt as FollowAttemptMessage } from './gen/swarm/v1/FollowAttempt.js';
+import type { Dataset as DatasetMessage } from './gen/swarm/v1/Dataset.js';
 import type { StackFollow as StackFollowMessage } from './gen/swarm/v1/StackFollow.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
@@ -155,7 +156,8 @@ export type { ServiceDependency } from './gen/swarm/v1/ServiceDependency.js';
 export type { EndpointSpec } from './gen/swarm/v1/EndpointSpec.js';
 export type { HealthConfig } from './gen/swarm/v1/HealthConfig.js';
 export type { HostPath } from './gen/swarm/v1/HostPath.js';
-export type { DataSwitch } from './gen/swarm/v1/DataSwitch.js';
+export type Dataset = WithNonNull<DatasetMessage, 'version' | 'location'>;
+export type { DatasetUse } from './gen/swarm/v1/DatasetUse.js';
 export type { DatabaseMount } from './gen/swarm/v1/DatabaseMount.js';
 export type { WriteRecord } from './gen/swarm/v1/WriteRecord.js';
 export type { ManagerStatus } from './gen/swarm/v1/ManagerStatus.js';

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 out=${1:-proto/gen}
-files=(objects.proto cluster.proto container.proto service.proto network.proto network-check.proto node-description.proto node-fault.proto payload.proto route.proto release.proto run.proto revision.proto access.proto alert.proto channel.proto health.proto timeline.proto usage.proto trust.proto version.proto volume.proto encryption.proto host-path.proto image.proto backup.proto control.proto sample.proto dispatcher.proto logs.proto relay.proto ca.proto node.proto raft.proto store.proto tunnel.proto fileset.proto)
+files=(objects.proto cluster.proto container.proto service.proto network.proto network-check.proto node-description.proto node-fault.proto payload.proto route.proto release.proto run.proto revision.proto access.proto alert.proto channel.proto health.proto timeline.proto usage.proto trust.proto version.proto volume.proto encryption.proto host-path.proto dataset.proto image.proto backup.proto control.proto sample.proto dispatcher.proto logs.proto relay.proto ca.proto node.proto raft.proto store.proto tunnel.proto fileset.proto)
 rm -rf "$out"
 # The options must agree with proto/messages.ts: they decide how a message looks in TypeScript.
 node_modules/.bin/proto-loader-gen-types --longs=Number --enums=String --defaults --keepCase \

@@ -161,19 +161,17 @@ test('write journal: the next daemon refuses a task that was assigned before a s
   const host = new Host();
   const first = await host.open();
   await (await host.start(first, taskOn('/srv/db', 1))).end();
-  await host.start(first, taskOn('data', 2), 'starting');
+  await host.start(first, taskOn('data', 2));
   host.write('data');
   await host.clock.advance(1000);
   await first.close();
   const closedAt = formatRfc3339(host.clock.now());
 
   const next = await host.open();
-  assert.deepEqual([list(next), next.records[0]?.last_write], [['data 2 2 0', '/srv/db 1 0 0'], closedAt]);
+  assert.deepEqual([list(next), next.records[0]?.last_write], [['data 2 2 2', '/srv/db 1 0 0'], closedAt]);
   const check = (epoch: number, more: TaskInput) => () =>
     checkNoNewerWrites(taskOn('/srv/db', epoch, more), next.records);
   assert.throws(check(1, {}), { code: 'OLDER_DATA' });
-  assert.throws(check(3, { data_switch: {} }), { code: 'OLDER_DATA' });
-  check(3, { data_switch: { given_up: [{ directory: 'volume data' }] } })();
   check(3, {})();
   host.removed.add('data');
   await host.clock.advance(limits.write_records_prune_ms);

@@ -95,7 +95,7 @@ export class WriteRecorder {
     const isJob = task.job_iteration !== null;
     return (task.run ? [] : listWritableMounts(task)).map((mount) => {
       const changeSource = findChangeSource(task, mount);
-      const former_name = task.data_switch?.former_name ?? '';
+      const { former_name } = task;
       const record = { ...buildWriteRecord(task, mount), former_name, start_epoch: task.data_epoch, in_use: !isJob };
       return { record, changeSource, mayBeDatabase: !isJob && changeSource === 'files' };
     });

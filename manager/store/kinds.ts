@@ -6,6 +6,7 @@ import type * as objects from '../../proto/types.js';
 import { NamedTable, ObjectTable, type ReadonlyTable } from './object-table.js';
 import {
   CertificateTable,
+  DatasetTable,
   ServiceRevisionTable,
   ServiceTable,
   StackObjectTable,
@@ -26,6 +27,7 @@ import {
  * - variable set: a stack's stored variables
  * - removed object: an object that is kept so that a rollback can recover it
  * - stack definition: the stack files of a deploy
+ * - dataset: a directory that tasks have had, and who has written there
  * - stack follow: the git branch that a stack follows
  */
 const KIND_TABLES = {
@@ -53,6 +55,7 @@ const KIND_TABLES = {
   removed_object: { table: 'removedObjects', Table: StackObjectTable<objects.RemovedObject> },
   stack_definition: { table: 'stackDefinitions', Table: StackObjectTable<objects.StackDefinition> },
   stack_follow: { table: 'stackFollows', Table: ObjectTable<objects.StackFollow> },
+  dataset: { table: 'datasets', Table: DatasetTable },
 } as const;
 
 type KindTables = typeof KIND_TABLES;

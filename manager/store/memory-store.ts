@@ -43,6 +43,12 @@ import type {
 /** Throws if a change must not be proposed. It does not run when the log is applied. */
 export type WriteCheck = (view: StoreView, change: StoreChange) => void;
 
+/**
+ * Returns the writes that a transaction implies, which are committed with it, or throws to refuse it. Like a
+ * `WriteCheck`, it does not run when the log is applied: a later version must replay the log with the same results.
+ */
+export type WriteAdmission = (view: StoreView, changes: readonly StoreChange[]) => readonly StoreChange[];
+
 /** Returns a promise while writes must wait. */
 type WriteGate = () => Promise<void> | undefined;
 
@@ -51,10 +57,12 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   readonly #tables = createEmptyTables();
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #check: WriteCheck | undefined;
+  readonly #admit: WriteAdmission | undefined;
   #proposer: Proposer | undefined;
   #waitForGate: WriteGate | undefined;
 
-  constructor(options: { clock: Clock; check?: WriteCheck }) {
+  constructor(options: { clock: Clock; check?: WriteCheck; admit?: WriteAdmission }) {
+    this.#admit = options.admit;
     this.#check = options.check;
     this.#clock = options.clock;
   }
@@ -115,11 +123,11 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       const changes = decide(this.#tables);
       if (changes.length === 0 && !options.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
-      const encode = options.isMigration ? encodeMigration : encodeTransaction;
-      const result = await proposer.propose(
-        encode(changes, formatRfc3339(this.#clock.now()), this.#tables, options),
-        role,
-      );
+      const now = formatRfc3339(this.#clock.now());
+      const data = options.isMigration
+        ? encodeMigration(changes, now, this.#tables, options)
+        : encodeTransaction(changes, now, this.#tables, options, this.#admit?.(this.#tables, changes));
+      const result = await proposer.propose(data, role);
       if (result.applied) return;
       // Nothing was written in between, so another decision would be the same.
       if (this.#tables.index === decidedAt || attempt >= limits.update_attempts_max) throw result.refusal;

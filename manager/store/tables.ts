@@ -3,10 +3,12 @@
  * key, and `addMultiIndex` under several. Objects with the key "" are not indexed. The optional second argument says
  * whether an update leaves the keys unchanged, which saves computing them.
  */
+import { listDirectoryKeys, listServiceKeys, listStackKeys } from '../../model/dataset/use.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
 import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
 import type {
+  Dataset,
   RemovedObject,
   Service,
   ServiceRevision,
@@ -96,6 +98,22 @@ export class VolumeTable extends ObjectTable<Volume> {
 
   byName(name: string): Iterable<Volume> {
     return this.#byName.get(name);
+  }
+}
+
+export class DatasetTable extends ObjectTable<Dataset> {
+  readonly #byService = this.addMultiIndex(listServiceKeys);
+  readonly #byStack = this.addMultiIndex(listStackKeys);
+  readonly #byDirectory = this.addMultiIndex(({ location }) => listDirectoryKeys(location));
+
+  byService(name: string): Iterable<Dataset> {
+    return this.#byService.get(name);
+  }
+  byStack(stack: string): Iterable<Dataset> {
+    return this.#byStack.get(stack);
+  }
+  byDirectory(key: string): Iterable<Dataset> {
+    return this.#byDirectory.get(key);
   }
 }
 

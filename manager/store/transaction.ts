@@ -37,14 +37,20 @@ export type LoggedChange = StoreChange & {
  * changes were decided; what it already contains is left out of the bytes. `timelineInfo`: the author and notes for the
  * cluster's event history. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE if the changes do not fit. They are never split
  * automatically: a caller that can split them uses `fitTransaction`.
+ * `implied` follow from the changes. They are left out if they do not fit, so a loop must be able to make up for them.
  */
 export function encodeTransaction(
   changes: readonly StoreChange[],
   now: string,
   view?: StoreView,
   timelineInfo?: WriteOptions,
+  implied: readonly StoreChange[] = [],
 ): Uint8Array {
-  return encodeChanges(toWireAll(changes, now, view), now, timelineInfo);
+  const bytes = encodeChanges(toWireAll(changes, now, view), now, timelineInfo);
+  if (implied.length === 0) return bytes;
+  // Concatenated messages decode as one message, with their repeated fields joined.
+  const appended = transactionCodec.encode({ changes: implied.map((change) => toWire(change, now)) });
+  return bytes.length + appended.length > limits.raft_entry_bytes_max ? bytes : Buffer.concat([bytes, appended]);
 }
 
 /**
@@ -306,6 +312,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     expects_image: task.expects_image,
     data_epoch: task.data_epoch,
     data_switch: task.data_switch,
+    former_name: task.former_name,
     oom_killed_at: task.oom_killed_at,
     not_ready_since: task.not_ready_since,
     confinement: task.confinement,

@@ -4,7 +4,7 @@ import { runToCompletion } from '../../lib/slices.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { WriteRecordInput } from '../../proto/gen/swarm/v1/WriteRecord.js';
 import { makeNode, makeTask } from '../../proto/objects.js';
-import { findSharingProblems } from '../rules/directories/problems.js';
+import { findSharingProblems } from '../rules/datasets/sharing-problems.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from './volume-cluster.js';
 
 export const DATA = '/var/lib/postgresql/data';

@@ -1,15 +1,12 @@
 /** A stack whose nodes report the write records that a test gives them. */
 import { formatRfc3339 } from '../../lib/clock.js';
-import { runToCompletion } from '../../lib/slices.js';
 import { buildWriteRecord, listWritableMounts } from '../../model/directories/write-records.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { buildFirstSlotTask } from '../../model/volume/policy.js';
 import type { WriteRecordInput } from '../../proto/gen/swarm/v1/WriteRecord.js';
 import { makeNode, makeStackRevision } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import type { FormerName } from '../rules/directories/former-name.js';
-import { explainRefusals } from '../rules/directories/older-data.js';
-import { findSwitchRisks } from '../rules/directories/switch-problems.js';
+import { findDataRisks, type DataOrigin } from '../rules/datasets/changes.js';
 import { buildServiceCreation, buildServiceUpdate } from '../rules/specs/service-writes.js';
 import { Hosts } from './host-path-cluster.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from './volume-cluster.js';
@@ -38,11 +35,9 @@ export class Shop {
     return { view: this.cluster.view, now: this.cluster.clock.now() };
   }
 
-  async write(
-    spec: ServiceSpec,
-    options: { acceptsOlderData?: boolean; isAutomatic?: boolean; former?: FormerName } = {},
-  ): Promise<void> {
+  async write(spec: ServiceSpec, origin: DataOrigin = {}): Promise<void> {
     const stored = this.cluster.view.services.byName(spec.name);
+    const options = { acceptsEmptyData: true, ...origin };
     await this.cluster.change(
       ...(stored
         ? buildServiceUpdate(this.moment, stored, spec, options)
@@ -50,18 +45,26 @@ export class Shop {
     );
   }
   /** Runs the service, and has its node report that. */
-  async run(spec: ServiceSpec, evidence: Evidence, formerName?: string): Promise<void> {
-    await this.write(spec, formerName ? { former: { name: formerName, isGuess: false } } : {});
+  async run(spec: ServiceSpec, evidence: Evidence): Promise<void> {
+    await this.write(spec);
     await this.cluster.settle(60_000);
-    const { node_id, data_epoch, data_switch } = this.cluster.task(spec.name);
+    const { node_id, data_epoch, former_name } = this.cluster.task(spec.name);
     for (const [key, record] of this.#records)
       if (record.service === spec.name) await this.report(key, { in_use: false });
     const task = buildFirstSlotTask(spec);
     for (const mount of listWritableMounts(task)) {
-      const record = { ...buildWriteRecord(task, mount), former_name: data_switch?.former_name ?? '' };
-      this.#records.set(`${mount.source}@${node_id}`, { ...record, node: node_id, start_epoch: data_epoch });
-      await this.report(`${mount.source}@${node_id}`, { in_use: true }, evidence);
+      const record = { ...buildWriteRecord(task, mount), former_name };
+      const key = [mount.source, node_id, spec.name, mount.target, mount.path, mount.data_folder].join('@');
+      this.#records.set(key, { ...record, ...this.#records.get(key), node: node_id, start_epoch: data_epoch });
+      await this.report(key, { in_use: true }, evidence);
     }
+  }
+  /** Stops the service, and has its node report that. */
+  async stop(name: string): Promise<void> {
+    const object = { ...this.cluster.view.services.byName(name)!, stopped: true };
+    await this.cluster.change({ action: 'update', kind: 'service', object });
+    await this.cluster.settle(60_000);
+    for (const [key, record] of this.#records) if (record.service === name) await this.report(key, { in_use: false });
   }
   async report(key: string, change: WriteRecordInput, evidence?: Evidence): Promise<void> {
     const { cluster } = this;
@@ -81,16 +84,14 @@ export class Shop {
     return this.cluster.change({ action: 'create', kind: 'stack_revision', object });
   }
 
-  /** Returns whom the change is refused to. */
+  /** Returns whom the change is refused to, because of older data. */
   listRefused(specs: ServiceSpec[], remove_services: string[] = []): string[] {
     return (['user', 'rollback'] as const).filter((actor) =>
-      explainRefusals(this.moment, { specs, remove_services }, actor),
+      findDataRisks(this.moment, { specs, remove_services }, actor).questions.some(({ code }) => code === 'OLDER_DATA'),
     );
   }
   plan(spec: ServiceSpec): string {
-    const { questions, warnings } = runToCompletion(
-      findSwitchRisks(this.moment, { specs: [spec], remove_services: [] }),
-    );
+    const { questions, warnings } = findDataRisks(this.moment, { specs: [spec], remove_services: [] });
     return [...questions, ...warnings].map(({ text }) => text).join('\n');
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../lib/clock.js';
+import { admitTransaction } from '../rules/datasets/admission.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 
@@ -7,7 +8,7 @@ import type { StoreChange } from '../store/types.js';
  * other writer.
  */
 export function localStore(clock: Clock): MemoryStore {
-  const store = new MemoryStore({ clock });
+  const store = new MemoryStore({ clock, admit: admitTransaction });
   let index = 0;
   store.attach({
     propose: async (data) => {

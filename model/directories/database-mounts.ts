@@ -72,9 +72,9 @@ export class DatabaseEvidence {
    * The record of an unrelated service may describe an earlier volume with the same name. A service that waits for the
    * directory has no record, and learns from one with the same program.
    */
-  #findDatabase({ spec, data_switch }: Service, directory: DataDirectory): string | undefined {
+  #findDatabase({ spec, former_services }: Service, directory: DataDirectory): string | undefined {
     const isHere = (each: DataDirectory): boolean => isSameDirectory(each, directory);
-    const names = [spec.name, data_switch?.former_name ?? ''];
+    const names = [spec.name, ...former_services.map(({ name }) => name)];
     const record = names.flatMap((name) => this.#recordsByService.get(name) ?? []).find(isHere);
     const peer = this.#databaseServices.find(
       (other) => other.database_mounts.some(isHere) && haveSameProgram(spec, other.spec),

@@ -20,4 +20,9 @@ export interface Feature {
 export const FEATURES: readonly Feature[] = [
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },
+  {
+    name: 'datasets',
+    level: 24,
+    indicators: ['Change.dataset', 'Service.gives_up_no_data', 'Service.former_services', 'Task.former_name'],
+  },
 ];

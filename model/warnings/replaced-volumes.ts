@@ -3,11 +3,11 @@
  * writable mounts. Pure.
  */
 import type { ServiceSpec } from '../../proto/types.js';
+import { makeDatasetUse } from '../../proto/blank.js';
+import { explainLeftData } from '../dataset/text.js';
 import { isHostFolder } from '../directories/directory.js';
-import { explainLeftData } from '../directories/empty-data.js';
 import { holdsData } from '../directories/state.js';
 import { listTrackedMounts } from '../directories/write-records.js';
-import { getNodeName } from '../node/name.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData, mayHaveBeenFilled, type VolumeWarningContext } from './volume-context.js';
 import { createWarning, type Warning } from './warning.js';
@@ -29,8 +29,8 @@ export function listReplacedVolumeWarnings(
     const records = volumes.filter((volume) => volume.name === old.volume && hasLocalData(volume));
     if (records.length === 0 || volumes.some((volume) => volume.name === mount.volume && mayHaveBeenFilled(volume)))
       return [];
-    const nodeNames = nodes.filter(({ id }) => records.some(({ node_id }) => node_id === id)).map(getNodeName);
-    const left = { ...old, service: spec.name, nodes: nodeNames, isDatabase: false, hasChanged: false };
-    return createWarning('reader_gets_new_volume', explainLeftData({ kind: 'empty', spec, mount, left }));
+    const left = { ...makeDatasetUse({ service: spec.name, owner: spec.name }), ...old, database: '' };
+    const view = { nodes: new Map(nodes.map((node) => [node.id, node])), volumes: { byName: () => records } };
+    return createWarning('reader_gets_new_volume', explainLeftData({ view }, { kind: 'empty', spec, mount, left }));
   });
 }

@@ -41,6 +41,8 @@ import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestI
 import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from './swarm/v1/CountDisruptionsResponse.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from './swarm/v1/DataSwitch.js';
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
+import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
+import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from './swarm/v1/DatasetUse.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DirectoryLocationInput as _swarm_v1_DirectoryLocationInput, DirectoryLocation as _swarm_v1_DirectoryLocation } from './swarm/v1/DirectoryLocation.js';
@@ -68,6 +70,7 @@ import type { FindHostPathsResponseInput as _swarm_v1_FindHostPathsResponseInput
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from './swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from './swarm/v1/FindListenersResponse.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from './swarm/v1/FormerRoutes.js';
+import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService as _swarm_v1_FormerService } from './swarm/v1/FormerService.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
 import type { GetRootCaCertificateRequestInput as _swarm_v1_GetRootCaCertificateRequestInput, GetRootCaCertificateRequest as _swarm_v1_GetRootCaCertificateRequest } from './swarm/v1/GetRootCaCertificateRequest.js';
@@ -275,6 +278,8 @@ export interface ProtoGrpcType {
       CountDisruptionsResponse: MessageTypeDefinition<_swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsResponse>
       DataSwitch: MessageTypeDefinition<_swarm_v1_DataSwitchInput, _swarm_v1_DataSwitch>
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
+      Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
+      DatasetUse: MessageTypeDefinition<_swarm_v1_DatasetUseInput, _swarm_v1_DatasetUse>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DirectoryLocation: MessageTypeDefinition<_swarm_v1_DirectoryLocationInput, _swarm_v1_DirectoryLocation>
@@ -302,6 +307,7 @@ export interface ProtoGrpcType {
       FindListenersRequest: MessageTypeDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersRequest>
       FindListenersResponse: MessageTypeDefinition<_swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersResponse>
       FormerRoutes: MessageTypeDefinition<_swarm_v1_FormerRoutesInput, _swarm_v1_FormerRoutes>
+      FormerService: MessageTypeDefinition<_swarm_v1_FormerServiceInput, _swarm_v1_FormerService>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
       GetRootCaCertificateRequest: MessageTypeDefinition<_swarm_v1_GetRootCaCertificateRequestInput, _swarm_v1_GetRootCaCertificateRequest>

@@ -83,6 +83,8 @@ import type { DataAtRiskInput as _swarm_v1_DataAtRiskInput, DataAtRisk as _swarm
 import type { DataProblemInput as _swarm_v1_DataProblemInput, DataProblem as _swarm_v1_DataProblem } from './swarm/v1/DataProblem.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from './swarm/v1/DataSwitch.js';
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
+import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
+import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from './swarm/v1/DatasetUse.js';
 import type { DeleteStackBackupsRequestInput as _swarm_v1_DeleteStackBackupsRequestInput, DeleteStackBackupsRequest as _swarm_v1_DeleteStackBackupsRequest } from './swarm/v1/DeleteStackBackupsRequest.js';
 import type { DeleteStackBackupsResponseInput as _swarm_v1_DeleteStackBackupsResponseInput, DeleteStackBackupsResponse as _swarm_v1_DeleteStackBackupsResponse } from './swarm/v1/DeleteStackBackupsResponse.js';
 import type { DeployFindingsInput as _swarm_v1_DeployFindingsInput, DeployFindings as _swarm_v1_DeployFindings } from './swarm/v1/DeployFindings.js';
@@ -161,6 +163,7 @@ import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRu
 import type { FollowSpecInput as _swarm_v1_FollowSpecInput, FollowSpec as _swarm_v1_FollowSpec } from './swarm/v1/FollowSpec.js';
 import type { FollowStackRequestInput as _swarm_v1_FollowStackRequestInput, FollowStackRequest as _swarm_v1_FollowStackRequest } from './swarm/v1/FollowStackRequest.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from './swarm/v1/FormerRoutes.js';
+import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService as _swarm_v1_FormerService } from './swarm/v1/FormerService.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { FreezeForecastInput as _swarm_v1_FreezeForecastInput, FreezeForecast as _swarm_v1_FreezeForecast } from './swarm/v1/FreezeForecast.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
@@ -632,6 +635,8 @@ export interface ProtoGrpcType {
       DataProblem: MessageTypeDefinition<_swarm_v1_DataProblemInput, _swarm_v1_DataProblem>
       DataSwitch: MessageTypeDefinition<_swarm_v1_DataSwitchInput, _swarm_v1_DataSwitch>
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
+      Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
+      DatasetUse: MessageTypeDefinition<_swarm_v1_DatasetUseInput, _swarm_v1_DatasetUse>
       DeleteStackBackupsRequest: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsRequestInput, _swarm_v1_DeleteStackBackupsRequest>
       DeleteStackBackupsResponse: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsResponseInput, _swarm_v1_DeleteStackBackupsResponse>
       DeployFindings: MessageTypeDefinition<_swarm_v1_DeployFindingsInput, _swarm_v1_DeployFindings>
@@ -710,6 +715,7 @@ export interface ProtoGrpcType {
       FollowSpec: MessageTypeDefinition<_swarm_v1_FollowSpecInput, _swarm_v1_FollowSpec>
       FollowStackRequest: MessageTypeDefinition<_swarm_v1_FollowStackRequestInput, _swarm_v1_FollowStackRequest>
       FormerRoutes: MessageTypeDefinition<_swarm_v1_FormerRoutesInput, _swarm_v1_FormerRoutes>
+      FormerService: MessageTypeDefinition<_swarm_v1_FormerServiceInput, _swarm_v1_FormerService>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       FreezeForecast: MessageTypeDefinition<_swarm_v1_FreezeForecastInput, _swarm_v1_FreezeForecast>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>

@@ -48,6 +48,8 @@ import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestI
 import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from './swarm/v1/CountDisruptionsResponse.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from './swarm/v1/DataSwitch.js';
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
+import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
+import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from './swarm/v1/DatasetUse.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DirectoryLocationInput as _swarm_v1_DirectoryLocationInput, DirectoryLocation as _swarm_v1_DirectoryLocation } from './swarm/v1/DirectoryLocation.js';
@@ -87,6 +89,7 @@ import type { FindProjectVolumesRequestInput as _swarm_v1_FindProjectVolumesRequ
 import type { FindProjectVolumesResponseInput as _swarm_v1_FindProjectVolumesResponseInput, FindProjectVolumesResponse as _swarm_v1_FindProjectVolumesResponse } from './swarm/v1/FindProjectVolumesResponse.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from './swarm/v1/FolderVersion.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from './swarm/v1/FormerRoutes.js';
+import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService as _swarm_v1_FormerService } from './swarm/v1/FormerService.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { FromLeaderInput as _swarm_v1_FromLeaderInput, FromLeader as _swarm_v1_FromLeader } from './swarm/v1/FromLeader.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
@@ -358,6 +361,8 @@ export interface ProtoGrpcType {
       CountDisruptionsResponse: MessageTypeDefinition<_swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsResponse>
       DataSwitch: MessageTypeDefinition<_swarm_v1_DataSwitchInput, _swarm_v1_DataSwitch>
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
+      Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
+      DatasetUse: MessageTypeDefinition<_swarm_v1_DatasetUseInput, _swarm_v1_DatasetUse>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DirectoryLocation: MessageTypeDefinition<_swarm_v1_DirectoryLocationInput, _swarm_v1_DirectoryLocation>
@@ -397,6 +402,7 @@ export interface ProtoGrpcType {
       FindProjectVolumesResponse: MessageTypeDefinition<_swarm_v1_FindProjectVolumesResponseInput, _swarm_v1_FindProjectVolumesResponse>
       FolderVersion: MessageTypeDefinition<_swarm_v1_FolderVersionInput, _swarm_v1_FolderVersion>
       FormerRoutes: MessageTypeDefinition<_swarm_v1_FormerRoutesInput, _swarm_v1_FormerRoutes>
+      FormerService: MessageTypeDefinition<_swarm_v1_FormerServiceInput, _swarm_v1_FormerService>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       FromLeader: MessageTypeDefinition<_swarm_v1_FromLeaderInput, _swarm_v1_FromLeader>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>

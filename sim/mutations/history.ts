@@ -94,10 +94,9 @@ export const historyMutations: readonly HistoryMutation[] = [
   },
   {
     title: 'rolls back across a renamed volume without asking',
-    file: 'manager/rules/directories/older-data.ts',
-    find: '!isSwitch(change)',
-    replace: '!isSwitch(change) || (change.stored && !listSpecMounts(change.spec).some(isHostFolder))',
-    also: { file: 'model/directories/older-data.ts', find: '!isGivenUp(finding, consent)', replace: 'false' },
+    file: 'model/dataset/rebind.ts',
+    find: "kind === 'older') return 'OLDER_DATA'",
+    replace: "kind === 'older') return undefined",
     rule: 'lost numbers',
     only: ['stack deploy', 'stack rollback'],
     isPromising: (plan) =>

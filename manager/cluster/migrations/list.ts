@@ -6,6 +6,7 @@ import { CLUSTER_DEFAULTS, INGRESS_NETWORK } from './steps/cluster.js';
 import { FOLDER_VERSIONS, FORMER_STANDBYS, PASSWORD_EXPOSURES } from './steps/data.js';
 import { toStateMigration } from './steps/services.js';
 import { DOWN_TIMES, INCIDENT_TITLES, REASON_CODES, STATUS_LENGTHS } from './steps/statuses.js';
+import { DATASETS } from './steps/datasets.js';
 
 export const MIGRATIONS: readonly Migration[] = [
   // 0.25.0, at once
@@ -22,4 +23,5 @@ export const MIGRATIONS: readonly Migration[] = [
   // 0.25.0, at level 24
   CLUSTER_DEFAULTS,
   ROLE_NAMES,
+  DATASETS,
 ];

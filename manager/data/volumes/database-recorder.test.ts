@@ -3,7 +3,7 @@ import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import { makeNode } from '../../../proto/objects.js';
-import { findSharingProblems } from '../../rules/directories/problems.js';
+import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
 import { Hosts } from '../../testing/host-path-cluster.js';

@@ -6,8 +6,8 @@ import { MULTI_WRITER_LABEL } from '../../../model/labels.js';
 import { applyCopyChoice } from '../../data/volumes/choice.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
-import { findSharingProblems } from '../directories/problems.js';
-import { findSwitchRisks } from '../directories/switch-problems.js';
+import { findSharingProblems } from '../datasets/sharing-problems.js';
+import { findDataRisks } from '../datasets/changes.js';
 import { buildServiceUpdate } from '../specs/service-writes.js';
 import { buildVolumeUpdate } from '../volumes/operation.js';
 import { crash, DATA, inStack, on, plan, report, server } from '../../testing/database-servers.js';
@@ -266,7 +266,7 @@ test('directories: after a switch that the store has lost, the task waits until 
   await c.settle(60_000);
   assert.equal(c.shown('db'), 'pending: older_data');
   const proposed = { specs: [specOf('db', server('old'))], remove_services: [] };
-  const { warnings } = runToCompletion(findSwitchRisks({ view: c.view, now: c.clock.now() }, proposed));
+  const { warnings } = findDataRisks({ view: c.view, now: c.clock.now() }, proposed);
   assert.match(warnings.map(({ text }) => text).join(), /^db would get older data .* --accept-older-data db"$/);
   const stored = c.view.services.byName('db')!;
   const accept = (acceptsOlderData: boolean) =>

@@ -1,12 +1,18 @@
 import { knownFeatures } from '../../../model/features/features.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { findOlderDataError } from '../datasets/admit.js';
 import { findHostPathPlacement, listSharerConflicts } from '../volumes/host-path-placement.js';
 import { findDirectoryRequirement } from './directory-requirement.js';
 import { requireAvailableNode, requireNoPendingReboot } from './filters/available.js';
 import { requireConstraints } from './filters/constraints.js';
 import { createFeatureLevelFilter } from './filters/features.js';
-import type { PlacementRequirement, PlacementFilter, NetworkLookup } from './filters/filter.js';
+import {
+  formatNodeCount,
+  type PlacementRequirement,
+  type PlacementFilter,
+  type NetworkLookup,
+} from './filters/filter.js';
 import { requireHostPaths, requireSharerData } from './filters/host-paths.js';
 import { requireLocalImage } from './filters/images.js';
 import {
@@ -24,7 +30,6 @@ import { requirePlugins } from './filters/plugins.js';
 import { requireResources } from './filters/resources.js';
 import { requireWorkingRuntime } from './filters/runtime.js';
 import type { NodeInfo } from './node-info.js';
-import { requireCurrentData } from './older-data-requirement.js';
 
 /**
  * The scheduler's filters, in order of evaluation. Each turns a task into a requirement on its node, or into undefined
@@ -54,6 +59,19 @@ const FILTERS: readonly PlacementFilter[] = [
   requireFreeHostPorts,
   requireReplicaLimit,
 ];
+
+function requireCurrentData(task: Task, view: StoreView): PlacementRequirement | undefined {
+  const error = findOlderDataError(task, view);
+  return (
+    error && {
+      key: error.err,
+      dependsOnNodeOnly: false,
+      fits: () => false,
+      listRejections: () => [error.err],
+      explain: (count) => `older data on ${formatNodeCount(count)}`,
+    }
+  );
+}
 
 const NO_NETWORKS: NetworkLookup = { get: () => undefined, values: () => [] };
 

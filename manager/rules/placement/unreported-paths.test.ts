@@ -5,7 +5,7 @@ import { runToCompletion } from '../../../lib/slices.js';
 import { makeNode } from '../../../proto/objects.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { findSharingProblems } from '../directories/problems.js';
+import { findSharingProblems } from '../datasets/sharing-problems.js';
 
 const server = (source: string, node: string): SpecOverrides => ({
   task_template: {

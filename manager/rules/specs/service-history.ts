@@ -13,7 +13,7 @@ import { makeServiceRevision, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { findReservedRoute } from '../../store/routes.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
-import { withDataSwitch, type SwitchOrigin } from '../directories/older-data.js';
+import { withDataBinding, type DataOrigin } from '../datasets/changes.js';
 import { withAppUpgrade, type AppUpgradeOrigin } from './app-upgrades.js';
 import { computeFinalOutcome } from './outcome.js';
 
@@ -22,7 +22,7 @@ import { computeFinalOutcome } from './outcome.js';
  */
 export interface ChangeOrigin
   extends
-    SwitchOrigin,
+    DataOrigin,
     AppUpgradeOrigin,
     Partial<Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>> {
   cause: ServiceRevision['cause'];
@@ -33,7 +33,7 @@ export interface ChangeOrigin
 /**
  * Returns the write of `desired`, and the write of its revision if the version is new. They must be committed in one
  * transaction. All code that may change a service's version must use this function. `snapshot` is a view of the cluster
- * store with the current time. `stored` is undefined for a new service. Throws OLDER_DATA and ROUTE_RESERVED.
+ * store with the current time. `stored` is undefined for a new service. Throws open questions and ROUTE_RESERVED.
  */
 export function buildRevisionedWrites(
   snapshot: StoreMoment,
@@ -43,7 +43,7 @@ export function buildRevisionedWrites(
 ): StoreChange[] {
   const history = snapshot.view.serviceRevisions.byService(desired.id);
   const confined = withConfinement(snapshot.view, stored, desired, origin);
-  const next = withAppUpgrade(snapshot, stored, withDataSwitch(snapshot, stored, confined, origin), origin);
+  const next = withAppUpgrade(snapshot, stored, withDataBinding(snapshot, stored, confined, origin), origin);
   const reservedRouteError = findReservedRoute(next, stored, snapshot.view.stackRevisions);
   if (reservedRouteError) throw reservedRouteError;
   const buildWrite = (object: Service): StoreChange => ({

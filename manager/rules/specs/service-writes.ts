@@ -7,6 +7,7 @@
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isQuestionCode } from '../../../model/questions/question.js';
 import { isSameVersion, buildRollbackSpec } from '../../../model/revision/version.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { isJob, isNewRun } from '../../../model/service/mode.js';
@@ -16,7 +17,8 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import { makeService, makeServiceSpec, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
-import { hasDataToAccept } from '../directories/older-data.js';
+import { findAwaitedData } from '../datasets/admit.js';
+import type { DataOrigin } from '../datasets/changes.js';
 import { CLEARED_VERSION_HISTORY } from '../objects/versions.js';
 import { checkAgainstStored, withStoredIds } from '../validate/against-stored.js';
 import { withNormalizedHostIps } from '../validate/endpoint.js';
@@ -33,10 +35,10 @@ const SKIPPED_RUN = { run_skipped: true, update_status: null };
 
 /**
  * Who requests a change, and what they accept. `confinement` holds the restrictions on a user with the role `deploy`.
- * `acceptsOlderData` lets the service start on a volume or folder with older data than it last wrote.
  */
 type WriteOptions = AppUpgradeOrigin &
-  Pick<ChangeOrigin, 'author' | 'stack_revision' | 'confinement' | 'acceptsOlderData'>;
+  Omit<DataOrigin, 'isAutomatic'> &
+  Pick<ChangeOrigin, 'author' | 'stack_revision' | 'confinement'>;
 
 /**
  * `skipsRun`: the service is a job or migration (a service that must complete before others start) that has already
@@ -56,8 +58,7 @@ export function buildServiceCreation(
   moment: StoreMoment,
   id: string,
   spec: ServiceSpec,
-  options: RestoreOptions &
-    Pick<ChangeOrigin, 'former'> & { isStopped?: boolean; restoredHostnames?: Service['restored_hostnames'] },
+  options: RestoreOptions & { isStopped?: boolean; restoredHostnames?: Service['restored_hostnames'] },
 ): StoreChange[] {
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
@@ -92,7 +93,7 @@ export function buildServiceUpdate(
   const change = computeUpdate(moment, stored, withStoredIds(moment.view, spec));
   const origin = { ...options, cause: 'updated' } as const;
   if (change) return buildWrites(moment, stored, { ...change, ...(options.skipsRun && SKIPPED_RUN) }, origin);
-  const acceptsPendingData = options.acceptsOlderData && hasDataToAccept(moment.view, stored);
+  const acceptsPendingData = options.acceptsOlderData && findAwaitedData(moment.view, stored).length > 0;
   const skipsPendingBackup = options.skipsBackup && isServiceHeldAtGate(stored);
   return acceptsPendingData || skipsPendingBackup ? buildRevisionedWrites(moment, stored, stored, origin) : [];
 }
@@ -136,7 +137,7 @@ export function buildRevisionRollback(
   try {
     return buildServiceRestoration(moment, stored, revision.spec, { ...options, restores: number });
   } catch (error) {
-    if (!(error instanceof SwarmError) || error.code === 'OLDER_DATA') throw error;
+    if (!(error instanceof SwarmError) || isQuestionCode(error.code)) throw error;
     throw swarmError('SERVICE_REVISION_UNUSABLE', { name, number, why: error.message }, { cause: error });
   }
 }

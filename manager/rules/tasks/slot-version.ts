@@ -21,7 +21,7 @@ import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { mayContinueWith } from '../directories/older-data.js';
+import { mayContinueWith } from '../datasets/changes.js';
 import { hasTakenOverSlot } from './head-start.js';
 import { isTaskOutdated, isUnschedulable, isRunningAsDesired } from './task.js';
 import { isOlderThanData } from './upgrade-start.js';

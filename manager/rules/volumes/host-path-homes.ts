@@ -2,6 +2,7 @@
  * Finds the nodes on which services have the data of their bind mounts. A "path" here is always the source of a bind
  * mount: a file system path on the host. Pure.
  */
+import { hasChanged, listDirectoryUses } from '../../../model/dataset/use.js';
 import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
 import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
@@ -9,6 +10,7 @@ import type { MountingTask } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { withDatasets } from '../datasets/view.js';
 import { isOnLostNode } from '../tasks/task.js';
 import { hasStarted } from './find.js';
 
@@ -48,6 +50,14 @@ export function listPathDataNodes(view: StoreView, service: Service, hostPath: s
   );
   return recorded.length > 0 ? recorded : [findCurrentNode(view, service, hostPath) ?? []].flat();
 }
+
+/** Returns the one of the nodes on which the service has last changed a file in the host folder, if any. */
+export const listLastWriterNodes = (view: StoreView, nodes: readonly Node[], { spec }: Service, path: string): Node[] =>
+  listDirectoryUses(withDatasets(view), { volume: '', path, device: '', data_folder: '' })
+    .filter((use) => use.owner === spec.name && hasChanged(use))
+    .sort((a, b) => b.change_epoch - a.change_epoch)
+    .flatMap((use) => nodes.filter(({ id }) => id === use.node_id))
+    .slice(0, 1);
 
 /** Another service that mounts the same host path, and whose tasks must run on the node that has the path's data. */
 export interface PathSharer {

@@ -24,8 +24,13 @@ import { listVolumeBindings } from '../../../model/volume/binding.js';
 import type { MountingTask } from '../../../model/volume/names.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { findLastWriterNode } from '../directories/node-writes.js';
-import { listPathDataNodes, findCurrentNode, listPathSharers, type PathSharer } from './host-path-homes.js';
+import {
+  listPathDataNodes,
+  findCurrentNode,
+  listPathSharers,
+  listLastWriterNodes,
+  type PathSharer,
+} from './host-path-homes.js';
 
 export interface PathRequirement extends HostBind {
   /**
@@ -203,7 +208,7 @@ export class HostPathPlacement {
         'home',
         listWriterNodes(() => true),
       ) ??
-      toRequirement('home', [findLastWriterNode(listNodesWithData(), service.spec.name, path) ?? []].flat()) ??
+      toRequirement('home', listLastWriterNodes(view, listNodesWithData(), service, path)) ??
       toRequirement('home', listNodesWithData().filter(isUsedByService)) ??
       toRequirement('home', listNodesWithData()) ??
       NO_DATA_NEEDED

@@ -26,7 +26,7 @@ import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
 import { isNamedBySlot, listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { findLeftDirectory } from '../directories/older-data.js';
+import { findLeftDirectory } from '../datasets/admit.js';
 import { listPodPeerTasks } from '../tasks/pods.js';
 import { violatesPlacement, hasTerminated, mayHaveContainer } from '../tasks/task.js';
 import { computeWaitEnd } from '../tasks/wait.js';

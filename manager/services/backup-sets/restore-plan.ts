@@ -249,7 +249,10 @@ function checkServices({ view: stored, now }: ReconcileContext, stack: string, s
         `${spec.name} names a volume by its id, and would get a new one. Use "swarm volume restore"`,
       );
     withServiceContext(spec.name, () =>
-      buildServiceCreation({ view, now }, id, toValidatedSpec(spec), { acceptsOlderData: true }),
+      buildServiceCreation({ view, now }, id, toValidatedSpec(spec), {
+        acceptsOlderData: true,
+        acceptsEmptyData: true,
+      }),
     );
     view.services.put(service);
   }

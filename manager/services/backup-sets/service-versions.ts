@@ -28,7 +28,7 @@ import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
 import { makeService } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec, SetVolume, StackRevision } from '../../../proto/types.js';
-import { findSwitchToOlderData } from '../../rules/directories/older-data.js';
+import { rebindServices } from '../../rules/datasets/changes.js';
 import { listDesiredFolders } from '../../rules/objects/folder-versions.js';
 import { isTaskOutdated, isFinished } from '../../rules/tasks/task.js';
 import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
@@ -224,7 +224,9 @@ function findRestoreObstacle(
   const hasOtherData =
     earlierVolumes.some((name) => !currentVolumes.includes(name) && isMissingFromSet(name)) ||
     findVolumesLoadedBy(context, current).some((name) => !earlierVolumes.includes(name)) ||
-    findSwitchToOlderData(view, { stored: view.services.byName(current.name), spec: earlier }).length > 0;
+    rebindServices({ view, now: 0 }, { specs: [earlier], remove_services: [] }).findings.some(
+      (each) => 'older' in each,
+    );
   return hasOtherData ? 'its last working version has its data in another place' : undefined;
 }
 

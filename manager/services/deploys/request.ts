@@ -7,7 +7,6 @@
 import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { runToCompletion } from '../../../lib/slices.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import { checkRenamesPruned } from '../../../model/directories/renames.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -28,7 +27,7 @@ import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStack
 import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import { createConfinement } from '../../access/roles/confinement.js';
-import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
+import { findDataRisks } from '../../rules/datasets/changes.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { isRollForward, planUpgradeGate } from '../../rules/specs/app-upgrades.js';
 import { toValidatedSpec } from '../../rules/specs/service-writes.js';
@@ -215,7 +214,7 @@ function listDataQuestions(
   const specs = work.changed.map(({ spec }) => spec);
   const named = new Set([...specs.map(({ name }) => name), ...remove_services, ...(inactive_services?.values ?? [])]);
   const orphans = liveServices.map(({ spec }) => spec.name).filter((name) => !named.has(name));
-  return runToCompletion(findSwitchRisks(snapshot, { specs, remove_services, orphans })).questions;
+  return findDataRisks(snapshot, { specs, remove_services, orphans }).questions;
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {

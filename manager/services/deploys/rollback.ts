@@ -15,7 +15,7 @@ import { getServiceMode } from '../../../model/service/mode.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { checkStackRollback } from '../../rules/directories/rollbacks.js';
+import { checkStackRollback } from '../../rules/datasets/changes.js';
 import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';

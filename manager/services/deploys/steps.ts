@@ -8,6 +8,7 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isServiceGone } from '../../../model/convergence/observed.js';
+import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import { isAutomaticRollback } from '../../../model/revision/automatic.js';
 import { hasVersionSucceeded, findRemovalAfter } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
@@ -27,7 +28,6 @@ import { withServiceContext } from '../../rules/validate/errors.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
-import { findFormerName } from '../../rules/directories/former-name.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { commitConversion } from './conversion.js';
 import { writeRevision, type RevisionStep } from './revision.js';
@@ -151,6 +151,7 @@ function planServiceWrites(
     stack_revision: revision.number,
     confinement,
     acceptsOlderData: revision.accept_older_data,
+    revisionChange: toProposedServices(revision),
     passedGate: revision.upgrade_gate,
     skipsBackup: revision.skips_backup,
   };
@@ -161,10 +162,8 @@ function planServiceWrites(
   const skipsRun = hasRun && canSkipOnRollback(revision.services, spec);
   const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live) {
-    const remove_services = revision.steps.flatMap(({ service, removes }) => (removes ? service : []));
     return buildServiceCreation(context, context.newId(), withLogin(spec, registryLogin), {
       ...restoreOptions,
-      former: findFormerName(view, spec, { specs: revision.services, remove_services }),
       mayInheritData: revision.cause === 'deployed' && !isRestoreRevision(view, revision),
       isStopped: step.stopped,
       restoredHostnames: step.restored_hostnames,
@@ -183,6 +182,16 @@ function planServiceWrites(
     ...attribution,
     skipsRun: step.run_skipped && live.run_skipped,
   });
+}
+
+/** A deploy has a step for each service of its file. Its revision also has the services that it does not prune. */
+function toProposedServices({ services, steps }: StackRevision): ProposedServices {
+  const inFile = new Set(steps.flatMap(({ service, removes }) => (removes ? [] : service)));
+  return {
+    specs: services.filter(({ name }) => inFile.has(name)),
+    remove_services: steps.flatMap(({ service, removes }) => (removes ? service : [])),
+    orphans: services.flatMap(({ name }) => (inFile.has(name) ? [] : name)),
+  };
 }
 
 /** Whether the step does more than store a registry login or a confinement. Throws MODE_CHANGE. */

@@ -19,7 +19,7 @@ import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { findOlderDataError } from '../../rules/placement/older-data-requirement.js';
+import { findOlderDataError } from '../../rules/datasets/admit.js';
 import { mayRunBesideSuccessors } from '../../rules/placement/draining.js';
 import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
@@ -55,7 +55,6 @@ import {
   findVolumeStopReason,
   explainStrandedByVolume,
 } from '../../rules/volumes/slot-volumes.js';
-import { computeRecordWait } from '../../rules/volumes/record-wait.js';
 import { startsBesideOld, updatesStartFirst } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import { computeExtraStartTime } from './extra-start-time.js';
@@ -407,11 +406,7 @@ function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlo
     plan.isStranded = true;
     return;
   }
-  const startTime = Math.max(
-    computeStartTime(task, now),
-    computeRecordWait(task, service, view, now) ?? now,
-    ...stopping.map((other) => computeStopDeadline(other, now)),
-  );
+  const startTime = Math.max(computeStartTime(task, now), ...stopping.map((other) => computeStopDeadline(other, now)));
   if (startTime > now) return plan.scheduleWakeup(startTime);
   if (waitsForStartingDependencies(plan, service, task)) return;
   // The old task may have written since this one got its node. The scheduler then holds the next task.

@@ -2,19 +2,17 @@
  * Writes a service's `update_status`, and pauses or rolls back an update that has failed. The writes are added to
  * `plan`, which collects the changes of one reconciliation of the service.
  */
+import { parseTime } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import { allowAddedRoutes } from '../../../model/access/confinement-update.js';
 import type { UpdateMessage } from '../../../model/reasons.js';
-import { describeOlderData } from '../../../model/directories/older-data-text.js';
-import { getTaskReason } from '../../../model/reasons.js';
-import { isDesiredToRun } from '../../../model/task/state.js';
 import { isPortOverdue, isRunningButNotReady } from '../../../model/task/readiness.js';
 import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
-import { findOvertakenSwitch } from '../../rules/directories/older-data.js';
-import { mayRollBackTo } from '../../rules/directories/rollbacks.js';
+import { awaitsWriteReport, mayRollBackTo } from '../../rules/datasets/changes.js';
 import { getPreviousVersionOutcome } from '../../rules/specs/good-version.js';
 import { withLatestCredentials, buildRevisionedWrites } from '../../rules/specs/service-history.js';
-import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { buildStatusAfterFailedPull, buildStatusAfterRollback } from '../../rules/tasks/track-record.js';
 import { isMigration } from '../../rules/tasks/slot-version.js';
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
@@ -30,24 +28,6 @@ export interface UpdateFailure {
   failedTask?: Task;
   because: string;
   reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
-  /** The update would have been refused, so it is undone whatever its failure action. */
-  isRefused?: boolean;
-}
-
-/** Returns a failure if the update has stopped a task whose last writes its successor would lack. */
-export function findLateRefusal(
-  { view }: ReconcilePlan,
-  service: Service,
-  slots: readonly TaskSlot[],
-): UpdateFailure | undefined {
-  const isHeld = (task: Task): boolean => isDesiredToRun(task) && getTaskReason(task.status) === 'older_data';
-  const olderData =
-    service.update_status?.state === 'updating' &&
-    slots.some(({ tasks }) => tasks.some(isHeld)) &&
-    findOvertakenSwitch(view, service);
-  return olderData
-    ? { because: `since ${describeOlderData(olderData)}`, reason_code: 'task_failed', isRefused: true }
-    : undefined;
 }
 
 export function toUpdateFailure(failedTask: Task): UpdateFailure {
@@ -61,19 +41,18 @@ export function toUpdateFailure(failedTask: Task): UpdateFailure {
 }
 
 /**
- * Handles a failed update. Rolls it back if its failure action says so or it `isRefused`, and otherwise pauses it. It
+ * Handles a failed update. Rolls it back if its failure action says so, and otherwise pauses it. It
  * also pauses if the previous version has failed too, would get older data than the service has last written, or has
  * an older image than the data.
  */
 export function pauseOrRollBack(
   plan: ReconcilePlan,
   service: Service,
-  { failedTask, because, reason_code, isRefused = false }: UpdateFailure,
+  { failedTask, because, reason_code }: UpdateFailure,
 ): void {
   const { previous_spec: previous } = service;
   /** A database schema migration is never rolled back automatically, since the schema may already be newer. */
-  const mayRollBack =
-    (isRefused || getUpdateRules(service).failureAction === 'rollback') && !isMigration(service, plan.view);
+  const mayRollBack = getUpdateRules(service).failureAction === 'rollback' && !isMigration(service, plan.view);
   const previousImage = mayRollBack && previous && judgeImageAgainstData(plan.view, service, previous.task_template);
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
@@ -89,7 +68,10 @@ export function pauseOrRollBack(
   } else if (mayRollBack && getPreviousVersionOutcome(plan, service) === 'failed') {
     const message = `update paused ${because}; the version before has failed too`;
     setUpdateStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
-  } else if (mayRollBack && previous && !mayRollBackTo(plan.view, service, previous)) {
+  } else if (mayRollBack && previous && !mayRollBackTo(plan.view, previous)) {
+    const isRecent = failedTask && plan.now < parseTime(failedTask.updated_at) + limits.write_record_wait_ms;
+    if (isRecent && awaitsWriteReport(plan.view, service))
+      return plan.scheduleWakeup(plan.now + limits.write_check_first_ms);
     const message = `update paused ${because}; the version before would get older data`;
     setUpdateStatus(plan, service, { state: 'paused', message, reason_code });
   } else if (mayRollBack && previous) {

@@ -57,7 +57,7 @@ import {
   type RollingUpdate,
   type SlotUpdateProgress,
 } from './update-progress.js';
-import { findLateRefusal, pauseOrRollBack, setUpdateStatus, toUpdateFailure } from './update-status.js';
+import { pauseOrRollBack, setUpdateStatus, toUpdateFailure } from './update-status.js';
 import { reportMemberWait, stopVoluntarily } from './voluntary-stop.js';
 
 const IN_PROGRESS: UpdateMessage = { message: 'update in progress', reason_code: 'in_progress' };
@@ -107,7 +107,7 @@ export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: re
     setUpdateStatus(plan, service, { state: 'updating', started_at: update.since, ...IN_PROGRESS });
   }
   const lastFailedTask = isActive ? findFailureCause(update, slotProgress) : undefined;
-  const failure = lastFailedTask ? toUpdateFailure(lastFailedTask) : findLateRefusal(plan, service, slots);
+  const failure = lastFailedTask && toUpdateFailure(lastFailedTask);
   if (failure) pauseOrRollBack(plan, service, failure);
   else if (isPending) updateNextSlots(plan, update, slotProgress);
   else if (isActive) completeAfterMonitoring(plan, update, slotProgress);

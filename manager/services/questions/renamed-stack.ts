@@ -2,7 +2,7 @@
  * Asks before a removed stack comes back under another name. The names of its volumes begin with the stack's name, so
  * it would find none of them.
  */
-import { formatKeepAdvice } from '../../../model/directories/empty-data.js';
+import { formatKeepAdvice } from '../../../model/dataset/text.js';
 import { stripStackPrefix } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { createQuestion } from '../../../model/questions/question.js';

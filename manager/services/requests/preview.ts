@@ -9,8 +9,8 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { findSharingProblems } from '../../rules/directories/problems.js';
-import { findSwitchRisks } from '../../rules/directories/switch-problems.js';
+import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
+import { findDataRisks } from '../../rules/datasets/changes.js';
 import { selectFurtherDowntimes } from '../../rules/disruption/upgrade-backup.js';
 import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
@@ -106,7 +106,7 @@ export function* previewServiceChanges(
   const { services, downtimes } = yield* simulateChanges(view, { ...request, specs }, now);
   const change = { ...request, specs, orphans: request.orphans?.values ?? [] };
   const sharingProblems = yield* findSharingProblems(view, change);
-  const { questions, warnings } = yield* findSwitchRisks({ view, now }, change);
+  const { questions, warnings } = findDataRisks({ view, now }, change);
   const app_upgrade = previewAppUpgrades({ view, now }, { ...request, specs });
   return {
     services,

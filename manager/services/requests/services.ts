@@ -29,7 +29,6 @@ import {
   buildServiceUpdate,
 } from '../../rules/specs/service-writes.js';
 import { keepStoredPaths } from '../../data/host-paths/preview.js';
-import { checkNoDataLeft } from '../../rules/directories/empty-data.js';
 import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { checkClusterForStandby } from '../../rules/validate/standby.js';
 import type { Store, StoreChange, StoreMoment, StoreView } from '../../store/types.js';
@@ -71,12 +70,13 @@ export class ServiceApi {
     const spec = toValidatedSpec(request.spec);
     const id = generateId(this.#random);
     const consent = decodeConsent(request);
-    const acceptsOlderData = isAccepted(consent, 'OLDER_DATA', spec.name);
     await this.#write({ consent, findQuestions, isRollback: false, skipsBackup: false }, (view) => {
-      const snapshot = { view, now: this.#clock.now() };
+      const snapshot = { view: refresh(view), now: this.#clock.now() };
       checkClusterForStandby(view, spec);
-      const changes = buildServiceCreation(snapshot, id, spec, { author, acceptsOlderData });
-      return withRoutesChecked(snapshot, withLeftDataChecked(refresh(view), consent, changes));
+      return withRoutesChecked(
+        snapshot,
+        buildServiceCreation(snapshot, id, spec, { author, ...readDataConsent(consent, spec) }),
+      );
     });
     return this.get(id);
   }
@@ -96,25 +96,20 @@ export class ServiceApi {
     const requested = isRollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
     const { id, spec } = this.get(request.ref);
     const consent = decodeConsent(request);
-    const attribution = { author, acceptsOlderData: isAccepted(consent, 'OLDER_DATA', spec.name), skipsBackup };
+    const attribution = { author, ...readDataConsent(consent, spec), skipsBackup };
     await this.#write({ consent, findQuestions, isRollback, skipsBackup }, (view) => {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
       if (request.ignore_quorum) return [ignoreQuorum(stored)];
-      const snapshot = { view, now: this.#clock.now() };
+      const snapshot = { view: refresh(view), now: this.#clock.now() };
       if (!requested) {
-        const rollback = revisionNumber
+        return revisionNumber
           ? buildRevisionRollback(snapshot, stored, revisionNumber, attribution)
           : buildServiceRollback(snapshot, stored, attribution);
-        return withLeftDataChecked(view, consent, rollback);
       }
       const desired = withRegistryCredentials(current(requested), stored, request.registry_auth_from);
       checkClusterForStandby(view, desired, stored.spec);
-      const changes = withLeftDataChecked(
-        refresh(view),
-        consent,
-        buildServiceUpdate(snapshot, stored, desired, attribution),
-      );
+      const changes = buildServiceUpdate(snapshot, stored, desired, attribution);
       return changes.length > 0 ? withRoutesChecked(snapshot, changes) : markReapplied(stored, request);
     });
     return this.get(id);
@@ -201,9 +196,7 @@ function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest
 const listChangedSpecs = (changes: readonly StoreChange[]): ServiceSpec[] =>
   changes.flatMap((change) => (change.kind === 'service' ? change.object.spec : []));
 
-/** Throws EMPTY_DATA, unless the user accepts that. */
-function withLeftDataChecked(view: StoreView, consent: ConsentOptions, changes: StoreChange[]): StoreChange[] {
-  const specs = listChangedSpecs(changes).filter(({ name }) => !isAccepted(consent, 'EMPTY_DATA', name));
-  checkNoDataLeft(view, { specs, remove_services: [] });
-  return changes;
-}
+const readDataConsent = (consent: ConsentOptions, { name }: ServiceSpec) => ({
+  acceptsOlderData: isAccepted(consent, 'OLDER_DATA', name),
+  acceptsEmptyData: isAccepted(consent, 'EMPTY_DATA', name),
+});

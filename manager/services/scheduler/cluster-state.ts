@@ -49,14 +49,14 @@ const affectsPodMembers = (event: StoreEvent): boolean =>
     : ['service', 'volume', 'cluster'].includes(event.kind);
 
 function affectsHostPaths(event: StoreEvent): boolean {
-  if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
+  if (event.kind !== 'task') return ['service', 'cluster', 'dataset'].includes(event.kind);
   const task = event.object;
   return task.slot !== 0 && task.node_id !== '' && listHostBinds(task).some(({ writes }) => writes);
 }
 
 /** Whether the event may let a task start that waits because another database server uses its data directory. */
 function mayFreeDirectory(event: StoreEvent): boolean {
-  if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
+  if (event.kind !== 'task') return ['service', 'cluster', 'dataset'].includes(event.kind);
   const task = event.object;
   return (
     task.node_id !== '' &&

@@ -8,6 +8,7 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, mapInSteps, type PausableWork } from '../../../lib/slices.js';
+import { changesMounts } from '../../../model/dataset/comparison.js';
 import { listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { listFoldersBecomingVolumes } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -21,7 +22,7 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { isSwitch, withDataSwitch } from '../../rules/directories/older-data.js';
+import { withDataBinding } from '../../rules/datasets/changes.js';
 import { completeDowntimes } from '../../rules/disruption/downtime.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { runsKnownServer } from '../../rules/placement/directory-requirement.js';
@@ -232,8 +233,8 @@ function buildProposedService(
  */
 function withAssumedConsent(moment: StoreMoment, service: Service): Service {
   const stored = moment.view.services.get(service.id);
-  return isSwitch({ stored, spec: service.spec })
-    ? withDataSwitch(moment, stored, service, { acceptsOlderData: true })
+  return changesMounts(stored?.spec, service.spec)
+    ? withDataBinding(moment, stored, service, { acceptsOlderData: true, acceptsEmptyData: true })
     : service;
 }
 

@@ -19,7 +19,7 @@ import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { findDirectoryRequirement } from '../../rules/placement/directory-requirement.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import { findOlderDataError, getDataSwitchFields } from '../../rules/placement/older-data-requirement.js';
+import { findOlderDataError, getDataFields } from '../../rules/datasets/admit.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
 import { listTmpfsPreferences } from '../../rules/placement/tmpfs-group.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
@@ -441,7 +441,7 @@ class SchedulingPass {
       node_id: info.id,
       assigned_generic_resources,
       expects_image,
-      ...getDataSwitchFields(task, info.node, this.#draft),
+      ...getDataFields(task, this.#draft),
       shares_tmpfs: listTmpfsVolumes(task).length > 0,
       ...expected,
       status,

@@ -9,6 +9,7 @@ test('consent: a rollback begins with its loss, and a loss that appears after th
   const world = await Shop.start();
   await world.run(app('web', 'first'), 'served');
   await world.run(app('web', 'second'), 'unwritten');
+  await world.stop('web');
   const tab = await pageOn(t, world.cluster)();
   const action = { kind: 'roll-back', service: 'web', revision: 1 } as const;
   const harmless = await tab.ask('action.plan', action);

@@ -116,6 +116,8 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
       return deriveDnsZoneEntries(event);
     case 'stack_backup':
       return deriveStackBackupEntries(event, context);
+    case 'dataset':
+      return [];
     case 'stack_follow':
       return deriveFollowEntries(event);
     case 'variable_set':

@@ -24,6 +24,7 @@ import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _sw
 import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
 import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { StackFollowInput as _swarm_v1_StackFollowInput, StackFollow as _swarm_v1_StackFollow } from '../../swarm/v1/StackFollow.js';
+import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from '../../swarm/v1/Dataset.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -72,7 +73,8 @@ export interface ChangeInput {
   'removed_object'?: (_swarm_v1_RemovedObjectInput | null);
   'stack_definition'?: (_swarm_v1_StackDefinitionInput | null);
   'stack_follow'?: (_swarm_v1_StackFollowInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object"|"stack_definition"|"stack_follow";
+  'dataset'?: (_swarm_v1_DatasetInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object"|"stack_definition"|"stack_follow"|"dataset";
 }
 
 export interface Change {
@@ -103,4 +105,5 @@ export interface Change {
   'removed_object'?: (_swarm_v1_RemovedObject | null);
   'stack_definition'?: (_swarm_v1_StackDefinition | null);
   'stack_follow'?: (_swarm_v1_StackFollow | null);
+  'dataset'?: (_swarm_v1_Dataset | null);
 }

@@ -14,6 +14,7 @@ import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as 
 import type { PulledImageInput as _swarm_v1_PulledImageInput, PulledImage as _swarm_v1_PulledImage } from '../../swarm/v1/PulledImage.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from '../../swarm/v1/DatabaseMount.js';
+import type { FormerServiceInput as _swarm_v1_FormerServiceInput, FormerService as _swarm_v1_FormerService } from '../../swarm/v1/FormerService.js';
 import type { AppUpgradeInput as _swarm_v1_AppUpgradeInput, AppUpgrade as _swarm_v1_AppUpgrade } from '../../swarm/v1/AppUpgrade.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -44,6 +45,8 @@ export interface ServiceInput {
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
   'database_mounts'?: (_swarm_v1_DatabaseMountInput)[];
+  'gives_up_no_data'?: (boolean);
+  'former_services'?: (_swarm_v1_FormerServiceInput)[];
   'restored_hostnames'?: ({[key: string]: string});
   'app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
   'former_app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
@@ -76,6 +79,8 @@ export interface Service {
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
   'database_mounts': (_swarm_v1_DatabaseMount)[];
+  'gives_up_no_data': (boolean);
+  'former_services': (_swarm_v1_FormerService)[];
   'restored_hostnames': ({[key: string]: string});
   'app_upgrade': (_swarm_v1_AppUpgrade | null);
   'former_app_upgrade': (_swarm_v1_AppUpgrade | null);

@@ -24,6 +24,7 @@ import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _sw
 import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
 import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { StackFollowInput as _swarm_v1_StackFollowInput, StackFollow as _swarm_v1_StackFollow } from '../../swarm/v1/StackFollow.js';
+import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from '../../swarm/v1/Dataset.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -52,6 +53,7 @@ export interface StoreSnapshotInput {
   'removed_objects'?: (_swarm_v1_RemovedObjectInput)[];
   'stack_definitions'?: (_swarm_v1_StackDefinitionInput)[];
   'stack_follows'?: (_swarm_v1_StackFollowInput)[];
+  'datasets'?: (_swarm_v1_DatasetInput)[];
 }
 
 export interface StoreSnapshot {
@@ -80,4 +82,5 @@ export interface StoreSnapshot {
   'removed_objects': (_swarm_v1_RemovedObject)[];
   'stack_definitions': (_swarm_v1_StackDefinition)[];
   'stack_follows': (_swarm_v1_StackFollow)[];
+  'datasets': (_swarm_v1_Dataset)[];
 }

@@ -130,6 +130,7 @@ export interface TaskInput {
   'prepared_ahead'?: (boolean);
   'data_epoch'?: (number | string | Long);
   'data_switch'?: (_swarm_v1_DataSwitchInput | null);
+  'former_name'?: (string);
   'shares_tmpfs'?: (boolean);
   'reports_listener'?: (boolean);
   'draining'?: (_swarm_v1_TaskDrainingInput | null);
@@ -184,6 +185,7 @@ export interface Task {
   'prepared_ahead': (boolean);
   'data_epoch': (number);
   'data_switch': (_swarm_v1_DataSwitch | null);
+  'former_name': (string);
   'shares_tmpfs': (boolean);
   'reports_listener': (boolean);
   'draining': (_swarm_v1_TaskDraining | null);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { runToCompletion } from '../../../lib/slices.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -12,10 +11,8 @@ import { StackApi } from '../../services/deploys/stack-requests.js';
 import { ServiceApi } from '../../services/requests/services.js';
 import { app, Shop } from '../../testing/shop.js';
 import { specOf } from '../../testing/volume-cluster.js';
-import { findLeftData } from './empty-data.js';
-import type { ProposedServices } from './former-name.js';
-import { checkStackRollback, mayRollBackTo } from './rollbacks.js';
-import { findSwitchRisks } from './switch-problems.js';
+import type { ProposedServices } from '../../../model/dataset/comparison.js';
+import { checkStackRollback, findDataRisks, mayRollBackTo, rebindServices } from './changes.js';
 
 /** A mount is "SOURCE:TARGET", or "VOLUME/SUBPATH:TARGET", perhaps with ":ro". */
 function service(name: string, lines: string[], container: ContainerSpecInput = {}): ServiceSpec {
@@ -38,9 +35,7 @@ async function startShop(...specs: ServiceSpec[]): Promise<Shop> {
 }
 
 function listProblems(shop: Shop, specs: ServiceSpec[], more: Partial<ProposedServices> = {}): string {
-  const { questions, warnings } = runToCompletion(
-    findSwitchRisks(shop.moment, { specs, remove_services: [], ...more }),
-  );
+  const { questions, warnings } = findDataRisks(shop.moment, { specs, remove_services: [], ...more });
   return [
     ...questions.map(({ code, text }) => `${code.toLowerCase()} ${text}`),
     ...warnings.map(({ kind, text }) => `${kind} ${text}`),
@@ -56,6 +51,11 @@ test('empty data: a renamed volume needs consent', async () => {
       'The data stays in the volume orders on h1. To keep using it, give the volume "name: orders" in the stack file. ' +
       'Or copy it before this change, while the service is stopped: "swarm volume cp h1:orders h1:order"',
   );
+});
+
+test("empty data: the advice for a stack's own volume suits each stack of the file", async () => {
+  const shop = await startShop(app('db', 'shop_orders'));
+  assert.match(listProblems(shop, [app('db', 'shop_order')]), /"name: \$\{COMPOSE_PROJECT_NAME\}_orders"/);
 });
 
 test('empty data: the whole stack is compared, whatever else the change renames', async () => {
@@ -80,21 +80,12 @@ test('empty data: a service that gets an earlier name back leaves the present da
   );
 });
 
-test('empty data: a removed service has its volume only at the targets of its last task', async () => {
-  const redeploy = async (otherTargetAge: number): Promise<string> => {
-    const spec = service('db', ['data:/srv/state']);
-    const shop = await startShop(spec);
-    const node = shop.cluster.view.nodes.get(shop.cluster.task('db').node_id)!;
-    const last = { ...node.description!.write_records[0]!, in_use: false };
-    const last_write = new Date(Date.parse(last.last_write) - otherTargetAge).toISOString();
-    const write_records = [{ ...last, target: '/data', last_write }, last];
-    await shop.cluster.remove('db');
-    const object = { ...node, description: { ...node.description!, write_records } };
-    await shop.cluster.change({ action: 'update', kind: 'node', object });
-    return listProblems(shop, [spec]);
-  };
-  assert.equal(await redeploy(10_000), '');
-  assert.match(await redeploy(1), /moves from \/data to \/srv\/state/);
+test('empty data: a removed service has its volume only at its last target', async () => {
+  const spec = service('db', ['data:/srv/state']);
+  const shop = await startShop(service('db', ['data:/data']), spec);
+  await shop.cluster.remove('db');
+  assert.equal(listProblems(shop, [spec]), '');
+  assert.match(listProblems(shop, [service('db', ['data:/srv/db'])]), /moves from \/srv\/state to \/srv\/db/);
 });
 
 test('empty data: a removal, an added volume and a cache ask nothing', async () => {
@@ -130,6 +121,7 @@ test('empty data: a volume that a service has only read counts, and the return t
   await shop.report('photos', { in_use: false });
   assert.match(listProblems(shop, [app('web', 'typo')]), /^empty_data /);
   await shop.run(app('web', 'typo'), 'unwritten');
+  await shop.stop('web');
   assert.equal(listProblems(shop, [app('web', 'photos')]), '');
 });
 
@@ -151,7 +143,7 @@ test('empty data: a written host folder may be replaced by a filled one, such as
   const { signal } = new AbortController();
   const view = await withFreshHostPaths(shop.hosts.options, shop.cluster.view, [web('two'), web('typo')], signal);
   const listKinds = (folder: string): string[] =>
-    findLeftData(view, { specs: [web(folder)], remove_services: [] }, 'user').map(({ kind }) => kind);
+    rebindServices({ view, now: 0 }, { specs: [web(folder)], remove_services: [] }).findings.map(({ kind }) => kind);
   assert.deepEqual([listKinds('typo'), listKinds('two')], [['empty'], []]);
 });
 
@@ -178,7 +170,9 @@ test('empty data: a switch to a folder that another stack has used through a sym
   const specs = [app('db', '/srv/samples'), app('db', '/srv/copy')];
   const view = await withFreshHostPaths(shop.hosts.options, shop.cluster.view, specs, new AbortController().signal);
   assert.deepEqual(
-    specs.map((spec) => findLeftData(view, { specs: [spec], remove_services: [] }, 'user').map(({ kind }) => kind)),
+    specs.map((spec) =>
+      rebindServices({ view, now: 0 }, { specs: [spec], remove_services: [] }).findings.map(({ kind }) => kind),
+    ),
     [['other_stack'], ['foreign']],
   );
 });
@@ -315,6 +309,8 @@ test('empty data: any program asks if it drops a mount to which it has written',
     assert.match(listProblems(shop, [service('web', mounts)]), question);
   assert.equal(listProblems(shop, [service('web', []), service('store', ['files:/uploads'])]), '');
   await shop.run(service('idle', ['blank:/data']), 'unwritten');
+  assert.match(listProblems(shop, [service('idle', [])]), /^empty_data /, 'it may write at any time');
+  await shop.stop('idle');
   assert.equal(listProblems(shop, [service('idle', [])]), '');
 });
 
@@ -333,7 +329,7 @@ test('empty data: another target asks if nothing tells the program of it, and th
   assert.equal(listProblems(shop, [service('web', ['files:/data'])]), '');
 });
 
-test('empty data: a plan names the unused data of a service that an earlier deploy has removed', async () => {
+test('empty data: a new service asks once for the data of one that an earlier deploy has removed', async () => {
   const [db, web] = [service('db', ['old:/data']), service('web', [])];
   const shop = await startShop(db, web);
   await shop.addFile(db, web);
@@ -342,10 +338,12 @@ test('empty data: a plan names the unused data of a service that an earlier depl
   assert.match(listProblems(shop, [service('db', ['new:/data'])]), /^empty_data db: its new volume new /);
   assert.match(
     listProblems(shop, [service('store', ['new:/data'])]),
-    /^warning store: its new volume new .* The stack has unused data in the volume old of db on h\d\. To keep using it/,
+    /^empty_data store: its new volume new .* The data stays in the volume old of db on h\d\. To keep using it/,
   );
   for (const mount of ['old:/data', 'pages:/app/cache'])
     assert.equal(listProblems(shop, [service('store', [mount])]), '');
+  await shop.write(service('store', ['new:/data']));
+  assert.equal(listProblems(shop, [service('other', ['more:/data'])]), '');
 });
 
 test('empty data: an automatic rollback may leave only what a release has written that was never ready', async () => {
@@ -355,7 +353,7 @@ test('empty data: an automatic rollback may leave only what a release has writte
     if (evidence === 'changed') shop.cluster.ends = () => 'failed';
     await shop.run(nested, evidence);
     const { view } = shop.cluster;
-    assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), evidence === 'changed');
+    assert.equal(mayRollBackTo(view, flat), evidence === 'changed');
     const check = () =>
       checkStackRollback(shop.moment, { specs: [flat], remove_services: [] }, { stack: 'shop', revision: 1 });
     if (evidence === 'changed') check();
@@ -375,7 +373,7 @@ test('empty data: an automatic rollback does not leave what a release before the
     await shop.run(nested('static2'), 'changed');
     await shop.report('up', { epoch });
     const { view } = shop.cluster;
-    assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), evidence === 'changed');
+    assert.equal(mayRollBackTo(view, flat), evidence === 'changed');
     const check = () =>
       checkStackRollback(shop.moment, { specs: [flat], remove_services: [] }, { stack: 'shop', revision: 1 });
     if (evidence === 'changed') check();
@@ -392,7 +390,7 @@ test('empty data: an automatic rollback leaves what was written before its targe
   await shop.run(mounted, 'changed');
   await shop.report('up', { epoch });
   const { view } = shop.cluster;
-  assert.ok(mayRollBackTo(view, view.services.byName('web')!, bare));
+  assert.ok(mayRollBackTo(view, bare));
 });
 
 test('empty data: an automatic rollback does not leave what a ready task of a retried release has written', async () => {
@@ -407,7 +405,7 @@ test('empty data: an automatic rollback does not leave what a ready task of a re
     object: { ...stored, data_epoch: stored.data_epoch + 1 },
   });
   const { view } = shop.cluster;
-  assert.equal(mayRollBackTo(view, view.services.byName('web')!, flat), false);
+  assert.equal(mayRollBackTo(view, flat), false);
 });
 
 test('empty data: the managers refuse an update, unless it has consent or the new folder has been filled', async () => {

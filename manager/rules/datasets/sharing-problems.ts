@@ -1,10 +1,11 @@
 /**
- * Finds the problems that a change of services would cause for data directories (volumes and host folders): two servers
- * on one directory, or a switch to older data. A "workload" describes a service's program and the directories that it
+ * Finds the directories (volumes and host folders) on which a change of services would put two servers.
+ * A "workload" describes a service's program and the directories that it
  * mounts. Deploy plans use this to refuse the change early. Pure.
  */
 import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { formatShortList } from '../../../lib/short-list.js';
+import type { ProposedServices } from '../../../model/dataset/comparison.js';
 import {
   areOverlapping,
   formatDirectory,
@@ -37,7 +38,6 @@ import { createWarning } from '../../../model/warnings/warning.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Node, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import type { ProposedServices } from './former-name.js';
 
 /** A service as it would be after the change. */
 interface ServiceAfterChange {

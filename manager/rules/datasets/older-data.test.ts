@@ -2,34 +2,34 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { checkNoNewerWrites } from '../../../agent/directories/older-data-guard.js';
-import { formatRfc3339 } from '../../../lib/clock.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../model/labels.js';
-import { makeNode, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
 import { app, Shop } from '../../testing/shop.js';
-import { specOf, START_FIRST } from '../../testing/volume-cluster.js';
-import { hasDataToAccept, mayContinueWith, withDataSwitch } from './older-data.js';
-import { mayRollBackTo } from './rollbacks.js';
+import { specOf } from '../../testing/volume-cluster.js';
+import { mayContinueWith, mayRollBackTo } from './changes.js';
 
 const ON_PORT = { endpoint_spec: { ports: [{ target_port: 80, published_port: 80, publish_mode: 'host' as const }] } };
 
-test('older data: a volume that nobody has written holds nothing, and one that was written only a person', async () => {
+test('older data: a volume counts as written until its node has looked at it after the last task', async () => {
   const shop = await Shop.start();
   await shop.run(app('web', 'first'), 'served');
   await shop.run(app('web', 'second'), 'unwritten');
+  assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user', 'rollback']);
+  await shop.stop('web');
   assert.deepEqual(shop.listRefused([app('web', 'first')]), []);
   await shop.report('second', {}, 'served');
   assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user', 'rollback']);
+});
 
-  const other = await Shop.start();
-  await other.run(app('web', 'first'), 'served');
-  other.cluster.ends = () => 'failed';
-  await other.run(app('web', 'second'), 'changed');
-  assert.deepEqual(other.listRefused([app('web', 'first')]), ['user']);
-  assert.ok(mayRollBackTo(other.cluster.view, other.cluster.view.services.byName('web')!, app('web', 'first')));
+test('older data: what a release has written that was never ready holds only a person', async () => {
+  const shop = await Shop.start();
+  await shop.run(app('web', 'first'), 'served');
+  shop.cluster.ends = () => 'failed';
+  await shop.run(app('web', 'second'), 'changed');
+  assert.deepEqual(shop.listRefused([app('web', 'first')]), ['user']);
+  assert.ok(mayRollBackTo(shop.cluster.view, app('web', 'first')));
 });
 
 test('older data: a running Redis counts as written, since it saves when it stops', async () => {
@@ -42,19 +42,6 @@ test('older data: a running Redis counts as written, since it saves when it stop
   await shop.report('second', { in_use: false }, 'served');
   await shop.cluster.settle(60_000);
   assert.match(shop.cluster.shown('store'), /^running on h\d$/);
-});
-
-test('older data: the consent to leave a host folder names its node', async () => {
-  const shop = await Shop.start();
-  const on = (node: string) => app('db', '/srv/db', { constraints: [`node.hostname==${node}`] });
-  shop.hosts.put('files', ['h1:/srv/db']);
-  await shop.run(on('h1'), 'served');
-  await shop.run(app('db', 'data'), 'served');
-  const { given_up = [] } = shop.cluster.view.services.byName('db')?.data_switch ?? {};
-  const location = { volume: '', path: '/srv/db', device: '', data_folder: '' };
-  assert.deepEqual(given_up, [
-    { directory: 'folder /srv/db', unless_ready: false, location, node_id: 'h1', node_name: 'h1' },
-  ]);
 });
 
 test('older data: the forecast of a switch that needs consent has its downtime, and a node for its task', async () => {
@@ -94,62 +81,16 @@ test('older data: a path that leads to the same folder through a symbolic link h
   }
 });
 
-test('older data: a node accepts the rollback from a release that has failed there, while others kept the old volume', async () => {
+test('older data: the store refuses a write of a service that lacks its served data, whoever sends it', async () => {
   const shop = await Shop.start();
-  const { cluster } = shop;
-  const replicas = { mode: { replicated: { replicas: 2 } } };
-  await shop.run(app('web', 'first', replicas), 'served');
-  await shop.write(app('web', 'second', replicas));
-  const { data_epoch } = cluster.view.services.byName('web')!;
-  const record = { service: 'web', target: '/data', path: '/', last_write: formatRfc3339(cluster.clock.now()) };
-  const write_records = [
-    { ...record, volume: 'first', start_epoch: 1, change_epoch: 1, epoch: 1 },
-    { ...record, volume: 'second', start_epoch: data_epoch, change_epoch: data_epoch },
-  ];
-  const node = makeNode({
-    ...cluster.view.nodes.get('h3'),
-    description: { feature_level: FEATURE_LEVEL, write_records },
-  });
-  await cluster.change({ action: 'update', kind: 'node', object: node });
-  const stored = cluster.view.services.byName('web')!;
-  const next = withDataSwitch(
-    shop.moment,
-    stored,
-    { ...stored, spec: app('web', 'first', replicas) },
-    { isAutomatic: true },
-  );
-  const task = makeTask({
-    service_name: 'web',
-    spec: next.spec.task_template,
-    data_epoch: next.data_epoch,
-    data_switch: next.data_switch,
-  });
-  checkNoNewerWrites(task, node.description!.write_records);
-  const unnamed = { ...next, data_switch: { former_name: '', given_up: [] } };
-  assert.throws(() =>
-    checkNoNewerWrites({ ...task, data_switch: unnamed.data_switch }, node.description!.write_records),
-  );
-  assert.deepEqual([hasDataToAccept(cluster.view, next), hasDataToAccept(cluster.view, unnamed)], [false, true]);
+  await shop.run(app('web', 'first'), 'served');
+  await shop.run(app('web', 'second'), 'served');
+  const stored = shop.cluster.view.services.byName('web')!;
+  const object = { ...stored, spec: app('web', 'first') };
+  await assert.rejects(shop.cluster.change({ action: 'update', kind: 'service', object }), { code: 'OLDER_DATA' });
 });
 
-test('older data: the next task waits for the last record of the old one, and the switch is undone if that shows a write', async () => {
-  for (const evidence of ['unwritten', 'served'] as const) {
-    const shop = await Shop.start();
-    const { cluster } = shop;
-    await shop.run(app('web', 'first', START_FIRST), 'served');
-    await shop.run(app('web', 'second', START_FIRST), 'unwritten');
-    await shop.write(app('web', 'first', START_FIRST));
-    await cluster.settle(2000);
-    assert.match(cluster.shown('web'), /^ready on h\d$/);
-    await shop.report('second', { in_use: false }, evidence);
-    await cluster.settle(1000);
-    assert.match(cluster.shown('web'), /^running on h\d$/);
-    assert.equal(cluster.task('web').spec.container_spec.mounts[0]?.source, evidence === 'served' ? 'second' : 'first');
-    assert.deepEqual(shop.listRefused([app('web', 'first', START_FIRST)]).includes('user'), evidence === 'served');
-  }
-});
-
-test('older data: a service that a release has added is no successor, and one that resembles another holds no rollback', async () => {
+test('older data: a service that a release has added is no successor, but one that takes the place of another is', async () => {
   const shop = await Shop.start();
   const [web, worker] = [app('web', 'files'), app('worker', 'cache')];
   await shop.addFile(web);
@@ -163,19 +104,19 @@ test('older data: a service that a release has added is no successor, and one th
   const site = app('site', 'uploads', ON_PORT);
   await shop.addFile(site);
   await shop.run(site, 'served');
-  assert.deepEqual(shop.listRefused([web], ['site', 'worker']), ['user']);
-  assert.deepEqual(shop.listRefused([app('web', 'files', ON_PORT)], ['site', 'worker']), ['user', 'rollback']);
-  assert.deepEqual(shop.listRefused([web, site]), []);
+  assert.deepEqual(shop.listRefused([web], ['site', 'worker']), ['user', 'rollback']);
 });
 
 test('older data: after a rename without a removal, only the removal of the later service is refused', async () => {
   const shop = await Shop.start();
   const [db, postgres] = [app('db', 'first'), app('postgres', 'second')];
-  for (const spec of [db, postgres]) {
-    await shop.addFile(spec);
-    await shop.run(spec, 'served');
-  }
-  assert.deepEqual([shop.listRefused([db], ['postgres']), shop.listRefused([postgres], ['db'])], [['user'], []]);
+  await shop.run(db, 'served');
+  await shop.write(postgres, { revisionChange: { specs: [postgres], remove_services: [], orphans: ['db'] } });
+  await shop.run(postgres, 'served');
+  assert.deepEqual(
+    [shop.listRefused([db], ['postgres']), shop.listRefused([postgres], ['db'])],
+    [['user', 'rollback'], []],
+  );
 });
 
 test('older data: the nodes remember a rename for managers that have lost it', async () => {
@@ -183,7 +124,7 @@ test('older data: the nodes remember a rename for managers that have lost it', a
   await shop.run(app('db', 'first'), 'served');
   await shop.cluster.remove('db');
   await shop.report('first', { in_use: false });
-  await shop.run(app('postgres', 'second'), 'served', 'db');
+  await shop.run(app('postgres', 'second'), 'served');
   await shop.cluster.remove('postgres');
   assert.deepEqual(shop.listRefused([app('db', 'first')]), ['user', 'rollback']);
 });
@@ -195,12 +136,13 @@ test('older data: a task waits if restored managers have lost a mount beside its
   const { mounts } = after.task_template.container_spec;
   mounts.push({ ...mounts[0]!, source: 'files', target: '/uploads' });
   await shop.run(before, 'served');
-  const { spec, data_epoch, data_switch } = shop.cluster.view.services.byName('web')!;
+  const { spec, data_epoch, gives_up_no_data } = shop.cluster.view.services.byName('web')!;
   await shop.run(after, 'served');
   const stored = shop.cluster.view.services.byName('web')!;
   const spec_version = { index: stored.spec_version.index + 1 };
-  const object = { ...stored, spec, spec_version, previous_spec: null, data_epoch, data_switch };
-  await shop.cluster.change({ action: 'update', kind: 'service', object });
+  const object = { ...stored, spec, spec_version, previous_spec: null, data_epoch, gives_up_no_data };
+  // A restore replaces the state without a check.
+  await shop.cluster.options.store.update(() => [{ action: 'update', kind: 'service', object }], { isMigration: true });
   await shop.cluster.settle(60_000);
   assert.equal(shop.cluster.task('web').status.reason_code, 'older_data');
   assert.match(shop.plan(before), /has since used the volume files .* mount the volume files at \/uploads\./);
@@ -236,7 +178,7 @@ test('older data: a folder that was empty when its task started counts, and so d
   const other = await Shop.start();
   await other.run(app('db', 'first'), 'served');
   await other.cluster.remove('db');
-  await other.run(app('postgres', 'second'), 'served', 'db');
+  await other.run(app('postgres', 'second'), 'served');
   await other.report('first', { in_use: false });
   await other.cluster.setDown(other.cluster.task('postgres').node_id);
   assert.deepEqual(other.listRefused([app('db', 'first')], ['postgres']), ['user', 'rollback']);
@@ -299,8 +241,8 @@ test('older database: only a release that was never ready returns to it without 
     const shop = await moveSite(site('db'), site('mydb'), { fails });
     const { view } = shop.cluster;
     assert.deepEqual(shop.listRefused([site('db')]), fails ? ['user'] : ['user', 'rollback']);
-    for (const may of [mayRollBackTo, mayContinueWith])
-      assert.equal(may(view, view.services.byName('site')!, site('db')), fails);
+    assert.equal(mayRollBackTo(view, site('db')), fails);
+    assert.equal(mayContinueWith(view, view.services.byName('site')!, site('db')), fails);
   }
 });
 
@@ -317,7 +259,5 @@ test('older database: a change that leaves no writes behind needs no consent', a
   await shop.run(app('third', 'third'), 'served');
   assert.deepEqual(shop.listRefused([site('third')]), [], 'a database that it has never called');
   assert.deepEqual(shop.listRefused([site('mydb', { dependsOn: ['db'], image: 'site:2' })]), [], 'both');
-  assert.deepEqual(shop.listRefused([site('db'), app('db', 'second')], ['mydb']), [], 'the data comes along');
-  await shop.report('second', { change_epoch: 0, epoch: 0 });
-  assert.deepEqual(shop.listRefused([site('db')]), [], 'nothing was written');
+  assert.deepEqual(shop.listRefused([site('db'), app('db', 'second')], ['mydb']), ['rollback'], 'the data comes along');
 });

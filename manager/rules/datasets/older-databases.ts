@@ -2,28 +2,27 @@
  * Finds the changes that give a service older data without touching its mounts: it would stop calling the database
  * that it has used last, and call an earlier one again. A database is any other service with data. Pure.
  */
-import { isHostFolder } from '../../../model/directories/directory.js';
-import { findLastUse, isMounted, type NodeWriteRecord } from '../../../model/directories/older-data.js';
+import { findLastUse } from '../../../model/dataset/admit.js';
+import { getServiceMounts, keepsFiles } from '../../../model/dataset/service-mounts.js';
+import { hasChanged, listDirectoryUses, type DataUse } from '../../../model/dataset/use.js';
 import { matchSuccessor } from '../../../model/directories/renames.js';
-import { holdsData } from '../../../model/directories/state.js';
-import { formatLocation, isWritten, listWritableMounts } from '../../../model/directories/write-records.js';
+import { formatLocation } from '../../../model/directories/write-records.js';
 import { getSettingsText, mentionsHost, mentionsServiceHost } from '../../../model/disruption/callers.js';
 import { listRequiredServices } from '../../../model/disruption/dependents.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isJob } from '../../../model/service/mode.js';
-import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { listOwnWrites } from './node-writes.js';
+import { withDatasets } from './view.js';
 
 export interface OlderDatabase {
   caller: string;
   /** The data of the service that would be called again. */
-  older: NodeWriteRecord;
+  older: DataUse;
   /** The data of the service that would no longer be called. */
-  newer: NodeWriteRecord;
+  newer: DataUse;
   /** A task that calls the newer one has been ready, so it may have confirmed writes there. */
   hasServed: boolean;
 }
@@ -46,7 +45,7 @@ export function findOlderDatabases(
   if (left.length === 0) return [];
 
   const revisions = view.serviceRevisions.byService(stored.id);
-  const mounts = toBeCalled.flatMap((spec) => listWritableMounts(buildFirstSlotTask(spec)));
+  const mounts = toBeCalled.flatMap((spec) => getServiceMounts(spec).writable);
   return toBeCalled.flatMap((earlier) => {
     if (includesService(called, earlier.name)) return [];
     const lastCall = revisions.findLastIndex(({ spec }) =>
@@ -54,10 +53,12 @@ export function findOlderDatabases(
     );
     const [older] = lastCall < 0 ? [] : listWrittenData(view, earlier);
     if (!older) return [];
-    const isReplacement = (spec: ServiceSpec, { database }: NodeWriteRecord): boolean =>
+    const isReplacement = (spec: ServiceSpec, { database }: DataUse): boolean =>
       matchSuccessor(earlier, spec) !== undefined || (database !== '' && older.database !== '');
     const [newer] = left.flatMap((spec) =>
-      listWrittenData(view, spec).filter((record) => isReplacement(spec, record) && !isMounted(record, mounts)),
+      listWrittenData(view, spec).filter(
+        (record) => isReplacement(spec, record) && !mounts.some((mount) => keepsFiles(view, mount, record)),
+      ),
     );
     return newer ? { caller: current.name, older, newer, hasServed: hasServedSince(view, stored, lastCall + 1) } : [];
   });
@@ -114,14 +115,12 @@ function namesAsHost(caller: ServiceSpec, other: ServiceSpec): boolean {
     : mentionsHost(text, [other.name]);
 }
 
-/** Returns the records of the service's data directories in which a file has changed. */
-function listWrittenData(view: StoreView, spec: ServiceSpec): NodeWriteRecord[] {
-  const task = buildFirstSlotTask(spec);
-  const records = listOwnWrites(view, spec, '').filter((record) => isWritten(record) && !record.isExpendable);
-  return listWritableMounts(task).flatMap((mount) => {
-    const record = findLastUse(records, mount);
-    const isData = record && (record.database !== '' || holdsData(task, mount.target, isHostFolder(mount)));
-    return isData ? { ...record, service: spec.name } : [];
+/** Returns the uses of the service's data directories in which a file has changed. */
+function listWrittenData(stored: StoreView, spec: ServiceSpec): DataUse[] {
+  const [view, mounts] = [withDatasets(stored), getServiceMounts(spec)];
+  return mounts.writable.flatMap((mount) => {
+    const use = findLastUse(view, mounts, listDirectoryUses(view, mount).filter(hasChanged), mount);
+    return use && mounts.holdsData(use) ? { ...use, service: spec.name } : [];
   });
 }
 

@@ -1,0 +1,38 @@
+/**
+ * The leader's loop that completes the datasets. Each transaction carries its own, as far as they fit into it.
+ *
+ * - Watches: the cluster's feature level, and the nodes' write records.
+ * - Writes: datasets.
+ */
+import { groupWriteRecords } from '../../../model/dataset/observe.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { listDataServices, observeServices, storesDatasets } from '../../rules/datasets/view.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { StoreEventHandlers } from '../../store/watches.js';
+
+export class DatasetRecorder extends KeyedLoop {
+  readonly name = 'dataset-recorder';
+
+  protected enqueueAll(): void {
+    this.enqueueEach(listDataServices(this.options.store.view), (name) => this.enqueue(name));
+  }
+  protected readonly watches: StoreEventHandlers = {
+    cluster: (event) => {
+      if (event.action === 'update' && event.old.feature_level !== event.object.feature_level) this.enqueueAll();
+    },
+    node: (event) => {
+      const countRecords = (node?: typeof event.object): number => node?.description?.write_records.length ?? 0;
+      if (countRecords(event.object) === countRecords(event.action === 'update' ? event.old : undefined)) return;
+      for (const name of groupWriteRecords(event.object).keys()) this.enqueue(name);
+    },
+  };
+
+  protected async reconcile(name: string): Promise<void> {
+    await this.options.store.update((view) => {
+      const changes = storesDatasets(view) ? observeServices(view, [name]) : [];
+      const fitting = fitTransaction(changes);
+      if (fitting.length < changes.length) this.enqueue(name);
+      return fitting;
+    });
+  }
+}

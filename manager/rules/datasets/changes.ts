@@ -1,0 +1,163 @@
+/** Applies `rebind` to the ways in which services change: a plan, a write, and an automatic rollback. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { changesMounts, type ProposedServices } from '../../../model/dataset/comparison.js';
+import {
+  getConsentCode,
+  giveUpLackedData,
+  rebind,
+  type ChangeActor,
+  type DataBinding,
+  type Rebinding,
+} from '../../../model/dataset/rebind.js';
+import { describeLackedData, explainLeftData } from '../../../model/dataset/text.js';
+import { listOwnUses, type DataUse } from '../../../model/dataset/use.js';
+import { CONSENT_FLAGS } from '../../../model/questions/consent.js';
+import { createQuestion, createQuestionError, type Question } from '../../../model/questions/question.js';
+import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { toDataWarning } from '../../../model/warnings/data-directories.js';
+import { createWarning } from '../../../model/warnings/warning.js';
+import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { StoreMoment, StoreView } from '../../store/types.js';
+import { findAwaitedData } from './admit.js';
+import { describeOlderDatabase, findOlderDatabases } from './older-databases.js';
+import { storesDatasets, withDatasets } from './view.js';
+
+export interface DataRisks {
+  questions: Question[];
+  warnings: DataProblem[];
+}
+
+/**
+ * An epoch is a time, so that it also orders the services of a new swarm after those that the nodes remember. After a
+ * restore of the managers, nodes that have not been asked yet may have later records, which only a consent overrides.
+ */
+const proposeEpoch = ({ view, now }: StoreMoment, hasConsent: boolean): number =>
+  view.cluster()?.unsurveyed_nodes.length && !hasConsent ? 0 : Math.floor(now);
+
+export const rebindServices = (
+  moment: StoreMoment,
+  proposed: ProposedServices,
+  actor: ChangeActor = 'user',
+  hasConsent = false,
+): Rebinding => rebind(withDatasets(moment.view), proposed, actor, proposeEpoch(moment, hasConsent));
+
+/** Returns what a change asks of a user, and what it only tells them. */
+export function findDataRisks(moment: StoreMoment, proposed: ProposedServices, actor: ChangeActor = 'user'): DataRisks {
+  const risks = listRisks(moment, rebindServices(moment, proposed, actor));
+  const { view } = moment;
+  for (const spec of proposed.specs) {
+    const stored = view.services.byName(spec.name);
+    if (!stored) continue;
+    risks.questions.push(...askAboutDatabases(view, stored, spec, actor, proposed.specs));
+    for (const lacked of changesMounts(stored.spec, spec) ? [] : findAwaitedData(view, stored))
+      risks.warnings.push(
+        toDataWarning(createWarning('older_data_awaits_consent', describeLackedData({ view }, lacked, spec))),
+      );
+  }
+  return risks;
+}
+
+function listRisks(moment: StoreMoment, { findings }: Rebinding): DataRisks {
+  const risks: DataRisks = { questions: [], warnings: [] };
+  for (const finding of findings) {
+    const [code, text] = [getConsentCode(moment.view, finding), explainLeftData(moment, finding)];
+    if (code) risks.questions.push(createQuestion(code, [finding.spec.name], text));
+    else if (finding.kind === 'older_files') risks.warnings.push(toDataWarning(createWarning('older_files', text)));
+    else risks.warnings.push(toDataWarning(createWarning('data_may_be_left', text)));
+  }
+  return risks;
+}
+
+/** A release that was never ready must still roll back. */
+const askAboutDatabases = (
+  view: StoreView,
+  stored: Service,
+  spec: ServiceSpec,
+  actor: ChangeActor,
+  others?: readonly ServiceSpec[],
+): Question[] =>
+  findOlderDatabases(view, stored, spec, others)
+    .filter(({ hasServed }) => hasServed || actor === 'user')
+    .map((database) => createQuestion('OLDER_DATA', [spec.name], describeOlderDatabase(database)));
+
+export interface DataOrigin {
+  /** The user accepts that the service starts on older data than it last wrote. */
+  acceptsOlderData?: boolean | undefined;
+  /** The user accepts that it starts without its data. */
+  acceptsEmptyData?: boolean | undefined;
+  /** The leader rolls back without a user's request. */
+  isAutomatic?: boolean | undefined;
+  /** The whole change of which this is a step. It was checked when it began. */
+  revisionChange?: ProposedServices | undefined;
+}
+
+/** Returns `next` with its new binding, if its directories change or it gets consent. Throws open questions. */
+export function withDataBinding(
+  moment: StoreMoment,
+  stored: Service | undefined,
+  next: Service,
+  { acceptsOlderData = false, acceptsEmptyData = false, isAutomatic = false, revisionChange }: DataOrigin,
+): Service {
+  const { view } = moment;
+  const { spec } = next;
+  const actor = isAutomatic ? 'rollback' : 'user';
+  const proposed = {
+    remove_services: [],
+    ...revisionChange,
+    specs: [spec, ...(revisionChange?.specs ?? []).filter(({ name }) => name !== spec.name)],
+  };
+  const rebinding = changesMounts(stored?.spec, spec)
+    ? rebind(withDatasets(view), proposed, actor, proposeEpoch(moment, acceptsOlderData), spec.name)
+    : undefined;
+  // Between the steps of a revision, a database may still have the directory that it is to leave.
+  const open = [
+    ...(rebinding ? listRisks(moment, rebinding).questions : []),
+    ...(stored && !revisionChange ? askAboutDatabases(view, stored, spec, actor) : []),
+  ].filter(({ code }) => !(code === 'OLDER_DATA' ? acceptsOlderData : acceptsEmptyData || revisionChange));
+  if (open.length > 0) throw createQuestionError(open);
+
+  const binding = rebinding?.bindings.get(spec.name);
+  if (stored && acceptsOlderData && (binding || findAwaitedData(view, stored).length > 0))
+    return { ...next, ...giveUpLackedData(withDatasets(view), stored, proposeEpoch(moment, true)) };
+  return binding ? { ...next, ...toStorableBinding(view, binding) } : next;
+}
+
+/** A manager of the last release knows only the epoch. */
+const toStorableBinding = (view: StoreView, binding: DataBinding): Partial<DataBinding> =>
+  storesDatasets(view) ? binding : { data_epoch: binding.data_epoch, data_switch: null };
+
+/** Whether the leader may give the service this version by itself, where no user can accept a loss of data. */
+export const mayRollBackTo = (view: StoreView, spec: ServiceSpec): boolean =>
+  findDataRisks({ view, now: 0 }, { specs: [spec], remove_services: [] }, 'rollback').questions.length === 0;
+
+/** Whether the node of a task that has ended has yet to report what it wrote, which may allow a rollback. */
+export function awaitsWriteReport(view: StoreView, { spec }: Service): boolean {
+  const isUnreported = ({ node_id, ready_epoch, served_epoch }: DataUse): boolean =>
+    ready_epoch > served_epoch && view.nodes.get(node_id)?.status.state === 'ready';
+  return listOwnUses(withDatasets(view), spec.name).some(isUnreported);
+}
+
+/** A slot may also continue with an earlier version as long as other tasks still use that version's data. */
+export function mayContinueWith(view: StoreView, stored: Service, spec: ServiceSpec): boolean {
+  const runsVersion = (task: Task): boolean =>
+    task.status.state === 'running' && isDesiredToRun(task) && isSameTaskTemplate(task.spec, spec.task_template);
+  return mayRollBackTo(view, spec) || [...view.tasks.byService(stored.id)].some(runsVersion);
+}
+
+/** Throws ROLLBACK_NEEDS_CONSENT. */
+export function checkStackRollback(
+  moment: StoreMoment,
+  proposed: ProposedServices,
+  target: { stack: string; revision: number },
+): void {
+  const { questions } = findDataRisks(moment, proposed, 'rollback');
+  if (questions.length === 0) return;
+  const flags = Object.entries(CONSENT_FLAGS).filter(([code]) => questions.some((question) => question.code === code));
+  throw swarmError('ROLLBACK_NEEDS_CONSENT', {
+    ...target,
+    changes: questions.map(({ text }) => text).join('. '),
+    flags: flags.map(([, flag]) => flag).join(' '),
+  });
+}

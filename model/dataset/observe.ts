@@ -1,0 +1,264 @@
+/**
+ * Computes the datasets from what happens: the tasks of services, and the write records of nodes. It is the only writer
+ * of datasets, and gives the same result however often it runs.
+ */
+import { makeDatasetUse } from '../../proto/blank.js';
+import { isSameMessage, makeDataset } from '../../proto/objects.js';
+import type { Dataset, DatasetUse, Node, NodeDescription, Service, Task, WriteRecord } from '../../proto/types.js';
+import { isHostFolder, resolveDevice } from '../directories/directory.js';
+import {
+  buildWriteRecord,
+  getChangeEpoch,
+  getStartEpoch,
+  isWritten,
+  listWritableMounts,
+  type DataLocation,
+} from '../directories/write-records.js';
+import { getNodeName } from '../node/name.js';
+import { isReproducibleVolume } from '../project/mounts.js';
+import { isAtLeast, isDesiredToRun, isTerminal } from '../task/state.js';
+import { isServiceBoundTo } from '../volume/copies.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { hasLocalData } from '../warnings/volume-context.js';
+import { getDataEpoch, getGivenUpEpoch } from './admit.js';
+import { getServiceMounts } from './service-mounts.js';
+import { listServiceKeys, listUses, type DataUse, type DataView } from './use.js';
+
+/** A use while it is computed. */
+interface ObservedUse extends DataUse {
+  isNew: boolean;
+  isReported: boolean;
+  /** The tasks that have it, and have not ended. */
+  tasks: Task[];
+}
+
+const toLocation = ({ volume, path, device, data_folder }: DataLocation): DataLocation => ({
+  volume,
+  path,
+  device,
+  data_folder,
+});
+
+export const formatDatasetId = (location: DataLocation): string => JSON.stringify(Object.values(toLocation(location)));
+
+const recordsCache = new WeakMap<NodeDescription, ReadonlyMap<string, WriteRecord[]>>();
+
+export const groupWriteRecords = ({ description }: Node): ReadonlyMap<string, WriteRecord[]> =>
+  description
+    ? recordsCache.getOrInsertComputed(description, ({ write_records }) =>
+        Map.groupBy(write_records, ({ service }) => service),
+      )
+    : new Map();
+
+/** Collects the changes of datasets that one transaction needs. `view` has its other changes already. */
+export class DatasetObserver {
+  readonly #view: DataView;
+  readonly #changed = new Map<string, Dataset>();
+  #renames: WriteRecord[] | undefined;
+
+  constructor(view: DataView) {
+    this.#view = view;
+  }
+
+  /** The datasets that differ from the stored ones. One without uses is to be removed. */
+  get datasets(): Dataset[] {
+    return [...this.#changed.values()].filter((dataset) => {
+      const stored = this.#view.datasets.get(dataset.id);
+      return stored ? !isSameMessage(stored, dataset) : dataset.uses.length > 0;
+    });
+  }
+
+  observeService(name: string): void {
+    const view = this.#view;
+    const isOwn = ({ service, owner }: DatasetUse): boolean => service === name || owner === name;
+    const datasets = this.#listDatasets(name);
+    const uses = listUses(datasets)
+      .filter(isOwn)
+      .map((use): ObservedUse => ({ ...use, isNew: false, isReported: false, tasks: [] }));
+    const service = view.services.byName(name);
+    for (const node of view.nodes.values())
+      for (const record of groupWriteRecords(node).get(name) ?? [])
+        addReport(this.#ensureUse(uses, record, node), record);
+    if (service) {
+      this.#addTasks(uses, service);
+      this.#addUnrecordedVolumes(uses, service);
+    }
+    for (const use of uses) {
+      if (use.service === name) settleTasks(use);
+      this.#bind(use, uses);
+    }
+    const byId = Map.groupBy(
+      uses.filter((use) => use.service !== name || this.#isKept(use)),
+      formatDatasetId,
+    );
+    for (const id of new Set([...datasets.map((dataset) => dataset.id), ...byId.keys()]))
+      this.#replaceUses(id, isOwn, byId.get(id) ?? []);
+  }
+
+  #listDatasets(name: string): Dataset[] {
+    const stored = [...this.#view.datasets.byService(name)].filter(({ id }) => !this.#changed.has(id));
+    return [...stored, ...[...this.#changed.values()].filter((dataset) => listServiceKeys(dataset).includes(name))];
+  }
+
+  #replaceUses(id: string, isOwn: (use: DatasetUse) => boolean, own: readonly ObservedUse[]): void {
+    const old = this.#changed.get(id) ?? this.#view.datasets.get(id);
+    const formatKey = ({ service, target, node_id }: DatasetUse): string => JSON.stringify([service, target, node_id]);
+    const uses = [...(old?.uses ?? []).filter((use) => !isOwn(use)), ...own.map((use) => makeDatasetUse(use))].sort(
+      (a, b) => (formatKey(a) < formatKey(b) ? -1 : 1),
+    );
+    const database = own.find((use) => use.database !== '')?.database ?? old?.database ?? '';
+    const base = old ?? makeDataset({ id, location: own[0] ? toLocation(own[0]) : {} });
+    if (!isSameMessage(uses, base.uses) || database !== base.database)
+      this.#changed.set(id, { ...base, database, uses });
+  }
+
+  /** A host gets a new id when it joins again, and keeps its files. */
+  #ensureUse(uses: ObservedUse[], record: WriteRecord, node: Node): ObservedUse {
+    const [node_id, node_name, id] = [node.id, getNodeName(node), formatDatasetId(record)];
+    const found = uses.find(
+      (use) =>
+        (use.node_id === node_id || (use.node_name === node_name && !this.#view.nodes.get(use.node_id))) &&
+        use.service === record.service &&
+        use.target === record.target &&
+        formatDatasetId(use) === id,
+    );
+    if (found) return Object.assign(found, { node_id, node_name });
+    const { service, stack, target, is_project_folder } = record;
+    const owner = this.#findOwner(service);
+    const use = {
+      ...makeDatasetUse({ service, owner, stack, target, node_id, node_name, is_project_folder }),
+      ...toLocation(record),
+      database: '',
+      isNew: true,
+      isReported: false,
+      tasks: [],
+    };
+    uses.push(use);
+    return use;
+  }
+
+  /** The nodes remember renames, also those that restored managers or a new swarm have not seen. */
+  #findOwner(name: string): string {
+    const { services, nodes } = this.#view;
+    if (services.byName(name)) return name;
+    this.#renames ??= [...nodes.values()]
+      .flatMap(({ description }) => description?.write_records ?? [])
+      .filter(({ former_name }) => former_name !== '')
+      .sort((a, b) => getStartEpoch(a) - getStartEpoch(b));
+    const names = new Set([name]);
+    for (const known of names) {
+      if (services.byName(known)) return known;
+      for (const { service, former_name } of this.#renames)
+        if (service === known || former_name === known) names.add(service).add(former_name);
+    }
+    return this.#renames.findLast(({ service }) => names.has(service))?.service ?? name;
+  }
+
+  #addTasks(uses: ObservedUse[], { id, spec }: Service): void {
+    for (const task of this.#view.tasks.byService(id)) {
+      const node = hasDirectories(task) ? this.#view.nodes.get(task.node_id) : undefined;
+      if (!node) continue;
+      for (const mount of listWritableMounts(task)) {
+        const isOnlyRead =
+          isReproducibleVolume(task, spec, mount.volume) && !task.status.written_volumes.includes(mount.volume);
+        if (isOnlyRead) continue;
+        const use = this.#ensureUse(uses, buildWriteRecord(task, mount), node);
+        use.owner = spec.name;
+        use.tasks.push(task);
+      }
+    }
+  }
+
+  /** A volume may have data of which no node has a record. That is no fact, so it holds no task. */
+  #addUnrecordedVolumes(uses: ObservedUse[], { spec, previous_spec }: Service): void {
+    for (const version of [spec, previous_spec ?? spec]) {
+      const mounts = getServiceMounts(version);
+      for (const mount of mounts.writable) {
+        if (mount.path !== '/' || mounts.isReproducible(mount) || uses.some(({ volume }) => volume === mount.volume))
+          continue;
+        for (const volume of this.#view.volumes.byName(mount.volume)) {
+          const node = this.#view.nodes.get(volume.node_id);
+          if (!node || !hasLocalData(volume) || (volume.services.length > 0 && !isServiceBoundTo(volume, spec.name)))
+            continue;
+          const use = this.#ensureUse(uses, buildWriteRecord(buildFirstSlotTask(version), mount), node);
+          Object.assign(use, { start_epoch: 1, change_epoch: 1, last_write: volume.updated_at });
+        }
+      }
+    }
+  }
+
+  /** The uses of a removed service stay as they were, until a new one takes them over. */
+  #bind(use: ObservedUse, uses: readonly ObservedUse[]): void {
+    const { services } = this.#view;
+    const isSuccessor = ({ former_services }: Service): boolean =>
+      former_services.some(({ name, epoch }) => name === use.owner && use.bound_epoch <= epoch);
+    const owner = services.byName(use.owner) ?? [...services.byStack(use.stack)].find(isSuccessor);
+    if (!owner) {
+      if (use.isNew) use.is_bound = use.owner === use.service && !uses.some((other) => follows(other, use));
+      return;
+    }
+    const mounts = getServiceMounts(owner.spec);
+    const mount = mounts.reaches(this.#view, use) ? mounts.findWritable(use) : undefined;
+    use.owner = owner.spec.name;
+    use.is_bound = mount !== undefined || use.tasks.some(isDesiredToRun);
+    if (!mount) {
+      use.given_up_epoch = getGivenUpEpoch(owner, use);
+      return;
+    }
+    use.bound_epoch = Math.max(use.bound_epoch, getDataEpoch(owner));
+    use.is_cache = mounts.isMarkedAsCache(mount);
+  }
+
+  /** A use ends with its volume. That of a folder ends when both its node and the store have forgotten its service. */
+  #isKept(use: ObservedUse): boolean {
+    const { nodes, services, volumes } = this.#view;
+    if (use.isReported || use.tasks.length > 0) return true;
+    if (use.start_epoch === 0 && use.ready_epoch === 0) return false;
+    const hasOwner = services.byName(use.owner) !== undefined;
+    if (use.volume !== '' && use.device === '')
+      return [...volumes.byName(use.volume)].some(hasLocalData) || (hasOwner && use.start_epoch === 0);
+    const isOnRemovedNode = !nodes.get(use.node_id);
+    return hasOwner || (isOnRemovedNode && !isHostFolder(resolveDevice(use)));
+  }
+}
+
+/** Whether the task has a node, and may write to a directory there. A one-off command works beside its service. */
+export const hasDirectories = ({ run, status, spec }: Task): boolean =>
+  spec.container_spec.mounts.length > 0 && !run && isAtLeast(status.state, 'assigned') && !isTerminal(status.state);
+
+function addReport(use: ObservedUse, record: WriteRecord): void {
+  const hasWritten = isWritten(record);
+  const start_epoch = Math.max(getStartEpoch(record), 1);
+  Object.assign(use, {
+    isReported: true,
+    start_epoch: Math.max(use.start_epoch, start_epoch),
+    bound_epoch: Math.max(use.bound_epoch, start_epoch),
+    change_epoch: Math.max(use.change_epoch, getChangeEpoch(record), Number(hasWritten)),
+    served_epoch: Math.max(use.served_epoch, record.epoch, Number(record.start_epoch === 0)),
+    last_write: record.last_write,
+    in_use: record.in_use,
+    database: record.database || use.database,
+  } satisfies Partial<ObservedUse>);
+}
+
+/**
+ * A task counts as a writer from before its start. Only the node's report after its end can take that back, since a
+ * program may write at any time, or save when it is stopped. The tasks of a job are too many, and get no traffic.
+ */
+function settleTasks(use: ObservedUse): void {
+  const findLastEpoch = (tasks: readonly Task[]): number => Math.max(0, ...tasks.map(getDataEpoch));
+  const started = use.tasks.filter(({ desired_state }) => isAtLeast(desired_state, 'running'));
+  const ready = use.tasks.filter(({ status, job_iteration }) => status.state === 'running' && job_iteration === null);
+  use.in_use &&= use.isReported;
+  const isFinal = !use.in_use && use.start_epoch >= use.ready_epoch;
+  use.opened_epoch = findLastEpoch(started);
+  use.ready_epoch = Math.max(findLastEpoch(ready), isFinal ? 0 : use.ready_epoch);
+}
+
+/** Whether `later` has taken the place of `use`, judged by the records alone. */
+const follows = (later: DataUse, use: DataUse): boolean =>
+  later.start_epoch > use.start_epoch ||
+  (formatDatasetId(later) === formatDatasetId(use) &&
+    later.node_id === use.node_id &&
+    later.start_epoch === use.start_epoch &&
+    later.last_write > use.last_write);
