@@ -55,8 +55,8 @@ export interface RunningTaskView extends Pick<HealthView, 'tasks'> {
 }
 
 /**
- * Finds two servers that already run on one directory, on one host or on shared storage. An earlier version of swarmd,
- * or earlier default settings, allowed that. The service of the newer task gets the finding.
+ * Finds two servers that already run on one directory, on one host or on shared storage. The scheduler starts
+ * no such task, but one that runs is not stopped. The service of the newer task gets the finding.
  */
 export function findSecondServer(service: Service, view: RunningTaskView): HealthFinding | undefined {
   if (service.spec.task_template.container_spec.mounts.length === 0) return undefined;

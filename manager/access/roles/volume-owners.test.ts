@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
+import { CONFINED_STACKS, convertService } from '../../../model/migrations/services.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -118,10 +119,11 @@ for (const origin of ['an administrator', 'an unchecked deploy'])
     const { store, ask, asAdmin, find, update, record } = await setUp();
     await asAdmin('createService', { spec: makeApp('shop') });
     if (origin === 'an unchecked deploy') {
-      const object = {
+      const unchecked = {
         ...find(),
         confinement: { holder: 'ci', volumes: [], stacks: [], inherited_volumes: [], routes: [] },
       };
+      const object = convertService(CONFINED_STACKS, unchecked);
       await store.update(() => [{ action: 'update', kind: 'service', object }]);
     }
     await record('shop_db_data', 'shop_db');

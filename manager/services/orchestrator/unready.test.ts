@@ -10,11 +10,18 @@ import type { Task, TaskStatus } from '../../../proto/types.js';
 import { isServing } from '../../cluster/sessions/networks/records.js';
 import { World } from '../../testing/orchestrator.js';
 import { NO_TRAFFIC } from '../../testing/unused-dependencies.js';
-import { images, state } from '../../testing/update.js';
+import { state } from '../../testing/update.js';
 import { Orchestrator } from './orchestrator.js';
 
 const START_PERIOD_S = 60;
 const READY: TaskSpecInput = { ready: { path: '/up', port: 80, start_period: START_PERIOD_S * 1e9 } };
+
+/** Leaves out the tasks that an update has created before their slot's turn, which replace nothing yet. */
+const listSlotHolders = (w: World): Task[] => w.wanted('web').filter((task) => !task.prepared_ahead);
+const images = (w: World): string[] =>
+  listSlotHolders(w)
+    .map((task) => task.spec.container_spec.image)
+    .sort();
 
 /** Creates the service `web` with its task number N on node nN, and a spare node. */
 async function cluster(t: TestContext, replicas: number, update: UpdateConfigInput = {}, template = READY) {
@@ -39,7 +46,7 @@ async function cluster(t: TestContext, replicas: number, update: UpdateConfigInp
       await w.work();
     }
   };
-  const newest = (slot: number): Task => w.wanted('web').findLast((task) => task.slot === slot) ?? assert.fail();
+  const newest = (slot: number): Task => listSlotHolders(w).findLast((task) => task.slot === slot) ?? assert.fail();
   const tell = (slot: number, status: Partial<TaskStatus>): Promise<void> =>
     w.write({
       action: 'update',
