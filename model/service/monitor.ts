@@ -13,6 +13,12 @@ import { withReadyDefaults } from './ready-check.js';
 /** How long a new task must run to show that it works. Even a version that crashes at startup runs for a moment. */
 export const TRIAL_PERIOD_MS: Millis = 5_000;
 
+/**
+ * A service is stable only if no task has failed for this long: a version that crashes some time after each start looks
+ * healthy most of the time.
+ */
+export const FAILURE_FREE_MS: Millis = 300_000;
+
 /** Docker reference: "Dockerfile", HEALTHCHECK. */
 export const DEFAULT_HEALTH_INTERVAL: Nanos = 30e9;
 

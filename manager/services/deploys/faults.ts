@@ -25,7 +25,7 @@ import {
 import { findLastTaskChange } from '../../../model/revision/service-history.js';
 import { findLastGoodStackRevision } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
-import { TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
+import { FAILURE_FREE_MS, TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { hasCurrentContainerSpec } from '../../../model/task/up-to-date.js';
 import {
@@ -36,7 +36,7 @@ import {
 } from '../../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
-import { FAILURE_FREE_MS, isServiceStable } from './found-revision.js';
+import { isServiceStable } from './found-revision.js';
 import type { LatestRequestCounts } from './proxies.js';
 import { findStackService, listStackServices } from './stack.js';
 

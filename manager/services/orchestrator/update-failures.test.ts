@@ -1,6 +1,7 @@
 /** Updates that fail: which tasks they may stop, what they report, and which version they return to. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { FAILURE_FREE_MS } from '../../../model/service/monitor.js';
 import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -284,11 +285,27 @@ test('a version whose update was paused, and that runs well since, can be return
   await live(w, '', 8);
   assert.equal(state(w), 'paused');
   w.fails = () => false;
-  await w.settle();
-  await w.clock.advance(10_000);
+  await live(w, '', 40);
   assert.deepEqual([state(w), runningOf(w, 'v2')], ['paused', 1]);
   await setImage(w, 'v3');
   assert.equal(w.service('web').previous_spec?.task_template.container_spec.image, 'v2');
+});
+
+test('a paused update completes once its tasks have recovered, unless it has slots left', async () => {
+  for (const [replicas, expected] of [
+    [1, 'completed'],
+    [2, 'paused'],
+  ] as const) {
+    const w = await world(replicas);
+    failsOn(w, 'v2');
+    await setImage(w, 'v2');
+    await live(w, '', 8);
+    assert.equal(state(w), 'paused');
+    w.fails = () => false;
+    await w.settle();
+    await w.clock.advance(FAILURE_FREE_MS);
+    assert.equal(state(w), expected);
+  }
 });
 
 test('a good version can still be returned to after a later crash loop', async () => {

@@ -14,7 +14,7 @@ import { servesAsMember } from '../../../model/disruption/availability.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { getUpdateReason, type UpdateMessage } from '../../../model/reasons.js';
 import { isDraining } from '../../../model/route/drain.js';
-import { hasCustomMonitor } from '../../../model/service/monitor.js';
+import { FAILURE_FREE_MS, hasCustomMonitor } from '../../../model/service/monitor.js';
 import { isTraefikRoutingToTasks } from '../../../model/service/traefik.js';
 import {
   updateIgnoresQuorum,
@@ -37,6 +37,7 @@ import {
   isUnschedulable,
   isRunningAsDesired,
 } from '../../rules/tasks/task.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { computeDataWaitDeadline } from '../../rules/volumes/data-node.js';
 import { updatesStartFirst } from '../../rules/volumes/task-order.js';
@@ -95,7 +96,7 @@ export function forgetPreviousSpec(plan: ReconcilePlan, service: Service): boole
 
 /** Takes the next step of the update. Call it only when the slots themselves need no changes. */
 export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): void {
-  if (isUpdatePaused(service)) return;
+  if (isUpdatePaused(service)) return completeAfterRecovery(plan, service, slots);
   const isActive = isUpdating(service);
   if (!isActive && !slots.some((slot) => findOutdatedTask(slot, service, plan.view)))
     return beginMonitoring(plan, service, slots);
@@ -111,6 +112,32 @@ export function reconcileUpdate(plan: ReconcilePlan, service: Service, slots: re
   if (failure) pauseOrRollBack(plan, service, failure);
   else if (isPending) updateNextSlots(plan, update, slotProgress);
   else if (isActive) completeAfterMonitoring(plan, update, slotProgress);
+}
+
+/**
+ * Completes a paused update that has no task left to replace, once its tasks have long run without a failure. A program
+ * may exit at its first start, as when its database is not ready, and then work.
+ */
+function completeAfterRecovery(plan: ReconcilePlan, service: Service, slots: readonly TaskSlot[]): void {
+  const { view, now } = plan;
+  const isServing = (task: Task): boolean =>
+    isRunningAndReady(task) &&
+    isRunningAsDesired(task, view) &&
+    !task.status.withdrawn &&
+    !task.canary &&
+    !isTaskOutdated(task, service, view);
+  const desired = slots.map(({ tasks }) => tasks.filter(isDesiredToRun));
+  if (desired.length === 0 || !desired.every((tasks) => tasks.length > 0 && tasks.every(isServing))) return;
+  const since = desired.flat().reduce((last, task) => Math.max(last, parseTime(task.running_since)), 0);
+  const until = computeWaitEnd(since, Math.max(FAILURE_FREE_MS, getUpdateRules(service).monitor), now);
+  if (until > now) return plan.scheduleWakeup(until);
+  const isRollback = service.update_status?.state === 'rollback_paused';
+  setUpdateStatus(plan, service, {
+    state: isRollback ? 'rollback_completed' : 'completed',
+    completed_at: formatRfc3339(now),
+    message: `${isRollback ? 'rollback' : 'update'} completed, since its tasks have recovered`,
+    reason_code: 'completed',
+  });
 }
 
 /**
