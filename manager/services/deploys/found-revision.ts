@@ -13,16 +13,13 @@ import {
 } from '../../../model/revision/stack-history.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isJob } from '../../../model/service/mode.js';
+import { FAILURE_FREE_MS } from '../../../model/service/monitor.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
+import { getVersionOutcome } from '../../rules/specs/good-version.js';
+import { isOlderThanData } from '../../rules/tasks/upgrade-start.js';
 import type { StoreMoment } from '../../store/types.js';
 import { collectConfinements } from './revision.js';
 import { buildObservedState, withLogin } from './stack.js';
-
-/**
- * A service is stable only if no task has failed for this long: a version that crashes some time after each start looks
- * healthy most of the time.
- */
-export const FAILURE_FREE_MS = 300_000;
 
 /**
  * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
@@ -38,12 +35,22 @@ export function captureFoundState(
   const services = liveServices.map(({ spec }) => withLogin(spec, ''));
   const [last, lastGood] = [history.at(-1), findLastGoodStackRevision(history)];
   if ((!last && liveServices.length === 0) || (lastGood && isSameStack(lastGood.services, services))) return undefined;
+  // No rollback can return to the last good revision then, so it needs this state as its target.
+  const hasBeenUpgraded = (service: Service): boolean => {
+    const earlier = lastGood?.services.find(({ name }) => name === service.spec.name);
+    return (
+      earlier !== undefined &&
+      isOlderThanData(moment.view, service, earlier.task_template) &&
+      getVersionOutcome(moment, service) !== 'failed'
+    );
+  };
   /**
    * The services that are not known to work: their version is not in the last good revision, and they are not stable
    * now.
    */
   const unproven = liveServices
     .filter((service) => !hasVersion(lastGood?.services ?? [], service.spec) && !isStable(service))
+    .filter((service) => hasVersion(last?.services ?? [], service.spec) || !hasBeenUpgraded(service))
     .map(({ spec }) => spec.name);
   const [firstUnproven] = unproven;
   if (last && isSameStack(last.services, services)) {
