@@ -2,6 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { AppUpgradeSet } from '../../proto/gen/swarm/v1/AppUpgradeSet.js';
+import type { MissingVolume } from '../../proto/gen/swarm/v1/MissingVolume.js';
 import type { Service, StackBackup } from '../../proto/types.js';
 
 type UpgradeSetRecord = Pick<StackBackup, 'upgrade_sets'>;
@@ -27,9 +28,23 @@ export function addUpgradeSet(
   return [...earlier, added].filter((set) => kept.includes(set));
 }
 
+export interface UpgradeSet extends AppUpgradeSet {
+  /** The volumes that it lacks. Undefined if it is partial, and its backup has left the stack's history. */
+  missing: readonly MissingVolume[] | undefined;
+}
+
 /** Returns the set that has the service's image and data from before its last upgrade, if that is still kept. */
-export const findUpgradeSet = (
+export function findUpgradeSet(
   { app_upgrade: upgrade }: Pick<Service, 'app_upgrade'>,
-  record: UpgradeSetRecord | undefined,
+  record: Pick<StackBackup, 'upgrade_sets' | 'history'> | undefined,
   now: Millis,
-): AppUpgradeSet | undefined => listRetainedUpgradeSets(record, now).find(({ id }) => id === upgrade?.backup_set);
+): UpgradeSet | undefined {
+  const set = listRetainedUpgradeSets(record, now).find(({ id }) => id === upgrade?.backup_set);
+  if (!set) return undefined;
+  const backup = record?.history.find(({ id }) => id === set.id);
+  return { ...set, missing: set.is_partial ? backup?.set.missing_volumes : [] };
+}
+
+/** A restore gives each volume that the set lacks an earlier backup. Returns -Infinity if their times are unknown. */
+export const findOldestDataTime = ({ time, missing }: UpgradeSet): Millis =>
+  missing ? Math.min(parseTime(time), ...missing.map(({ backup_time }) => parseTime(backup_time || time))) : -Infinity;

@@ -4,6 +4,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { formatDuration } from '../../lib/units.js';
 import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
+import type { UpgradeSet } from './sets.js';
 
 export const EXEMPTION_ADVICE = 'If an image never converts data, give its service "deploy.x-converts-data: false"';
 
@@ -41,3 +42,12 @@ function describeBackupPause({ volumes }: BackupPreview): string {
 /** Returns the command, in quotes, that brings back the images and the data of a stack. */
 export const formatUpgradeRestore = (stack: string, set: { id: string; is_partial?: boolean | undefined }): string =>
   `"swarm stack restore --set ${set.id}${set.is_partial ? ' --allow-partial' : ''} ${shellQuote(stack)}"`;
+
+/** Returns the sentences on that command, without the last period. They say what its flag of consent accepts. */
+export function adviseOnUpgradeSet(stack: string, set: UpgradeSet): string {
+  const advice = `To bring back the images and the data from before the upgrade, use ${formatUpgradeRestore(stack, set)}`;
+  if (!set.is_partial) return advice;
+  const names = set.missing?.map(({ id }) => id) ?? [];
+  const lacking = names.length === 0 ? 'volumes' : `the volume${names.length > 1 ? 's' : ''} ${formatShortList(names)}`;
+  return `${advice}. The set lacks ${lacking}, and --allow-partial takes earlier backups instead, where there are any`;
+}

@@ -3,12 +3,13 @@ import { parseTime } from '../../lib/clock.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
-import { findUpgradeSet } from '../app-upgrade/sets.js';
+import { findOldestDataTime, findUpgradeSet } from '../app-upgrade/sets.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
-import { formatUpgradeRestore } from '../app-upgrade/text.js';
+import { adviseOnUpgradeSet } from '../app-upgrade/text.js';
 import { STACK_LABEL } from '../labels.js';
 import { findLastTaskChange } from '../revision/service-history.js';
 import { keepsStableVersion } from '../service/canary.js';
+import { FAILURE_FREE_MS } from '../service/monitor.js';
 import { isUpdatePaused } from '../service/update-state.js';
 import { computeBackupAge, describeLostWrites } from '../volume/backup-age.js';
 import type { HealthContext, HealthSubject } from './problem.js';
@@ -41,7 +42,7 @@ function offerRestore(service: Service, context: HealthContext): UpgradeRestoreO
   const set = findUpgradeSet(service, view.stackBackups.get(stack), now);
   if (!set || !failsSinceImageChange(service, context)) return undefined;
   const volumes = [...view.volumes.values()].filter(({ stacks }) => stacks.includes(stack));
-  const loss = describeLostWrites(computeBackupAge(volumes, parseTime(set.time)), now);
+  const loss = describeLostWrites(computeBackupAge(volumes, findOldestDataTime(set)), now);
   return {
     wayBack: {
       stack,
@@ -51,7 +52,7 @@ function offerRestore(service: Service, context: HealthContext): UpgradeRestoreO
       backup_target: set.target,
       cluster_id: view.cluster()?.id ?? '',
     },
-    advice: `To bring back the images and the data from before the upgrade, use ${formatUpgradeRestore(stack, set)}. That gives up ${loss}`,
+    advice: `${adviseOnUpgradeSet(stack, set)}. That gives up ${loss}`,
   };
 }
 
@@ -66,8 +67,13 @@ function failsSinceImageChange(service: Service, { view, now }: HealthContext): 
   const isLatestChange =
     findLastTaskChange(history) === change && now - parseTime(change.created_at) <= RECENT_CHANGE_MS;
   if (!isLatestChange && withImage.some(({ outcome }) => outcome === 'well')) return false;
-  const hasFailedTask = [...view.tasks.byService(id)].some(
-    ({ status, spec_version }) => status.state === 'failed' && spec_version.index >= change.spec_version.index,
+  const tasks = [...view.tasks.byService(id)].filter((task) => task.spec_version.index >= change.spec_version.index);
+  const hasRecovered = tasks.some(
+    ({ status, running_since }) => status.state === 'running' && now >= parseTime(running_since) + FAILURE_FREE_MS,
+  );
+  const hasFailedTask = tasks.some(
+    ({ status, updated_at }) =>
+      status.state === 'failed' && (!hasRecovered || now < parseTime(updated_at) + FAILURE_FREE_MS),
   );
   const fault = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1)?.fault;
   return isUpdatePaused(service) || hasFailedTask || fault?.service === spec.name;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Task } from '../../../proto/types.js';
-import { START_FIRST } from '../../testing/volume-cluster.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { ServiceSpec, Task } from '../../../proto/types.js';
+import { START_FIRST, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { prepareVirtualTime } from '../backup-sets/testing/set-world.js';
 import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
@@ -12,7 +13,10 @@ const ROLLBACK = { update_config: { parallelism: 1, failure_action: 'rollback' }
 const AUTOMATIC = { ...ROLLBACK, auto_update: '0 3 * * *' };
 const WATCHED = { rollback_on_failure: true, rollback_within: 3600e9 };
 const THREE = { mode: { replicated: { replicas: 3 } }, volumes: [{ source: APP, shared_by_tasks: true }] };
+const SIDECAR = 'shop_sidecar';
 
+const createSidecar = (version: string, settings: SpecOverrides = {}): ServiceSpec =>
+  createAppSpec('', { image: `sidecar:${version}`, mounts: [], ...settings }, SIDECAR);
 const listOldStarts = (world: UpgradeWorld): string[] => world.starts.filter((start) => start.startsWith('1 on 2'));
 const findRunning = (world: UpgradeWorld, name = APP): Task =>
   world.cluster.tasks(name).find(({ status }) => status.state === 'running')!;
@@ -171,4 +175,67 @@ test('way back: does not skip a version that works, but has only just started', 
   await world.sets.beginRestore({ set: findOffer(world)!.set });
   await world.pass();
   assert.deepEqual([world.listRunning(), world.data], [['app:2'], '2:orders']);
+});
+
+/** Opens a stack with a second service, which has no data, and whose versions that end in "-broken" exit. */
+async function openWithSidecar(app = createAppSpec('1')): Promise<UpgradeWorld> {
+  const world = await UpgradeWorld.open([]);
+  const { ends } = world.cluster;
+  world.cluster.ends = (task) => {
+    if (task.service_name !== SIDECAR) return ends(task);
+    return task.spec.container_spec.image.endsWith('-broken') ? 'failed' : undefined;
+  };
+  await world.deploy([app, createSidecar('1')]);
+  return world;
+}
+
+test('later deploy: its failure does not undo an upgrade that works, though the deploy of that has failed', async () => {
+  const world = await openWithSidecar();
+  await world.deploy([createAppSpec('2'), createSidecar('2-broken')]);
+  await world.deploy([createAppSpec('2'), createSidecar('3-broken')], { rollback_on_failure: true });
+  assert.deepEqual([world.listRunning(), listOldStarts(world)], [['app:2'], []]);
+  assert.match(world.revision.message, /not rolled back, since shop_app would get an earlier image/);
+});
+
+test('later deploy: is rolled back after an automatic upgrade, also if the app has just been restarted', async () => {
+  for (const hasCrashed of [false, true]) {
+    const world = await openWithSidecar(createAppSpec('1', AUTOMATIC));
+    await world.update(createAppSpec('2', AUTOMATIC));
+    await world.pass();
+    if (hasCrashed) await crash(world, findRunning(world));
+    await world.deploy([createAppSpec('2', AUTOMATIC), createSidecar('2-broken')], { rollback_on_failure: true });
+    assert.deepEqual([world.revision.cause, world.revision.state], ['rolled_back', 'succeeded']);
+    assert.deepEqual([world.listRunning(), world.listRunning(SIDECAR)], [['app:2'], ['sidecar:1']]);
+  }
+});
+
+test('way back: is no longer offered, and nothing is critical, once an app that has exited at first keeps serving', async () => {
+  const world = await UpgradeWorld.open();
+  const { ends } = world.cluster;
+  let firstId: string | undefined;
+  const isFirst = ({ id, spec }: Task): boolean => spec.container_spec.image === 'app:2' && (firstId ??= id) === id;
+  world.cluster.ends = (task) => ends(task) ?? (isFirst(task) ? 'failed' : undefined);
+  await world.deploy([createAppSpec('2')]);
+  assert.equal(world.service.update_status?.state, 'paused');
+  await world.pass(300);
+  assert.deepEqual([findOffer(world), world.listTroubles().map(({ title }) => title)], [undefined, []]);
+  assert.deepEqual([world.listRunning(), world.service.update_status?.state], [['app:2'], 'completed']);
+});
+
+test('way back: from a partial set names its flag, and the writes that the missing volume gives up', async () => {
+  const other = createSidecar('1', { mounts: [SIDECAR] });
+  const world = await openWithSidecar();
+  await world.deploy([createAppSpec('1'), other]);
+  world.sets.nodes.data.set(`${world.cluster.volume(SIDECAR).node_id}:${SIDECAR}`, 'files');
+  assert.match(await world.sets.backUp(), /2 volumes$/);
+  await world.pass(600);
+  world.sets.nodes.before = (name, request) => {
+    if (name === 'backup-store' && JSON.stringify(request).includes(`"volume":"${SIDECAR}"`))
+      throw swarmError('BACKUP_COMMAND_FAILED', { role: 'before', how: 'has exited with 1' });
+  };
+  await world.deploy([createAppSpec('2-broken'), other]);
+  const explanation = /--allow-partial shop"\. The set lacks the volume shop_sidecar, .*--allow-partial/;
+  assert.match(findOffer(world)!.advice, explanation);
+  assert.match(findOffer(world)!.advice, /That gives up 12 minutes of writes$/);
+  assert.match(world.listQuestions([createAppSpec('1')])[0]!.text, explanation);
 });

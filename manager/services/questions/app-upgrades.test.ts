@@ -150,3 +150,17 @@ test('upgrade without backup: nothing is said of a volume that the file excludes
   );
   assert.equal((await UpgradeWorld.open()).preview([createAppSpec('2')], { skip_backup: true }), null);
 });
+
+test('earlier image: after a failed rollback, the image that the data has is none', async () => {
+  const pin = (version: string): ServiceSpec => createAppSpec(`latest@sha256:${version.repeat(64)}`);
+  for (const [old, next] of [
+    [createAppSpec('1'), createAppSpec('2')],
+    [pin('1'), pin('2')],
+  ] as const) {
+    const world = await UpgradeWorld.open([old]);
+    await world.deploy([next]);
+    world.cluster.ends = ({ spec }) => (spec.container_spec.image.endsWith('1') ? 'failed' : undefined);
+    await world.rollBack(1, accept('EARLIER_IMAGE'));
+    assert.deepEqual([world.revision.state, listCodes(world, next)], ['failed', []]);
+  }
+});

@@ -3,7 +3,7 @@ import { formatShortList } from '../../../lib/short-list.js';
 import { listUnbackedPlaces } from '../../../model/app-upgrade/coverage.js';
 import { getServiceImage, isStatelessClient, mayConvertData } from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
-import { EXEMPTION_ADVICE, formatUpgradeRestore } from '../../../model/app-upgrade/text.js';
+import { adviseOnUpgradeSet, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
 import { withoutDigest } from '../../../model/image/reference.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
@@ -47,9 +47,7 @@ function askAboutEarlierImage({ view, now }: StoreMoment, spec: ServiceSpec, pro
       : `the earlier image ${earlierName} would start on data that ${laterName} may have converted`;
   const stack = spec.labels[STACK_LABEL] ?? '';
   const set = findUpgradeSet({ app_upgrade: later.upgrade }, view.stackBackups.get(stack), now);
-  const advice = set
-    ? `To bring back the images and the data from before the upgrade, use ${formatUpgradeRestore(stack, set)}`
-    : EXEMPTION_ADVICE;
+  const advice = set ? adviseOnUpgradeSet(stack, set) : EXEMPTION_ADVICE;
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${risk}. ${advice}`)];
 }
 
