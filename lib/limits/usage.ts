@@ -6,11 +6,9 @@ const MIB = 2 ** 20;
  */
 export const usageLimits = {
   /**
-   * The size limit for the folder of the history's LevelDB database. The four limits below are the size and the
-   * retention of data with a resolution of one minute and of half an hour. The two sizes leave a quarter of the total
-   * unused, since LevelDB frees space late.
+   * The size and the retention of data with a resolution of one minute and of half an hour. The history's folder may
+   * be a third larger than the two sizes together, since LevelDB frees space late.
    */
-  usage_disk_bytes: 256 * MIB,
   usage_minutes_bytes: 112 * MIB,
   usage_minutes_days: 3,
   usage_half_hours_bytes: 80 * MIB,

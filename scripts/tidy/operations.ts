@@ -41,6 +41,7 @@ const READERS = {
     'manager/data/backups/target-requests.ts',
     'manager/data/volumes/node-surveyor.ts',
   ],
+  'they convert the services that it stores': ['manager/cluster/migrations/steps/services.ts'],
   'they report it': [
     'manager/monitoring/',
     'manager/metrics/',

@@ -10,7 +10,7 @@ import { getClusterLevel } from '../../rules/objects/levels.js';
 import { getTable, type StoreKind } from '../../store/kinds.js';
 import { MIGRATION_ORIGIN } from '../../store/origin.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import type { Migration, ObjectPlanner } from './migration.js';
+import type { Migration, MigrationPlanner } from './migration.js';
 
 export interface MigrationRunOptions {
   migrations: readonly Migration[];
@@ -66,7 +66,7 @@ async function migrateKind<K extends StoreKind>(
   const planObject = (view: StoreView, id: string): StoreChange[] => {
     const object = getTable(view, kind).get(id);
     // Another manager may have finished meanwhile, and the loops then own the objects.
-    return object && !isMigrated(view, migrations) ? (plan[kind] as ObjectPlanner<K>)(object, view) : [];
+    return object && !isMigrated(view, migrations) ? (plan[kind] as MigrationPlanner<K>)(object, view) : [];
   };
   const commit = async (batch: readonly string[]): Promise<boolean> => {
     try {

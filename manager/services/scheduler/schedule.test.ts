@@ -6,7 +6,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { runToCompletion } from '../../../lib/slices.js';
-import { makeCluster, makeNode, makeService, makeTask } from '../../../proto/objects.js';
+import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import type { StoreChange } from '../../store/types.js';
@@ -212,14 +212,13 @@ test('scheduler: a node that is drained before the decision is committed does no
   await scheduler.stop();
 });
 
-test('scheduler: a task goes to its dispensable data, however full that node is, unless a filter refuses it', async () => {
+test('scheduler: a replica goes to its own copy of a volume, however full that node is, unless a filter refuses it', async () => {
   const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
   const [full, empty] = [node('n1', 'a', 9), node('n2', 'a', 9)];
-  const cluster: StoreChange = {
-    action: 'create',
-    kind: 'cluster',
-    object: makeCluster({ id: 'c', spec: { on_loss: 'empty' } }),
-  };
+  const web = makeService({
+    id: 'web',
+    spec: { name: 'web', mode: { replicated: { replicas: 4 } }, task_template: { container_spec: { mounts } } },
+  });
   const others = [1, 2, 3].map((id) => ({
     ...task(id, { cpus: 1, max: 0, spread: false }),
     node_id: 'n1',
@@ -230,10 +229,9 @@ test('scheduler: a task goes to its dispensable data, however full that node is,
     const spec = makeTask({ spec: { ...one.spec, container_spec: { mounts } } }).spec;
     const all = [...others, { ...one, spec, data_node_id }].map((each) => create('task', each));
     const store = await storeWith(new SimClock(), [
-      cluster,
       create('node', home),
       create('node', empty),
-      service,
+      { action: 'create', kind: 'service', object: web },
       ...all,
     ]);
     return runToCompletion(runSchedulingPass(runToCompletion(ClusterState.load(store.view, new SimClock())), 0))[0]?.to
