@@ -96,10 +96,6 @@ export const questionErrors = {
     '{changes}. To go on after that, run swarm with --accept append-only',
     'Restart it with the append-only file?',
   ),
-  LONE_SQLITE_FILE: defineQuestion(
-    '{changes}. To back up the file alone, run swarm with --accept lone-sqlite-file',
-    'Back up the file alone?',
-  ),
   DUMP_PIPE: defineQuestion('{changes}. To keep the pipe, run swarm with --accept dump-pipe', 'Keep the pipe?'),
   // Those of `swarm upgrade` (cli/hosts/upgrade/questions.ts).
   LOST_PATH: defineQuestion(

@@ -86,6 +86,15 @@ export function isSqliteFileWithoutLog(container: ContainerSpec, { target, volum
   return !container.mounts.some((mount) => mount.type === 'volume' && isWithin(`${target}-wal`, mount.target));
 }
 
+/** Whether a task writes to a SQLite file whose log is in no volume or folder, and so ends with the container. */
+export function losesSqliteLog({ mounts }: ContainerSpec, mount: Mount): boolean {
+  const { type, target, read_only, volume_options } = mount;
+  const subpath = volume_options?.subpath ?? '';
+  const names = type === 'bind' ? [target] : subpath === '' ? [] : [subpath, target];
+  if (read_only || !names.some((name) => SQLITE_FILE.test(name))) return false;
+  return !mounts.some((other) => other.type !== 'tmpfs' && isWithin(`${target}-wal`, other.target));
+}
+
 /** BGSAVE does not count, since it returns before the file is written. */
 const savesBeforeBackup = ({ before }: Pick<BackupPolicy, 'before'>): boolean => /\bsave\b/i.test(before.join(' '));
 

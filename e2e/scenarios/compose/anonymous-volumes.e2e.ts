@@ -12,6 +12,7 @@ import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { assertLoneSqliteFileRefused } from './lone-sqlite-file.js';
 
 test('data in an anonymous volume is announced, named by status, and kept after its task', async (t) => {
   const cluster = await Cluster.up(t, 1, 1, 1, {}, ['--task-history-limit', '1']);
@@ -92,4 +93,8 @@ test('data in an anonymous volume is announced, named by status, and kept after 
     await deploy(2, { labels, volumes: 'data:/data' });
     assert.equal(await cluster.swarm('exec', 'notes_app', 'cat', '/data/note'), 'precious\n');
   });
+
+  await chapter('a SQLite file that is mounted without its log is refused', () =>
+    assertLoneSqliteFileRefused(t, cluster),
+  );
 });

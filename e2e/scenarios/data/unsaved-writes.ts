@@ -1,4 +1,4 @@
-/** Backups of programs that keep confirmed writes outside their volume: a Redis with its defaults, and a SQLite file. */
+/** Backups of a program that keeps confirmed writes outside its volume: a Redis with its defaults. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { until } from '../../lab/run.js';
@@ -25,11 +25,6 @@ const defineRedis = (method: string, ...flags: string[]): object => ({
   },
   volumes: { data: { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *', method } } },
 });
-
-const SQLITE_STACK = {
-  'x-backup': { to: 'vault', method: 'freeze' },
-  services: { app: { image: 'busybox', pull_policy: 'never', volumes: ['./app.db:/srv/app.db'] } },
-};
 
 export async function backUpUnsavedWrites(
   t: TestContext,
@@ -99,15 +94,5 @@ export async function backUpUnsavedWrites(
     await backUp();
     assert.equal(await restore(), 3 * KEYS_PER_WRITE);
     await run('stack', 'rm', 'keys');
-  });
-
-  await chapter('the plan asks about a SQLite file that is mounted without its log', async () => {
-    const script = `mkdir /var/lib/app; cd /var/lib/app; echo rows >app.db; echo "$0" >compose.yaml
-      swarm stack deploy --convert-folders --dry-run app 2>&1`;
-    const plan = await cluster.lab.must('h1', ['sh', '-ec', script, JSON.stringify(SQLITE_STACK)]);
-    assert.match(
-      plan.replaceAll(/\s+/g, ' '),
-      /app_app mounts \/srv\/app\.db as a single file.*--accept lone-sqlite-file/,
-    );
   });
 }

@@ -1,34 +1,30 @@
-/** Asks before backups begin of a SQLite file that is mounted alone. Its latest writes are in a log beside it. */
-import { posix } from 'node:path';
-import { createQuestion } from '../../../model/questions/question.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
-import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
-import { findWriteGap } from '../../../model/volume/write-gaps.js';
-import type { Mount, ServiceSpec } from '../../../proto/types.js';
-import type { QuestionRule } from './context.js';
+/**
+ * Refuses a new mount of a SQLite file without its folder. SQLite's latest commits are in a log beside the file, and so
+ * in the container, which the next task does not get. No consent would keep them.
+ */
+import { swarmError } from '../../../lib/errors.js';
+import type { ChangeProposal } from '../../../model/questions/proposal.js';
+import { isCacheVolume } from '../../../model/volume/anonymous.js';
+import { losesSqliteLog } from '../../../model/volume/write-gaps.js';
+import type { ServiceSpec } from '../../../proto/types.js';
 
-/** A cache with `x-on-loss: empty` does not count, since its user can do without all of its data. */
-function listLoneFiles(spec: ServiceSpec): Mount[] {
+/** Leaves out caches, whose users can do without all of their data. */
+function listLoneFiles(spec: ServiceSpec): string[] {
   const { container_spec: container } = spec.task_template;
-  const sources = listLocalVolumes(spec.task_template);
-  return container.mounts.filter((mount) => {
-    const policy = sources.includes(mount.source) ? getEffectiveVolumePolicy(spec, mount.source) : undefined;
-    return (
-      policy?.backup && policy.on_loss !== 'empty' && findWriteGap(container, mount, policy.backup) === 'sqlite_log'
-    );
-  });
+  const mayStartEmpty = (source: string): boolean =>
+    spec.volumes.some((policy) => policy.source === source && policy.on_loss === 'empty');
+  return container.mounts
+    .filter((mount) => losesSqliteLog(container, mount))
+    .filter(({ source, target }) => !mayStartEmpty(source) && !isCacheVolume(spec, target))
+    .map(({ target }) => target);
 }
 
-export const findLoneSqliteFiles: QuestionRule = ({ services }) =>
-  services.flatMap(({ spec, before }) => {
-    const known = new Set((before ? listLoneFiles(before) : []).map(({ target }) => target));
-    return listLoneFiles(spec)
-      .filter(({ target }) => !known.has(target))
-      .map(({ target }) =>
-        createQuestion(
-          'LONE_SQLITE_FILE',
-          [spec.name],
-          `${spec.name} mounts ${target} as a single file, so its backups can lack the writes that SQLite keeps beside it, in ${posix.basename(target)}-wal. Mount a folder for the database`,
-        ),
-      );
-  });
+/** Throws LONE_SQLITE_FILE. A service that has such a mount keeps it, and a rollback may bring one back. */
+export function refuseLoneSqliteFiles({ services, isRollback }: ChangeProposal): void {
+  if (isRollback) return;
+  for (const { spec, before } of services) {
+    const known = before ? listLoneFiles(before) : [];
+    const path = listLoneFiles(spec).find((target) => !known.includes(target));
+    if (path !== undefined) throw swarmError('LONE_SQLITE_FILE', { name: spec.name, path });
+  }
+}
