@@ -28,10 +28,12 @@ export function findLaterVersion(
 ): LaterVersion | undefined {
   const stored = view.services.byName(spec.name);
   if (stored) return findLaterStoredVersion(view, stored, spec, proposed);
-  const image = findInheritedImage(view, spec, proposed);
+  const inherited = findInheritedImage(view, spec, proposed);
   const [former] = listPredecessors(view, spec);
-  if (image === undefined || !former || !isEarlierImage(view, former, getServiceImage(spec), image)) return undefined;
-  return { image, upgrade: view.services.byName(former.name)?.app_upgrade ?? null };
+  if (inherited === undefined || !former) return undefined;
+  const live = view.services.byName(former.name);
+  const { image, upgrade } = live ? findVersionOnData(view, live) : { image: inherited, upgrade: null };
+  return isEarlierImage(view, former, getServiceImage(spec), image) ? { image, upgrade } : undefined;
 }
 
 function findLaterStoredVersion(

@@ -99,10 +99,18 @@ test('failed upgrade: crashes within --rollback-within start no old image', asyn
 });
 
 test('failed upgrade: the stack is rolled back if the new image could not be pulled', async () => {
-  const world = await UpgradeWorld.open();
-  world.rejectImage('app:9');
-  await world.deploy([createAppSpec('9')], { rollback_on_failure: true });
-  assert.deepEqual([world.revision.restores, world.revision.state, world.listRunning()], [1, 'succeeded', ['app:1']]);
+  for (const [name, remove_services] of [
+    [APP, []],
+    ['shop_site', [APP]],
+  ] as const) {
+    const world = await UpgradeWorld.open();
+    world.rejectImage('app:9');
+    await world.deploy([createAppSpec('9', {}, name)], {
+      rollback_on_failure: true,
+      remove_services: [...remove_services],
+    });
+    assert.deepEqual([world.revision.restores, world.revision.state, world.listRunning()], [1, 'succeeded', ['app:1']]);
+  }
 });
 
 test('failed upgrade: old replicas keep serving, but are neither restarted nor moved with their image', async () => {
@@ -195,6 +203,17 @@ test('later deploy: its failure does not undo an upgrade that works, though the 
   await world.deploy([createAppSpec('2'), createSidecar('3-broken')], { rollback_on_failure: true });
   assert.deepEqual([world.listRunning(), listOldStarts(world)], [['app:2'], []]);
   assert.match(world.revision.message, /not rolled back, since shop_app would get an earlier image/);
+});
+
+test('later deploy: its rollback starts no old image either, if it has renamed or removed the upgraded app', async () => {
+  for (const renamed of [[createAppSpec('2', {}, 'shop_site')], []]) {
+    const world = await openWithSidecar();
+    await world.deploy([createAppSpec('2'), createSidecar('2-broken')]);
+    const options = { rollback_on_failure: true, remove_services: [APP] };
+    await world.deploy([...renamed, createSidecar('3-broken')], options);
+    assert.deepEqual(listOldStarts(world), []);
+    assert.match(world.revision.message, /not rolled back, since shop_app would get an earlier image/);
+  }
 });
 
 test('later deploy: is rolled back after an automatic upgrade, also if the app has just been restarted', async () => {

@@ -16,6 +16,7 @@ import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
 import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { checkStackRollback } from '../../rules/datasets/changes.js';
+import { findLaterVersion } from '../../rules/specs/later-version.js';
 import { judgeImageAgainstData } from '../../rules/tasks/upgrade-start.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
@@ -66,7 +67,10 @@ function needsRollback(view: StoreView, revision: StackRevision): boolean {
     .some(({ spec }) => spec.depends_on.some(({ service, required }) => required && isRestoredByRollback(service)));
 }
 
-/** Says why the leader must not roll the stack back, if that could start an older image on the data of an upgrade. */
+/**
+ * Says why the leader must not roll the stack back, if that could start an older image on the data of an upgrade. That
+ * is so wherever the plan of the same rollback would ask a user, and while a new image may be starting.
+ */
 export function findRollbackObstacle(view: StoreView, stack: string): string | undefined {
   const specs = findRollbackTarget(view.stackRevisions.byStack(stack))?.services ?? [];
   const live = listStackServices(view, stack);
@@ -75,10 +79,13 @@ export function findRollbackObstacle(view: StoreView, stack: string): string | u
     (!specs.some(({ name }) => name === spec.name) && findRenames([earlier], [spec]).length > 0);
   const names = specs
     .filter((spec) => !canSkipOnRollback(specs, spec))
-    .filter((spec) =>
-      live.some(
-        (service) => isSuccessor(spec, service) && judgeImageAgainstData(view, service, spec.task_template) !== 'safe',
-      ),
+    .filter(
+      (spec) =>
+        findLaterVersion(view, spec, specs) !== undefined ||
+        live.some(
+          (service) =>
+            isSuccessor(spec, service) && judgeImageAgainstData(view, service, spec.task_template) !== 'safe',
+        ),
     )
     .map(({ name }) => name);
   return names.length > 0
