@@ -4,10 +4,10 @@
  */
 import { STACK_LABEL } from '../../model/labels.js';
 import { listClaimedHosts } from '../../model/route/hosts.js';
-import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { listClaimedPortKeys } from './ports.js';
 import { listIdsInEitherSpec } from './references.js';
+import { TaskTable } from './tables.js';
 import type { StoreChange, StoreView } from './types.js';
 import type { ReadonlyTable } from './object-table.js';
 
@@ -23,11 +23,14 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
   get size(): number {
     return this.values().length;
   }
+  protected get hasChangedStored(): boolean {
+    return this.#changed.size > 0;
+  }
   get(id: string): T | undefined {
     return this.#changed.has(id) ? this.#changed.get(id) : (this.#added.get(id) ?? this.stored.get(id));
   }
   values(): T[] {
-    if (this.#changed.size === 0) return [...this.stored.values(), ...this.#added.values()];
+    if (!this.hasChangedStored) return [...this.stored.values(), ...this.#added.values()];
     return this.select(this.stored.values(), () => true);
   }
   put(object: T): void {
@@ -91,18 +94,37 @@ class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   }
 }
 
+/** Has indexes of its own, since a forecast puts thousands of tasks, and looks up the slot of each. */
 class DraftTaskTable extends DraftTable<Task, StoreView['tasks']> {
+  readonly #drafted = new TaskTable();
+
+  override put(task: Task): void {
+    super.put(task);
+    this.#drafted.put(task);
+  }
+  override remove(id: string): void {
+    super.remove(id);
+    this.#drafted.delete(id);
+  }
   byService(serviceId: string): Task[] {
-    return this.select(this.stored.byService(serviceId), (task) => task.service_id === serviceId);
+    return this.#merge((tasks) => tasks.byService(serviceId));
   }
   byNode(nodeId: string): Task[] {
-    return this.values().filter((task) => task.node_id === nodeId);
+    return this.#merge((tasks) => tasks.byNode(nodeId));
   }
   bySlot(serviceId: string, slot: number): Task[] {
-    return this.byService(serviceId).filter((task) => task.slot === slot);
+    return this.#merge((tasks) => tasks.bySlot(serviceId, slot));
   }
   byVolume(name: string): Task[] {
-    return this.select(this.stored.byVolume(name), (task) => listNodeIndependentVolumeNames(task).includes(name));
+    return this.#merge((tasks) => tasks.byVolume(name));
+  }
+  /** Keeps the order of the stored tasks, and appends those that match only in the draft. */
+  #merge(lookUp: (tasks: StoreView['tasks']) => Iterable<Task>): Task[] {
+    if (!this.hasChangedStored) return [...lookUp(this.stored), ...lookUp(this.#drafted)];
+    const matches = new Map<string, Task>();
+    for (const task of lookUp(this.stored)) matches.set(task.id, task);
+    for (const task of lookUp(this.#drafted)) matches.set(task.id, task);
+    return [...matches.values()].filter((task) => this.get(task.id) === task);
   }
 }
 

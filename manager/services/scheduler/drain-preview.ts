@@ -4,7 +4,6 @@ import { limits } from '../../../lib/limits.js';
 import type { PausableWork } from '../../../lib/slices.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getTaskReason } from '../../../model/reasons.js';
-import { isGlobal } from '../../../model/service/job-runs.js';
 import { formatTaskName } from '../../../model/task/name.js';
 import { isBeingMoved } from '../../../model/volume/activity.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
@@ -15,19 +14,15 @@ import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntim
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
 import { fitsOnInactiveNode } from '../../rules/placement/inactive-nodes.js';
-import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import { awaitsStandby, movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
-import { ClusterState } from './cluster-state.js';
-import { addDraftVolumes, scheduleForPreview } from './preview.js';
-import type { SchedulingDecision } from './schedule.js';
-import { createPreviewTask, isLive } from './task-changes.js';
+import { Forecast, isLive, isPlaced } from './forecast.js';
 
 /**
- * Runs the scheduler on an in-memory draft of the cluster store, in which the node is drained. All successor tasks are
- * placed at once. A real drain moves them a few at a time, so among equally good nodes the result may differ.
- * `timeToDeadline` is the time until the drain's deadline. This is a generator so that the caller can pause the work.
+ * `timeToDeadline` is the time until the drain's deadline. It affects only the downtimes: the tasks' fates are those
+ * before the deadline.
  */
 export function* previewDrain(
   view: StoreView,
@@ -35,50 +30,27 @@ export function* previewDrain(
   now: Millis,
   timeToDeadline: Millis = Infinity,
 ): PausableWork<DrainPreview> {
-  const storeDraft = createStoreDraft(view);
-  storeDraft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
-  const schedulerState = yield* ClusterState.load(storeDraft, { now: () => now });
   // The tasks that the drain affects. A database's standby server is omitted, since the leader replaces it separately.
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
-  const successors = new Map<Task, Task>();
+  const successors = yield* findSuccessors(view, node, live, now);
   // A deadline may pass before the standby is in sync, which is the longer downtime.
   const mayCatchUp = timeToDeadline === Infinity && node.status.state !== 'down';
-  const followsVolume = (task: Task): boolean =>
-    movesWithVolume(task, view) || (mayCatchUp && awaitsStandby(task, view));
-  /**
-   * For each service, which tasks go (`leaving`) and which replace them (`added`). The draft's volume records are
-   * computed from this.
-   */
-  const changes = [...Map.groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
-    const service = view.services.get(id);
-    if (!service || isGlobal(service)) return [];
-    /**
-     * The tasks that need a successor of their own. A task in another task's network namespace moves with that
-     * `owner_task`, and some tasks move with their volume.
-     */
-    const leaving = tasks.filter((task) => !task.owner_task && !followsVolume(task));
-    for (const [index, task] of leaving.entries())
-      successors.set(task, createSuccessor(task, service, view, now, index));
-    const newTasks = leaving.flatMap((task) => successors.get(task) ?? []);
-    return [
-      { service, taskChanges: { restarted: leaving, stopped: [], leaving, added: newTasks, created: newTasks.length } },
-    ];
-  });
-  for (const task of successors.keys()) schedulerState.resetTask(task.id, undefined);
-  for (const task of successors.values()) schedulerState.resetTask(task.id, task);
-  yield* addDraftVolumes(storeDraft, changes);
-  const decisions = yield* scheduleForPreview(schedulerState, now);
   /** Slot 0 is that of a global service's tasks, which simply stop. */
   const predictFate = (task: Task): Partial<DrainedTask> => {
+    if (task.slot === 0) return { fate: 'stops' };
     const owner = view.tasks.get(task.owner_task?.id ?? '');
-    if (owner && task.slot > 0) return predictFate(owner);
-    const successor = successors.get(task);
-    if (successor) return describePlacement(decisions.get(successor.id));
-    return { fate: task.slot > 0 && followsVolume(task) ? 'follows_volume' : 'stops' };
+    if (owner) return predictFate(owner);
+    if (movesWithVolume(task, view) || (mayCatchUp && awaitsStandby(task, view))) return { fate: 'follows_volume' };
+    const successor = successors.get(task.id);
+    if (!successor) return { fate: 'stops' };
+    if (successor.id !== task.id) return describePlacement(successor, view);
+    return awaitsStandby(task, view)
+      ? { fate: 'awaits_volume', reason: 'its standby is not in sync' }
+      : { fate: 'no_place', reason: successor.move_failure || 'its update has to go on first' };
   };
   const waitsForOtherNode = (task: Task): boolean => {
-    const successor = successors.get(task);
-    return successor !== undefined && fitsOnInactiveNode(view, successor, task, node.id);
+    const successor = successors.get(task.id);
+    return successor !== undefined && !isPlaced(successor) && fitsOnInactiveNode(view, successor, task, node.id);
   };
   const classifyTask = (task: Task): TaskFate => {
     const { fate = 'moves' } = predictFate(task);
@@ -93,16 +65,38 @@ export function* previewDrain(
   };
 }
 
-function createSuccessor({ slot }: Task, service: Service, view: StoreView, now: Millis, index: number): Task {
-  const slotTasks = [...view.tasks.bySlot(service.id, slot)];
-  return createPreviewTask(resolveSlotVersion(slotTasks, service, view), view, now, index, { slot }, slotTasks);
+/**
+ * Drains the node in a forecast. Returns, by the id of each of `tasks`, the newest task of its slot. That is the task
+ * itself if nothing replaces it.
+ */
+function* findSuccessors(
+  view: StoreView,
+  node: Node,
+  tasks: readonly Task[],
+  now: Millis,
+): PausableWork<Map<string, Task | undefined>> {
+  const draft = createStoreDraft(view);
+  draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain', drain_deadline: '' } });
+  // A new drain tries failed moves again.
+  for (const task of tasks) if (task.move_failure !== '') draft.tasks.put({ ...task, move_failure: '' });
+  const forecast = yield* Forecast.load(draft, now);
+  const services = [...new Set(tasks.flatMap(({ slot, service_id }) => (slot && view.services.get(service_id)) || []))];
+  for (const service of services) forecast.putService(service);
+  yield* forecast.reconcile();
+  const findNewest = ({ service_id, slot, canary }: Task): Task | undefined =>
+    draft.tasks.bySlot(service_id, slot).findLast((task) => isLive(task) && task.canary === canary);
+  const hasMoved = (task: Task): boolean => {
+    const newest = findNewest(task);
+    return !newest || (isPlaced(newest) && newest.node_id !== node.id);
+  };
+  yield* forecast.settle(() => tasks.every(hasMoved));
+  return new Map(tasks.map((task) => [task.id, findNewest(task)]));
 }
 
-function describePlacement(decision: SchedulingDecision | undefined): Partial<DrainedTask> {
-  if (decision?.node) return { to_node: getNodeName(decision.node) };
-  const status = decision?.to.status;
-  const isAwaitingVolume = status !== undefined && getTaskReason(status) === 'awaits_volume';
-  return { fate: isAwaitingVolume ? 'awaits_volume' : 'no_place', reason: status?.err ?? '' };
+function describePlacement(successor: Task, view: StoreView): Partial<DrainedTask> {
+  const { status, node_id } = successor;
+  if (isPlaced(successor)) return { to_node: formatNodeName(view, node_id) };
+  return { fate: getTaskReason(status) === 'awaits_volume' ? 'awaits_volume' : 'no_place', reason: status.err };
 }
 
 /**

@@ -165,7 +165,7 @@ function attachToOwner(task: Task, { spec }: Service, view: StoreView, leaving: 
  * Places all pending tasks. Returns the decisions by task id. Unlike the real scheduler, it does not wait for nodes to
  * check host paths.
  */
-export function* scheduleForPreview(state: ClusterState, now: Millis): PausableWork<Map<string, SchedulingDecision>> {
+function* scheduleForPreview(state: ClusterState, now: Millis): PausableWork<Map<string, SchedulingDecision>> {
   state.waitsForPathChecks = false;
   const byTask = new Map<string, SchedulingDecision>();
   yield* forEachInSteps(yield* runSchedulingPass(state, now), (decision) => byTask.set(decision.from.id, decision));
@@ -177,7 +177,7 @@ export function* scheduleForPreview(state: ClusterState, now: Millis): PausableW
  * searches of the nodes for existing data (`survey`), count as finished. No node is queried, so a volume without a
  * record counts as new.
  */
-export function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedServiceUpdate[]): PausableWork {
+function* addDraftVolumes(draft: StoreDraft, changes: readonly PredictedServiceUpdate[]): PausableWork {
   const names = new Set<string>();
   for (const { service, taskChanges } of changes) {
     const { leaving, restarted, added } = taskChanges;

@@ -8,12 +8,12 @@ import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
 import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getJobSize, getServiceMode } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { hasTerminated, isTaskOutdated, isOnLostNode, createTask } from '../../rules/tasks/task.js';
+import { isTaskOutdated, isOnLostNode, createTask } from '../../rules/tasks/task.js';
 import { findSlotDataNode } from '../../rules/volumes/data-node.js';
 import type { StoreView } from '../../store/types.js';
 import { getSlotState } from '../orchestrator/slot.js';
+import { isLive } from './forecast.js';
 
 export interface PredictedTaskChanges {
   /** Running or starting tasks that are replaced. */
@@ -166,16 +166,11 @@ function* predictForReplicatedJob(
 }
 
 const getJobIteration = (service: Service): number | undefined => service.job_status?.job_iteration?.index;
-/**
- * Whether the task is desired to run and has not terminated. Tasks that a rolling update has created before their
- * slot's turn (`prepared_ahead`) do not count.
- */
-export const isLive = (task: Task): boolean => isDesiredToRun(task) && !hasTerminated(task) && !task.prepared_ahead;
 const hasRunningTask = (tasks: readonly Task[], view: StoreView): boolean =>
   tasks.some((task) => task.status.state === 'running' && !isOnLostNode(task, view));
 
 /** Creates a task as the orchestrator would, in the state `pending`. */
-export function createPreviewTask(
+function createPreviewTask(
   service: Service,
   view: StoreView,
   now: Millis,
