@@ -18,7 +18,8 @@ test('messages: product code may not decide by their text', () => {
     "switch (status.message) { case 'a': }",
   ]) {
     assert.ok(isRefused(code), code);
-    for (const path of ['model/reasons.ts', 'manager/a.test.ts', 'e2e/a.ts']) assert.ok(!isRefused(code, path), path);
+    for (const path of ['manager/cluster/migrations/steps/statuses.ts', 'manager/a.test.ts', 'e2e/a.ts'])
+      assert.ok(!isRefused(code, path), path);
   }
 });
 
