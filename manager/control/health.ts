@@ -12,6 +12,7 @@ import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { findCallerRejection } from '../rules/objects/callers.js';
 import { findPendingRestore } from '../data/backups/loss.js';
+import { listRollbackQuestions } from '../rules/datasets/rollback-questions.js';
 import { explainUnmovable } from '../rules/placement/move-obstacles.js';
 import { findSpreadHints } from '../services/rebalance/hint.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -52,6 +53,7 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const input: HealthContext = {
     ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples, findSince, wasExplained },
     explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
+    listRollbackQuestions: (rollback) => listRollbackQuestions({ view, now: clock.now() }, rollback),
     findPendingRestore: (volume) => findPendingRestore({ view, now: clock.now() }, volume),
   };
   const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, quorumLossReason), clock, signal));

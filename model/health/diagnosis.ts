@@ -61,12 +61,21 @@ export function diagnoseProblems(
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(mainProblem, context);
   const isChangeSuspected = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
+  const withRollback = service ? appendRollbackIfSuspect(advice, service, since, context) : advice;
+  const rollback = isChangeSuspected || withRollback !== advice ? findRollbackSuggestion(mainProblem, context) : null;
   return {
     title,
     before,
-    advice: service ? appendRollbackIfSuspect(advice, service, since, context) : advice,
-    wayBack: isChangeSuspected ? findRollbackSuggestion(mainProblem, context) : null,
+    advice: [withRollback, ...describeRollbackLoss(rollback, context)].join('. '),
+    wayBack: isChangeSuspected ? rollback : null,
   };
+}
+
+/** Only the first sentence of a question names the data. The others advise on the stack file. */
+function describeRollbackLoss(rollback: WayBack | null, context: HealthContext): string[] {
+  const questions = (rollback && context.listRollbackQuestions?.(rollback)) ?? [];
+  const findings = questions.map(({ text }) => text.split(/\. (?=[A-Z])/)[0]);
+  return findings.length > 0 ? [`A rollback asks first: ${findings.join('; ')}`] : [];
 }
 
 function diagnoseNodeLoss(

@@ -4,6 +4,8 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
+import type { Question } from '../../proto/gen/swarm/v1/Question.js';
+import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -86,6 +88,8 @@ export interface HealthContext {
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
   /** Returns the automatic restore that awaits a lost volume, if any. Only managers can tell, for the same reason. */
   findPendingRestore?: ((volume: Volume) => PendingRestore | undefined) | undefined;
+  /** Returns what a rollback would ask about data. Only managers have the datasets. */
+  listRollbackQuestions?: ((rollback: WayBack) => Question[]) | undefined;
   /**
    * Returns when a problem began, as the leader has recorded it. Only counts a problem that the leader has seen without
    * interruption since then.

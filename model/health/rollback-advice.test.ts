@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeServiceSpec } from '../../proto/objects.js';
+import { makeWriteRecord } from '../../proto/blank.js';
+import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { ClusterCall } from '../cluster-api.js';
 
 const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
@@ -21,6 +23,16 @@ async function withService(first: string, more: ServiceSpecInput = {}): Promise<
   await world.services.create({ spec: { name: 'app', ...image(first), ...more } }, 'ana');
   await world.pass(15_000);
   return world;
+}
+
+async function reportWrite(world: AlertWorld, volume: string): Promise<void> {
+  const { id, data_epoch: epoch } = world.named('app');
+  const node = world.store.view.nodes.get(world.wanted(id)[0]!.node_id)!;
+  const last_write = formatRfc3339(world.clock.now());
+  const record = makeWriteRecord({ service: 'app', volume, target: '/data', path: '/', epoch, last_write });
+  const write_records = [...(node.description?.write_records ?? []), record];
+  const object = makeNode({ ...node, description: { ...node.description, write_records } });
+  await world.write({ action: 'update', kind: 'node', object });
 }
 
 async function waysBack(world: AlertWorld): Promise<unknown[]> {
@@ -56,6 +68,29 @@ test('way back: the advice names the same revision', async () => {
   await world.pass(60_000);
   const { troubles } = await world.api().getHealth({}, call);
   assert.match(JSON.stringify(troubles), /rollback --to 1 app/);
+});
+
+test('way back: the advice names the data that a rollback would give up', async () => {
+  const adviseAfterDeploys = async (volumes: string[]): Promise<string> => {
+    const world = await AlertWorld.start();
+    for (const [index, source] of volumes.entries()) {
+      const container_spec = { env: [`RUN=${index}`], mounts: [{ type: 'volume' as const, source, target: '/data' }] };
+      await world.deploy([shop('app', 'app:1', { task_template: { container_spec } })], { accept_empty_data: true });
+      await reportWrite(world, source);
+      await world.pass(15_000);
+    }
+    world.fails = () => true;
+    await world.fail(world.wanted(world.named('app').id)[0]!, {});
+    await world.pass(60_000);
+    const [trouble] = (await world.api().getHealth({}, call)).troubles;
+    assert.equal(trouble?.way_back?.revision, 1);
+    return trouble.advice;
+  };
+  assert.doesNotMatch(await adviseAfterDeploys(['first', 'first']), /asks first/);
+  assert.match(
+    await adviseAfterDeploys(['first', 'second']),
+    /A rollback asks first: app would get older data from the volume first .* the volume second [^.]*$/,
+  );
 });
 
 test('way back: there is none from a first version, a first deploy or a rollback', async () => {

@@ -21,6 +21,7 @@ import { runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { findPendingRestore } from '../../data/backups/loss.js';
+import { listRollbackQuestions } from '../../rules/datasets/rollback-questions.js';
 import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -77,6 +78,7 @@ export class IncidentLoop extends KeyedLoop<
     const healthContext: HealthContext = {
       ...{ view: store.view, now: clock.now(), times, samples, findSince, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
+      listRollbackQuestions: (rollback) => listRollbackQuestions({ view: store.view, now: clock.now() }, rollback),
       findPendingRestore: (volume) => findPendingRestore({ view: store.view, now: clock.now() }, volume),
     };
     try {
