@@ -71,6 +71,20 @@ test('directories: a server waits until the node of another one has said where i
   assert.equal(c.shown('staging'), 'pending: directory_in_use');
 });
 
+test('directories: it also waits while the other one has no task', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/db']);
+  hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
+  await c.deploy('db', server('/srv/db'));
+  await c.change({ action: 'update', kind: 'service', object: { ...c.view.services.byName('db')!, stopped: true } });
+  await c.settle(5000);
+  hosts.silent.add('h2');
+  await c.deploy('staging', server('/srv/link'));
+  await c.settle(5000);
+  assert.equal(c.shown('staging'), 'pending: awaits_path');
+});
+
 test('directories: a node that was silent for the first server is asked about its folder for the second', async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;

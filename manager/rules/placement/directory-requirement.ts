@@ -2,6 +2,7 @@
  * The placement requirement that keeps a task off a directory while another server has it, or while an earlier writer
  * may still write there. Pure.
  */
+import { listDirectoryUses } from '../../../model/dataset/use.js';
 import { isHostFolder, isOnSharedStorage, isSameDirectory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatestWrite } from '../../../model/directories/write-records.js';
 import {
@@ -33,6 +34,7 @@ import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Node, Service, Task, Volume, WriteRecord } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { withDatasets } from '../datasets/view.js';
 import { mayHaveContainer } from '../tasks/task.js';
 import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
@@ -151,6 +153,7 @@ export class DirectoryRequirement implements PlacementRequirement {
       };
       const other = [...info.listTasksWithMounts()]
         .map((task) => getWorkload(task, this.#view))
+        .concat(listFolderOwners(this.#view, info.node).map(getServiceWorkload))
         .filter(({ service }) => service !== this.#workload.service)
         .find((one) => listWrittenFolders(one).some((mount) => !isUnknown(mount) && wouldConflict(one, mount)));
       if (other)
@@ -329,6 +332,14 @@ export class DirectoryRequirement implements PlacementRequirement {
     });
     return [...running, ...lastWriters];
   }
+}
+
+/** Returns the services that have a host folder on the node, also between two of their tasks. */
+function listFolderOwners(view: StoreView, node: Node): Service[] {
+  const data = withDatasets(view);
+  return node.host_paths
+    .flatMap(({ path }) => listDirectoryUses(data, { volume: '', path, device: '', data_folder: '' }))
+    .flatMap((use) => (use.is_bound && use.node_id === node.id && view.services.byName(use.owner)) || []);
 }
 
 const listRecords = ({ description }: Node): WriteRecord[] => description?.write_records ?? [];
