@@ -1,5 +1,6 @@
 /** For tests: the leader's loops that place tasks with volumes, and nodes that obey at once, in virtual time. */
 import { millisToNanos, formatRfc3339, type Millis } from '../../lib/clock.js';
+import { changesMounts } from '../../model/dataset/comparison.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { isAfter, isTerminal, isDesiredToRun } from '../../model/task/state.js';
 import { markStale, withFilledCopy } from '../../model/volume/copies.js';
@@ -11,6 +12,7 @@ import type { SurveyNodeFunction } from '../data/volumes/ask-node.js';
 import { DatabaseRecorder } from '../data/volumes/database-recorder.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
 import { VolumeTracker } from '../data/volumes/tracker.js';
+import { withDataBinding } from '../rules/datasets/changes.js';
 import { computeUpdate } from '../rules/specs/service-changes.js';
 import { isOnLostNode } from '../rules/tasks/task.js';
 import { withOperationEnded, buildVolumeUpdate, withOperation } from '../rules/volumes/operation.js';
@@ -118,13 +120,16 @@ export class VolumeCluster extends VolumeStore {
     await this.settle();
   }
 
-  /** Creates or updates the services in one commit. */
+  /** Creates or updates the services in one commit, with consent to any change of their directories. */
   deployAll(byService: Record<string, SpecOverrides>): Promise<void> {
     const changes = Object.entries(byService).map(([name, overrides]): StoreChange => {
       const [old, spec] = [this.view.services.byName(name), specOf(name, overrides)];
       if (!old) return { action: 'create', kind: 'service', object: makeService({ id: `s${++this.#created}`, spec }) };
-      const change = computeUpdate({ view: this.view, now: this.clock.now() }, old, spec);
-      return { action: 'update', kind: 'service', object: { ...old, ...change } };
+      const moment = { view: this.view, now: this.clock.now() };
+      const next = { ...old, ...computeUpdate(moment, old, spec) };
+      const consent = { acceptsOlderData: true, acceptsEmptyData: true };
+      const object = changesMounts(old.spec, spec) ? withDataBinding(moment, old, next, consent) : next;
+      return { action: 'update', kind: 'service', object };
     });
     return this.change(...changes);
   }
