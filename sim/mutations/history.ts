@@ -95,8 +95,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'rolls back across a renamed volume without asking',
     file: 'model/dataset/rebind.ts',
-    find: "kind === 'older') return 'OLDER_DATA'",
-    replace: "kind === 'older') return undefined",
+    find: "return 'OLDER_DATA'",
+    replace: 'return undefined',
     rule: 'lost numbers',
     only: ['stack deploy', 'stack rollback'],
     isPromising: (plan) =>
