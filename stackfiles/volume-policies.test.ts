@@ -47,7 +47,9 @@ test('x-shared reaches all services of the volume, and is refused beside empty o
   const expected = [makeVolumePolicy({ source: 'st_data', shared_by_tasks: true })];
   for (const key of ['db', 'report']) assert.deepEqual(policies([text], key), expected);
   assert.deepEqual(policies([renderConfig(load(text).project)]), expected);
-  assert.deepEqual(policies([text, 'volumes: {data: {x-shared: false}}']), []);
+  assert.deepEqual(policies([text, 'volumes: {data: {x-shared: false}}']), [
+    makeVolumePolicy({ source: 'st_data', separate_copies: true }),
+  ]);
   assert.match(refused(stack('x-shared: true, x-on-loss: empty')), /a shared volume cannot have on-loss "empty"/);
   assert.match(refused(stack('x-share: true')), /misspelled: write "x-shared"/);
   const mount = ' web: {image: b, volumes: [{type: volume, source: data, target: /d, x-shared: true}]}\n';

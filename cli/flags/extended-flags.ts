@@ -141,7 +141,7 @@ const flags: readonly FlagDefinition<ServiceDraft>[] = [
   ),
   listFlag(
     '--shared-volume <volume[=false]>',
-    'Keep all tasks on the node with this volume, where they use one copy of it together',
+    'Let all tasks use one copy of this volume, on its node. With =false, each node has its own',
     (draft, values, flag) => {
       for (const value of values) setShared(draft.spec, flag, value);
     },

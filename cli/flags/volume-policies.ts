@@ -39,7 +39,8 @@ export function setShared(spec: ServiceSpec, flag: string, value: string): void 
   const source = value.replace(/=(true|false)$/, '');
   const mounted = listNamedVolumeSources(spec.task_template);
   if (!mounted.includes(source)) throw createNotMountedError(flag, value, mounted);
-  setPolicy(spec, source, { shared_by_tasks: !value.endsWith('=false') });
+  const isSeparate = value.endsWith('=false');
+  setPolicy(spec, source, { shared_by_tasks: !isSeparate, separate_copies: isSeparate });
 }
 
 function setPolicy(spec: ServiceSpec, source: string, change: Partial<VolumePolicy>): void {

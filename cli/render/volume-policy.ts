@@ -35,10 +35,11 @@ function formatStackBackup(policy: StackBackupPolicy): string[] {
 }
 
 export const formatVolumeSettings = (
-  { shared_by_tasks, standby, on_loss, restore_after, restore_max_age, backup }: VolumePolicy,
+  { shared_by_tasks, separate_copies, standby, on_loss, restore_after, restore_max_age, backup }: VolumePolicy,
   isInStackBackup: boolean,
 ): string[] => [
   ...(shared_by_tasks ? [' Shared:	by all tasks, on one node'] : []),
+  ...(separate_copies ? [' Shared:	no, each node has its own copy'] : []),
   ...(standby ? [' Standby:	synchronous, on another node'] : []),
   ...(on_loss === 'inherit' ? [] : [` On Loss:	${on_loss}`]),
   ...(restore_after > 0 ? [` Restore After:	${formatDuration(restore_after)}`] : []),

@@ -65,6 +65,7 @@ import { resolveImage, type ImageRegistry } from '../services/images/digests.js'
 import { ImageInspector } from '../services/images/inspector.js';
 import { requestRenewals } from '../services/pulls/system-image-writes.js';
 import { toDeployProposal, toPreviewProposal } from '../services/questions/proposals.js';
+import { checkServerReplicas } from '../rules/validate/server-replicas.js';
 import { collectQuestions } from '../services/questions/rules.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
 import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
@@ -157,8 +158,10 @@ function createMethod(options: ClusterApiOptions, { name, method }: ControlCallI
 /** The rules call the API as this manager, so that a caller with a restricted role gets the same questions. */
 const createQuestionFinder =
   (options: ClusterApiOptions, { signal, caller }: ClusterCall): QuestionFinder =>
-  (proposal) =>
-    collectQuestions(proposal, {
+  async (proposal) => {
+    // This is no question, since no consent would make it harmless.
+    if (!proposal.isRollback) for (const { spec } of proposal.services) checkServerReplicas(options.store.view, spec);
+    return collectQuestions(proposal, {
       view: options.store.view,
       now: options.clock.now(),
       cluster: buildClusterMethods(
@@ -170,6 +173,7 @@ const createQuestionFinder =
       holder: findRestrictedHolder(caller),
       callNode: options.callNode,
     });
+  };
 
 /** A handler may be synchronous. It returns nothing if its response has no fields. */
 type Handlers = {

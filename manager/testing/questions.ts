@@ -29,7 +29,13 @@ export async function ask(
   const [volumes, nodes] = [[...view.volumes.values()], [...view.nodes.values()]];
   const access = accessTo({ volumes, nodes, existing });
   const listAnonymousVolumes = () => Promise.resolve({ volumes: anonymous });
-  const cluster = { ...access.cluster, listAnonymousVolumes } as Partial<ClusterMethods> as ClusterMethods;
+  const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
+  const stored = {
+    getCluster: () => Promise.resolve(view.cluster()!),
+    listServices: () =>
+      Promise.resolve({ services: [...view.services.values()].map((service) => ({ ...counts, service })) }),
+  };
+  const cluster = { ...access.cluster, ...stored, listAnonymousVolumes } as Partial<ClusterMethods> as ClusterMethods;
   const questions = await collectQuestions(
     {
       ...{ services, removed: [], isRollback, skipsBackup: false },

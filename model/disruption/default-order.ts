@@ -43,6 +43,8 @@ export function canOverlap(spec: ServiceSpec): boolean {
 const STATEFUL_IMAGE =
   /(^|\/)(memcached|rabbitmq|nats|(eclipse-)?mosquitto|emqx|(cp-)?kafka|(cp-)?zookeeper|etcd|consul|vault|minio|meilisearch|typesense|qdrant|neo4j|cassandra|prometheus)(:[^/]*)?$/;
 
+export const isStatefulImage = (image: string): boolean => STATEFUL_IMAGE.test(withoutDigest(image));
+
 /**
  * Whether the service must run as a single instance although it has no exclusive files: two tasks at once would each
  * get only a part of the clients or the work.
@@ -54,7 +56,7 @@ function isSingleton({ mode, task_template: { container_spec: container } }: Ser
     recognizeContainerServer(container) !== undefined ||
     hostname !== '' ||
     mounts.some(({ source }) => source.endsWith('/docker.sock')) ||
-    STATEFUL_IMAGE.test(withoutDigest(image))
+    isStatefulImage(image)
   );
 }
 

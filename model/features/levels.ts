@@ -7,6 +7,8 @@
 export const QUESTIONS_LEVEL = 24;
 /** From this level on, an app upgrade records which earlier images have run beside its own. */
 export const CONCURRENT_IMAGES_LEVEL = 24;
+/** From this level on, replicas share a named volume unless their file asks for copies. */
+export const DEFAULT_SHARING_LEVEL = 24;
 /** From this level on, a node can ask Redis to save before a backup. */
 export const MEMORY_SAVES_LEVEL = 24;
 /** From this level on, encryption is required by default, so a stored `on` is a user's choice. */

@@ -18,6 +18,8 @@ export interface Feature {
 }
 
 export const FEATURES: readonly Feature[] = [
+  { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
+  { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },
   { name: 'the record of versions that ran side by side', level: 24, indicators: ['AppUpgrade.concurrent_images'] },
   {

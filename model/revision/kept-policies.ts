@@ -69,6 +69,7 @@ const STACK_FILE_KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
   restore_after: 'x-on-loss.after',
   restore_max_age: 'x-on-loss.max_age',
   shared_by_tasks: 'x-shared',
+  separate_copies: 'x-shared: false',
 };
 
 /** `target` are the services in the revision to roll back to, and `current` the services whose policies are kept. */

@@ -4,7 +4,8 @@
  * tasks must run there is "bound" to the volume, and is listed in the record's `services`. Only volumes whose names
  * depend neither on the node nor on the task id are considered.
  */
-import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
+import { makeVolumePolicy } from '../../proto/blank.js';
+import type { Cluster, OnLoss, Service, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
@@ -40,12 +41,29 @@ export function isSoleUser(spec: ServiceSpec, source: string, task: MountingTask
   if (!replicated && !job) return false;
   if (isNamedBySlot(source, task)) return true;
   if (!replicated) return Math.min(getJobSize(spec).concurrent, getJobSize(spec).completions) === 1;
-  return replicated.replicas <= 1 && !spec.autoscale;
+  return !mayRunSeveralReplicas(spec);
 }
 
+export type SharingService = Pick<Service, 'spec' | 'shared_volumes'>;
+
 /**
- * Whether the service's tasks share one copy of the volume (the stack file's option `x-shared`). The tasks of a global
- * service cannot, since they run on all nodes.
+ * Returns the specification as if it had `x-shared` for the volumes that its replicas share by default. The functions
+ * below expect this form. A single replica shares with nobody, so its successor still waits for it to stop.
+ */
+export function resolveSharing({ spec, shared_volumes: sources }: SharingService): ServiceSpec {
+  if (sources.length === 0 || !mayRunSeveralReplicas(spec)) return spec;
+  const shared = sources.map((source) =>
+    makeVolumePolicy({ ...spec.volumes.find((policy) => policy.source === source), source, shared_by_tasks: true }),
+  );
+  return { ...spec, volumes: [...spec.volumes.filter(({ source }) => !sources.includes(source)), ...shared] };
+}
+
+const mayRunSeveralReplicas = ({ mode, autoscale }: ServiceSpec): boolean =>
+  (mode.replicated?.replicas ?? 0) > 1 || Boolean(autoscale);
+
+/**
+ * Whether the service's tasks share one copy of the volume. The tasks of a global service cannot, since they run on all
+ * nodes.
  */
 export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): boolean =>
   Boolean(mode.replicated ?? mode.replicated_job) &&
@@ -91,10 +109,11 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
 /**
  * Returns the volumes whose true copies the task needs. A job that is not bound itself only needs the volumes to which
  * another service is bound. No task needs a volume that any node can recreate from the deploy's files, or one with a
- * driver, whose data every node may reach. `spec` is the current spec of the task's service.
+ * driver, whose data every node may reach.
  */
-export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: VolumeLookup): VolumeBinding[] {
+export function listVolumeBindings(task: MountingTask, service: SharingService, view: VolumeLookup): VolumeBinding[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
+  const spec = resolveSharing(service);
   const boundNames = listBoundVolumeNames(task, spec);
   return listNodeIndependentVolumeNames(task).flatMap((name): VolumeBinding[] => {
     const records = [...view.volumes.byName(name)];

@@ -33,8 +33,13 @@ export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpe
     .map(({ source }) => source);
 
 /** Whether the policy sets anything. Otherwise the cluster's setting applies. */
-export const hasExplicitPolicy = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
-  on_loss !== 'inherit' || backup !== null || shared_by_tasks || standby;
+export const hasExplicitPolicy = ({
+  on_loss,
+  backup,
+  shared_by_tasks,
+  separate_copies,
+  standby,
+}: VolumePolicy): boolean => on_loss !== 'inherit' || backup !== null || shared_by_tasks || separate_copies || standby;
 
 /** Drops the policies of volumes that the tasks do not mount. */
 export function filterMountedPolicies(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {

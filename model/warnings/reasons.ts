@@ -54,7 +54,7 @@ export const WARNING_REASONS = {
     shadowed_volume:
       'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. An update asks before it leaves data there, and backups fail instead of lacking it.',
     volume_per_node:
-      'Replicas each use the volume of their own node, as in Docker Swarm. It is not known yet that they write to it. A change asks before it splits or leaves a volume that has been written to.',
+      'Replicas that the file spreads, or that have had separate copies, each use the volume of their own node. It is not known yet that they write to it. A change asks before it splits or leaves a volume that has been written to.',
     unpinned_folder:
       'Tasks on several nodes each use the folder of their own host, as in Docker Swarm. The swarm cannot know whether the hosts have the same files, and it deletes none.',
     folder_writer_stays: 'Another service stays with a folder that a task leaves. The folder stays as it is.',

@@ -35,6 +35,7 @@ import {
 import { listSealedVariableWarnings } from './sealed-variables.js';
 import { listOnLossLabelWarnings } from './shared-storage.js';
 import { listSharedVolumeWarnings } from './shared-volumes.js';
+import { fetchChangesWithSharing } from './sharing-proposal.js';
 import { listVolumePolicyWarnings } from './volume-settings.js';
 import { listVolumeWarnings } from './volumes.js';
 import { listEndedArchiveWarnings } from './wal-archives.js';
@@ -87,6 +88,9 @@ const RULES = {
   socket: listDockerSocketWarnings,
 } satisfies Record<string, WarningRule>;
 
+/** These depend on which volumes replicas share. The others see the specifications as they will be stored. */
+const SHARING_TOPICS: readonly ChangeWarning['topic'][] = ['settings', 'shared', 'volumes', 'folders'];
+
 export interface ChangeWarning {
   topic: keyof typeof RULES;
   text: Warning;
@@ -95,9 +99,11 @@ export interface ChangeWarning {
 /** Call this before an update is stored: some rules compare the update with the running tasks. */
 export async function collectWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<ChangeWarning[]> {
   const inspected = { ...proposal, images: await fetchChangedImages(proposal, access) };
+  const withSharing = await fetchChangesWithSharing(inspected, access);
   const warnings: ChangeWarning[] = [];
   for (const [topic, rule] of Object.entries(RULES) as [ChangeWarning['topic'], WarningRule][]) {
-    for (const text of await rule(inspected, access)) warnings.push({ topic, text });
+    const changes = SHARING_TOPICS.includes(topic) ? withSharing : inspected;
+    for (const text of await rule(changes, access)) warnings.push({ topic, text });
   }
   return warnings;
 }

@@ -1,11 +1,10 @@
 /**
- * Finds out if a service's tasks seem to share a volume, as they would on a single host, although each node gives them a
- * separate copy. That happens to a local volume of a service with several tasks. A service with one task, or whose
- * stack file gives the volume `x-shared`, is instead "bound" to one copy: its tasks run on the node that has it.
- * `x-on-loss: empty` declares that the data is dispensable.
+ * Finds the volumes of which a service's tasks have a separate copy on each node, although their file does not say so
+ * of the volume: it only spreads the replicas, or they have had their copies before.
  */
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
+import type { ServerKind } from '../directories/servers.js';
 import { toWorkload } from '../directories/sharing.js';
 import { holdsData } from '../directories/state.js';
 import { isWritten } from '../directories/write-records.js';
@@ -15,10 +14,12 @@ import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isBoundToVolume, isSharedBy } from '../volume/binding.js';
 import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
+import { declaresCopies } from '../volume/default-sharing.js';
 import { resolveNodeIndependentVolumeName, listNodeIndependentVolumeNames, writesToVolume } from '../volume/names.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
 import type { Risk } from './risk.js';
+import { fetchChangesWithSharing } from './sharing-proposal.js';
 import { hasLocalData, listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
 import { createWarning, type Warning } from './warning.js';
 
@@ -30,7 +31,8 @@ interface UnsharedVolume {
   name: string;
 }
 
-export async function listUnsharedVolumeRisks(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Risk[]> {
+export async function listUnsharedVolumeRisks(changes: ProposedChanges, access: WarningRuleAccess): Promise<Risk[]> {
+  const proposal = await fetchChangesWithSharing(changes, access);
   const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
   const context = await fetchVolumeContext(access);
@@ -43,6 +45,8 @@ export async function listUnsharedVolumeRisks(proposal: ProposedChanges, access:
   return localVolumes.flatMap((unshared): Risk | Risk[] => {
     const question = findQuestion(unshared, context);
     if (question) return question;
+    if (declaresCopies(unshared.spec, unshared.source))
+      return toWarnings(unshared, describeExcludedData(unshared, context));
     const text =
       describeLostBinding(unshared) ??
       describeExcludedData(unshared, context) ??
@@ -51,22 +55,27 @@ export async function listUnsharedVolumeRisks(proposal: ProposedChanges, access:
   });
 }
 
-/** For a change of only the number of replicas, which needs no query of the cluster. */
-export const listScaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): Warning[] =>
-  listUnsharedVolumes(spec, before).flatMap((unshared) => toWarnings(unshared, describeLostBinding(unshared)));
-
 const toWarnings = ({ spec }: UnsharedVolume, text: string | undefined): Warning[] =>
   text ? [createWarning('volume_per_node', `${spec.name}: ${text}`)] : [];
 
-/** Asks only if tasks have written to the volume, and the change is what lets others start without those files. */
+/**
+ * Asks only if tasks have written to the volume, and the change is what lets others start without those files. A
+ * database's second replica would answer queries from an empty copy, so it is asked about whatever the volume's keys say.
+ */
 function findQuestion(unshared: UnsharedVolume, context: VolumeWarningContext): Question | undefined {
   const { spec, before, source, name } = unshared;
   const isWrittenOn = ({ description }: Node): boolean =>
     description?.write_records.some((record) => record.volume === name && isWritten(record)) ?? false;
   const writtenNodes = context.nodes.filter(isWrittenOn);
-  if (writtenNodes.length === 0 || isDispensable(spec, source) || isCache(spec, source)) return undefined;
-  const reachesEmptyNode = listAllowedNodes(spec, context).some((node) => !writtenNodes.includes(node));
-  const split = reachesEmptyNode ? describeLostBinding(unshared) : undefined;
+  const server = findServer(spec, source);
+  const isDatabase = server !== undefined && !spec.quorum?.group && !(server.mayBeCache && isDispensable(spec, source));
+  if (!isDatabase && (writtenNodes.length === 0 || isDispensable(spec, source) || isCache(spec, source)))
+    return undefined;
+  const allowedNodes = listAllowedNodes(spec, context);
+  const reachesEmptyNode =
+    writtenNodes.length === 0 ? allowedNodes.length > 1 : allowedNodes.some((node) => !writtenNodes.includes(node));
+  const wasDeclared = before !== null && declaresCopies(before, source);
+  const split = reachesEmptyNode && (isDatabase || !wasDeclared) ? describeLostBinding(unshared) : undefined;
   if (split) return createQuestion('SPLIT_DATA', [spec.name], `${spec.name}: ${split}`);
   const wasExcluded = before && describeExcludedData({ ...unshared, spec: before }, context) !== undefined;
   const excluded = wasExcluded ? undefined : describeExcludedData(unshared, context);
@@ -104,7 +113,7 @@ const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, sour
 function describeLostBinding({ spec, before, source }: UnsharedVolume): string | undefined {
   if (!before || !listLocalVolumes(before.task_template).includes(source)) return undefined;
   if (isSharedBy(before, source))
-    return `without x-shared, its tasks go on where they run, but no longer wait for the volume ${source} or move with it. One that starts on another node gets an empty volume there`;
+    return `its tasks go on where they run, but no longer share the volume ${source}, wait for it or move with it. One that starts on another node gets an empty volume there`;
   if (
     isJob(spec) ||
     before.mode.replicated?.replicas !== 1 ||
@@ -148,7 +157,6 @@ function describeDivergence(
   context: VolumeWarningContext,
 ): string | undefined {
   const { spec, source, name } = unshared;
-  if (isDispensable(spec, source)) return undefined;
   const others = specs.filter((other) => other.name !== spec.name && specMountsVolume(other, name));
   // No warning for a job whose volume a service also mounts, since the job is placed where that service's data is.
   if (isJob(spec) && others.some((other) => !isJob(other))) return undefined;
@@ -156,17 +164,23 @@ function describeDivergence(
   const nodes = new Set([spec, ...writers].flatMap((user) => listAllowedNodes(user, context)));
   if (writers.length === 0 || nodes.size < 2) return undefined;
   return writers.includes(spec)
-    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${formatSharingAdvice(spec, source)}. If the data is dispensable, say so with "x-on-loss: empty"`
+    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${formatDatabaseAdvice(spec, source) ?? `${formatSharingAdvice(spec, source)}. If they need no common data, say so with "x-shared: false"`}`
     : `its tasks read the volume ${source}, which ${formatShortList(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${formatSharingAdvice(spec, source)}`;
 }
 
-/** Returns undefined unless the service runs a database server on the volume, of which `x-shared` would start only one. */
-function formatDatabaseAdvice(spec: ServiceSpec, source: string): string | undefined {
+/** Returns the database server that has its data on the volume. */
+function findServer(spec: ServiceSpec, source: string): ServerKind | undefined {
   const { server, mounts } = toWorkload(buildFirstSlotTask(spec), { spec });
   const hasData = mounts.some((mount) => mount.source === source && mount.mayConflict && mount.dataPath !== undefined);
-  return server && hasData
-    ? `${server.kind.name} servers cannot share their files, so use one replica. For a separate database in each, put {{.Task.Slot}} into the volume's name`
-    : undefined;
+  return hasData ? server?.kind : undefined;
+}
+
+function formatDatabaseAdvice(spec: ServiceSpec, source: string): string | undefined {
+  const server = findServer(spec, source);
+  return (
+    server &&
+    `${server.name} servers cannot share their files, so use one replica. For a separate database in each, put {{.Task.Slot}} into the volume's name`
+  );
 }
 
 function formatSharingAdvice(spec: ServiceSpec, source: string): string {

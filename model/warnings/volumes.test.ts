@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { ClusterInput } from '../../proto/gen/swarm/v1/Cluster.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
@@ -14,10 +15,10 @@ import { plainEngines } from './testing/cluster.js';
 const nodes = ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } }));
 const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
 
-type SpecOverrides = ServiceSpecInput & { on?: string; mount?: MountInput };
-function db({ on, mount, ...spec }: SpecOverrides = {}): ServiceSpec {
+type SpecOverrides = ServiceSpecInput & { on?: string; mount?: MountInput; max_replicas?: number };
+function db({ on, mount, max_replicas = 0, ...spec }: SpecOverrides = {}): ServiceSpec {
   const container_spec = { mounts: [{ type: 'volume' as const, source: 'data', target: '/d', ...mount }] };
-  const placement = { constraints: on ? [`node.hostname==${on}`] : [] };
+  const placement = { constraints: on ? [`node.hostname==${on}`] : [], max_replicas };
   return makeServiceSpec({ name: 'db', task_template: { container_spec, placement }, ...spec });
 }
 
@@ -30,13 +31,14 @@ interface Setting {
 }
 async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {}): Promise<string> {
   const { before = null, cluster: input, record, forecast = EMPTY_FORECAST } = setting;
-  const stored = makeCluster({ spec: { on_loss: 'wait' }, ...input });
+  const stored = makeCluster({ feature_level: FEATURE_LEVEL, spec: { on_loss: 'wait' }, ...input });
   const data = { name: 'data', node_id: 'h1', services: ['db'], has_data: true, in_use: true };
   const volumes = record ? [makeVolume({ ...data, ...record })] : [];
   const cluster = {
     ...plainEngines,
-    ...{ listServices: unexpected, listTasks: unexpected, preview: unexpected, findListeners: unexpected },
+    ...{ listTasks: unexpected, preview: unexpected, findListeners: unexpected },
     ...{ listNetworks: unexpected, listRoutes: unexpected, getConfig: unexpected },
+    listServices: () => Promise.resolve({ services: [] }),
     getCluster: () => Promise.resolve(stored),
     listVolumes: () => Promise.resolve({ volumes }),
     listNodes: () => Promise.resolve({ nodes }),
@@ -47,11 +49,13 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
 }
 const choosing = (on_loss: 'wait' | 'empty', source = 'data'): SpecOverrides => ({ volumes: [{ source, on_loss }] });
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
+const spread = (count: number): SpecOverrides => ({ ...replicas(count), max_replicas: 1 });
 const backedUp = (backup: BackupPolicyInput): SpecOverrides => ({ volumes: [{ source: 'data', backup }] });
 
 test('a choice has no effect on tasks that use the copy of their node, or a driver', async () => {
   const wait = choosing('wait');
-  assert.match(await warnings(db({ ...wait, ...replicas(2) })), /changes nothing .* "data-\{\{\.Task\.Slot\}\}"$/m);
+  assert.equal(await warnings(db({ ...wait, ...replicas(2) })), '');
+  assert.match(await warnings(db({ ...wait, ...spread(2) })), /changes nothing .* "data-\{\{\.Task\.Slot\}\}"$/m);
   assert.match(await warnings(db({ ...wait, mode: { global: {} } })), /changes nothing .* global service/);
   const mount = { volume_options: { driver_config: { name: 'rexray' } } };
   assert.match(await warnings(db({ ...wait, mount })), /changes nothing .* it has a driver/);
@@ -67,14 +71,15 @@ test('constraints that give a service other data under the same name are named o
   assert.equal(await warnings(db({ name: 'copy' }), { record: {} }), '');
 });
 
-test('the step from one replica to several says what becomes of the first copy', async () => {
-  assert.match(await warnings(db(replicas(3)), { before: db() }), /^db: replicas on other nodes get an empty volume/);
+test('the step from one replica to several that spread says what becomes of the first copy', async () => {
+  assert.equal(await warnings(db(replicas(3)), { before: db() }), '');
+  assert.match(await warnings(db(spread(3)), { before: db() }), /^db: replicas on other nodes get an empty volume/);
   assert.match(
-    await warnings(db(replicas(3)), { before: db() }),
+    await warnings(db(spread(3)), { before: db(spread(1)) }),
     /returns to the first copy, and the others are split\. .*x-shared[^\n]*$/,
   );
   for (const count of [0, 2])
-    assert.doesNotMatch(await warnings(db(replicas(3)), { before: db(replicas(count)) }), /first copy/);
+    assert.doesNotMatch(await warnings(db(spread(3)), { before: db(replicas(count)) }), /first copy/);
 });
 
 test('a service that returns to one replica needs its first copy, also where its constraints forbid that', async () => {

@@ -164,6 +164,7 @@ const volumePolicyFormat = message<VolumePolicy>({
   restore_max_age: at('x-on-loss.max_age', duration),
   backup: at('x-backup', backupFormat),
   shared_by_tasks: at('x-shared'),
+  separate_copies: at('x-shared', (isSeparate) => (isSeparate ? toSetting('false') : [])),
   standby: at('x-standby'),
 });
 

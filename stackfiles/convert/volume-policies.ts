@@ -20,11 +20,11 @@ import { findRunOnceServices } from './runs-once.js';
 export function convertVolumePolicies(key: string, project: Project, stack: string): VolumePolicyInput[] {
   const policies = new Map<string, VolumePolicyInput>();
   for (const volumeKey of listVolumeKeys(project.services[key] ?? {}).sort()) {
-    const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
+    const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared } = project.volumes[volumeKey] ?? {};
     const { action: on_loss, after = 0, max_age = 0 } = expandOnLoss(onLoss);
     const standby =
       project.volumes[volumeKey]?.['x-standby'] === true && listLongRunningUsers(volumeKey, project).includes(key);
-    if (!on_loss && !backup && !isShared && !standby) continue;
+    if (!on_loss && !backup && isShared === undefined && !standby) continue;
     const source = getClusterVolumeName(volumeKey, project, stack);
     /** The service in whose task the backup's commands run. */
     const commandService =
@@ -37,7 +37,8 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
       restore_after: after,
       restore_max_age: max_age,
       backup: backup ? convertBackup(backup, commandService === key ? '' : `${stack}_${commandService}`) : null,
-      shared_by_tasks: isShared,
+      shared_by_tasks: isShared === true,
+      separate_copies: isShared === false,
       standby,
     });
   }

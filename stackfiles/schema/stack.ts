@@ -14,6 +14,7 @@ import {
   extensible,
   field,
   flag,
+  withZero,
   ignored,
   reportInvalid,
   isEmptyScalar,
@@ -67,11 +68,11 @@ const volumeKeys = extensible({
   ),
   'x-on-loss': field(
     onLoss,
-    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data (on shared storage, with it). Default: `wait` with `x-backup` or `x-shared`, and otherwise the setting of the cluster.',
+    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data (on shared storage, with it). Default: `wait` with `x-backup` or for a shared volume, and otherwise the setting of the cluster.',
   ),
   'x-shared': field(
-    flag,
-    'Keeps all tasks that mount the volume on the node with its data, where they use one copy together. Otherwise replicas on different nodes each have their own.',
+    withZero(flag),
+    '`false` gives each replica the copy of its own node. `true` keeps all tasks on the node with the data, also if they have had separate copies. Default: replicas share the volume, unless the file spreads them.',
   ),
   'x-standby': field(
     flag,

@@ -3,9 +3,8 @@ import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listAskedQuestions } from '../../../model/questions/question.js';
-import { isAnyAccepted, type ConsentOptions } from '../../../model/questions/consent.js';
+import type { ConsentOptions } from '../../../model/questions/consent.js';
 import { buildScaledSpec } from '../../../model/service/scaling.js';
-import { listScaledVolumeWarnings } from '../../../model/warnings/unshared-volumes.js';
 import { updateServiceWithRetry } from '../../../client/change-service.js';
 import { fetchStackFollows } from '../../../client/stack/follows.js';
 import { sortDependentsFirst } from '../../../model/stack/dependency-order.js';
@@ -95,10 +94,9 @@ async function scaleService(
   }
   const service = await app.cluster.getService({ ref });
   const spec = buildScaledSpec(service.spec, count);
-  await runWithConsentPrompts(app, options, async (consent) => {
-    await updateServiceWithRetry(createClusterContext(app), service, spec, consent);
-    if (!isAnyAccepted(consent, 'SPLIT_DATA')) app.warn(listScaledVolumeWarnings(spec, service.spec));
-  });
+  await runWithConsentPrompts(app, options, (consent) =>
+    updateServiceWithRetry(createClusterContext(app), service, spec, consent),
+  );
   await warnIfFollowPaused(app, spec.labels[STACK_LABEL]);
   return { id: service.id, name: service.spec.name };
 }

@@ -135,12 +135,8 @@ test('service update --shared-volume: it is kept beside --on-loss, and can be ta
   };
   assert.equal(await update('--shared-volume data --on-loss wait'), 'by all tasks, on one node');
   assert.equal(await update('--on-loss data='), 'by all tasks, on one node');
-  assert.equal(await update('--shared-volume data=false'), undefined);
+  assert.equal(await update('--shared-volume data=false'), 'no, each node has its own copy');
   assert.match((await swarm('service update --shared-volume dta db')).err, /a volume that the service mounts: data/);
-});
-
-test('service scale: warns that further replicas get empty volumes', async () => {
-  assert.match((await swarm('service scale -d db=2')).err, /^Warning: db: replicas on other nodes get an empty volume/);
 });
 
 test('volume use: says what is stale now, and starts empty only after a confirmation', async () => {

@@ -72,15 +72,15 @@ test('replicas that share a volume', async (t) => {
   const allGet = (text: string): Promise<void> =>
     until(`all visitors get "${text}"`, async () => (await visits()).join() === text);
 
-  await chapter('without the key, the first deploy warns, and each replica has its own files', async () => {
-    assert.match(await deploy(stack(BACKUP)), /blog_web: its tasks write to the volume blog_site, .*x-shared: true/);
+  await chapter('with x-shared: false, each replica has its own files', async () => {
+    await deploy(stack(`x-shared: false, ${BACKUP}`));
     await upload('h2', 'first');
     await upload('h3', 'second');
     assert.deepEqual(await visits(), ['first', 'second']);
     await cluster.swarm('volume', 'backup', 'h3:blog_site');
   });
 
-  await chapter('with the key, the replica on the true copy goes on, and the other copy is kept', async () => {
+  await chapter('with x-shared: true, the replica on the true copy goes on, and the other copy is kept', async () => {
     const [staying] = await replicasOn('h2');
     const said = await deploy(stack(`x-shared: true, ${BACKUP}`));
     assert.match(said, /all tasks will use the copy on h2\. .* The files on h3 are kept/);

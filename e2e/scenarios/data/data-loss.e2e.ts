@@ -12,6 +12,7 @@ import { folder } from '../folder.js';
 import { Ledger } from '../ledger.js';
 import { changePostgresPassword } from './password-change.js';
 import { clusterWith } from './postgres-stack.js';
+import { scaleSiteWithUploads } from './scaled-uploads.js';
 import { deployStagingBesideProduction, renameDatabase } from './second-server.js';
 import { stallDaemonOnSharedStorage } from './shared-storage.js';
 import { backUpUnsavedWrites } from './unsaved-writes.js';
@@ -82,6 +83,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
 
   await backUpUnsavedWrites(t, cluster, chapter);
   await changePostgresPassword(cluster, chapter);
+  await scaleSiteWithUploads(cluster, chapter);
   await renameDatabase(cluster, chapter);
   await deployStagingBesideProduction(cluster, chapter);
   await stallDaemonOnSharedStorage(cluster, chapter);

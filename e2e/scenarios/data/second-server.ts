@@ -38,15 +38,13 @@ export async function renameDatabase(cluster: Cluster, chapter: Chapter): Promis
     server = await project.verifyAndWrite(volume, 'books_postgres');
   });
 
-  await chapter('with x-shared, a second replica of the database waits', async () => {
+  await chapter('a second replica of the database is refused, by a scale and by a deploy', async () => {
+    const refusal = /several servers on the files of the volume books_db/;
+    assert.match(await project.type('! swarm service scale books_postgres=2'), refusal);
     const postgres = { ...definePostgres('db'), scale: 2 };
     await project.writeFile({ services: { postgres }, volumes: { db: { 'x-shared': true } } });
-    await project.type('swarm stack deploy --detach');
-    const listStates = () => cluster.tasks('books_postgres').map(({ status }) => status.reason_code || status.state);
-    const isDecided = (state: string): boolean => state === 'running' || state === 'directory_in_use';
-    await cluster.until('both replicas run or wait', () => listStates().filter(isDecided).length === 2);
+    assert.match(await project.assertRefused('swarm stack deploy', 'VOLUME_HAS_SERVER'), refusal);
     assert.equal(await project.verifyAndWrite(volume, 'books_postgres'), server);
-    await project.type('swarm service scale books_postgres=1');
   });
 
   const others = ['by-swarm', 'by-docker'];

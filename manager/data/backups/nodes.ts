@@ -62,7 +62,7 @@ export function listTasksNeedingVolume(view: StoreView, { id, name }: Volume): {
 
 function listBoundVolumes(task: Task, view: StoreView): Volume[] {
   const service = view.services.get(task.service_id);
-  return service ? listVolumeBindings(task, service.spec, view).flatMap(({ volume }) => volume ?? []) : [];
+  return service ? listVolumeBindings(task, service, view).flatMap(({ volume }) => volume ?? []) : [];
 }
 
 function listPodPeerSlotTasks({ service_id, slot }: Task, view: StoreView): Task[] {

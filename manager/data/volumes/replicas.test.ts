@@ -18,6 +18,11 @@ import { VolumeApi } from './requests.js';
 const { signal } = new AbortController();
 const SHARED = { volumes: [{ source: 'data', shared_by_tasks: true }] };
 const TWO = { mode: { replicated: { replicas: 2 } } };
+const COPIES = { volumes: [{ source: 'data', separate_copies: true }] };
+/** A port of the host leaves room for one replica on each node. */
+const SPREAD: SpecOverrides = {
+  endpoint_spec: { ports: [{ target_port: 80, published_port: 80, publish_mode: 'host' }] },
+};
 const READS = { mounts: ['data:ro'] };
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
@@ -76,12 +81,15 @@ function apiOf(c: VolumeCluster): VolumeApi {
   return new VolumeApi({ ...c.options, callNode: answer as CallNode });
 }
 
-test('plan: the first one warns of replicas that write to one name, and names the key', async () => {
+test('plan: it warns of tasks that write to separate copies which the volume does not ask for', async () => {
   const c = await start();
   const jobs = { mode: { replicated_job: { max_concurrent: 2, total_completions: 2 } } };
-  for (const web of [TWO, { autoscale: { min: 1, max: 3 } }, jobs])
+  for (const web of [{ ...TWO, ...SPREAD }, jobs])
     assert.match(await plan(c, { web }), /^web: its tasks write to the volume data, [^\n]*"x-shared: true"[^\n]*$/);
   const harmless: SpecOverrides[] = [
+    TWO,
+    { autoscale: { min: 1, max: 3 } },
+    { ...TWO, ...COPIES },
     { ...TWO, ...SHARED },
     { ...TWO, ...on('h1') },
     { ...TWO, ...READS },
@@ -96,16 +104,15 @@ test('plan: the first one warns of replicas that write to one name, and names th
 test('plan: the replicas of a database are not told to share their volume', async () => {
   const mounts = [{ type: 'volume' as const, source: 'data', target: '/var/lib/postgresql/data' }];
   const db = { task_template: { container_spec: { image: 'postgres:15', mounts } } };
-  for (const c of [await start(), await start({ db })]) {
-    const said = await plan(c, { db: { ...db, ...TWO } });
-    assert.match(said, /PostgreSQL servers cannot share their files, so use one replica/);
-    assert.doesNotMatch(said, /x-shared/);
-  }
+  const said = await plan(await start(), { db: { ...db, ...TWO, ...SPREAD } });
+  assert.match(said, /PostgreSQL servers cannot share their files, so use one replica/);
+  assert.doesNotMatch(said, /x-shared/);
 });
 
-test('plan: the first one warns of replicas that read what another service writes', async () => {
+test('plan: the first one warns of spread replicas that read what another service writes', async () => {
   const warning = /^nginx: its tasks read the volume data, which php writes\. [^\n]*"x-shared: true"[^\n]*$/;
-  const nginx = { ...TWO, ...READS };
+  const nginx = { ...TWO, ...READS, ...SPREAD };
+  assert.equal(await plan(await start(), { php: {}, nginx: { ...TWO, ...READS } }), '');
   assert.match(await plan(await start(), { php: {}, nginx }), warning);
   const c = await start({ php: on('h1') });
   assert.match(await plan(c, { nginx }), warning);
@@ -132,7 +139,10 @@ test('plan: replicas that wait for a drained node would start empty without thei
 test('plan: constraints that exclude all data of the replicas are named, also while no task runs', async () => {
   const c = await start({ web: { ...TWO, ...on('h3') } });
   await c.remove('web');
-  assert.match(await plan(c, { web: { ...TWO, ...on('h1') } }), /^web: the data .* is on h3, .* replicas start empty/);
+  assert.match(
+    await plan(c, { web: { ...TWO, ...COPIES, ...on('h1') } }),
+    /^web: the data .* is on h3, .* replicas start empty/,
+  );
   assert.equal(await plan(c, { web: { ...TWO, ...on('h3') } }), '');
 });
 
@@ -148,7 +158,11 @@ test('plan: for x-shared on spread services, it names the copy that the leader t
   await c.deployAll(shared);
   assert.deepEqual([c.shown('nginx'), c.shown('php')], ['running on h2', 'running on h2, running on h2']);
   assert.equal(await plan(c, shared), '');
-  assert.match(await plan(c, byService), /^php: without x-shared, its tasks go on where they run[^\n]*$/);
+  assert.equal(await plan(c, byService), '');
+  assert.match(
+    await plan(c, { php: { ...TWO, ...SPREAD } }),
+    /^php: its tasks go on where they run, but no longer share/,
+  );
 });
 
 test('plan: x-shared that cannot hold, or changes nothing', async () => {

@@ -16,7 +16,7 @@ const replicas = (count: number) => ({ mode: { replicated: { replicas: count } }
 /** Returns the ids of the records that the task is bound to. */
 function boundTo({ view }: VolumeStore, id: string) {
   const task = view.tasks.get(id)!;
-  return listVolumeBindings(task, view.services.get(task.service_id)!.spec, view).map(({ volume }) => volume?.id);
+  return listVolumeBindings(task, view.services.get(task.service_id)!, view).map(({ volume }) => volume?.id);
 }
 
 test('volume records: a new service gets one without a node, and its task waits for a survey', async () => {

@@ -10,7 +10,12 @@ import { explainUnschedulable, isSchedulable } from '../../../model/node/schedul
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { getVolumeActivity, getFutureNodeId } from '../../../model/volume/activity.js';
-import { listVolumeBindings, resolveOnLossPolicy, sharesVolumeName } from '../../../model/volume/binding.js';
+import {
+  listVolumeBindings,
+  resolveOnLossPolicy,
+  resolveSharing,
+  sharesVolumeName,
+} from '../../../model/volume/binding.js';
 import { hasDivergedCopyOnNode } from '../../../model/volume/copies.js';
 import { listRecoveryOptions } from '../../../model/volume/doubts.js';
 import { findStandbyFallback, listFallbacks } from '../../../model/volume/fallbacks.js';
@@ -104,9 +109,9 @@ export function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMov
         ...serviceSlots.flatMap(({ task }) => listMovingPodSlots(view, service, task.slot)),
       ]) {
         const { task } = movingSlot;
-        const { spec } = view.services.get(task.service_id) ?? service;
+        const owner = view.services.get(task.service_id) ?? service;
         slots.set(`${task.service_id} ${task.slot}`, movingSlot);
-        neededVolumes.push(...listVolumeBindings(task, spec, view).flatMap((binding) => binding.volume ?? []));
+        neededVolumes.push(...listVolumeBindings(task, owner, view).flatMap((binding) => binding.volume ?? []));
       }
     }
     for (const each of neededVolumes) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
@@ -157,7 +162,8 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   // Count only replicas that have a node. A replica that never found free resources on the old node must not keep the
   // others from moving.
   const placed = active.filter((each) => getDataNodeId(each) !== '');
-  if (placed.length === 0 || !sharesVolumeName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
+  if (placed.length === 0 || !sharesVolumeName(resolveSharing(service), volume.name, task))
+    return [{ task, isActive: active.length > 0 }];
   return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
 }
 

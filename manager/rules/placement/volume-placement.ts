@@ -345,7 +345,7 @@ export class VolumePlacement {
 function createDataPredicate(service: Service, view: StoreView): (node: Node) => boolean {
   const task = buildFirstSlotTask(service.spec, service.id);
   const paths = new HostPathPlacement(view, task, service, listHostBinds(task));
-  const homes = listVolumeBindings(task, service.spec, view).flatMap(({ volume }) =>
+  const homes = listVolumeBindings(task, service, view).flatMap(({ volume }) =>
     volume && hasDataNode(volume, view) ? volume.node_id : [],
   );
   return (node) => paths.allows(node) && homes.every((id) => id === node.id);

@@ -82,6 +82,7 @@ function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | un
   const { source, on_loss, backup } = policy;
   if (!listNamedVolumeSources(spec.task_template).includes(source))
     return 'it has a policy, but the service does not mount it';
+  if (policy.shared_by_tasks && policy.separate_copies) return 'it cannot be both shared and copied for each replica';
   if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
   if (lacksBackupsToRestore(spec, policy)) return `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`;
   if (!backup) return undefined;

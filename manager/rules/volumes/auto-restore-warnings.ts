@@ -4,6 +4,8 @@ import { listHostBinds, mustFollowData, type HostBind } from '../../../model/hos
 import { getHostPathState, mayReachSameData, pathExists } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { resolveSharing } from '../../../model/volume/binding.js';
+import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
 import { toDataWarning } from '../../../model/warnings/data-directories.js';
 import { listAllowedNodes, listRequiredVolumes } from '../../../model/warnings/volume-context.js';
 import { createWarning } from '../../../model/warnings/warning.js';
@@ -26,7 +28,10 @@ export function listAutoRestoreWarnings(view: StoreView, specs: readonly Service
   if (!cluster || restoring.length === 0) return [];
   const context = { cluster, volumes: [...view.volumes.values()], nodes: [...view.nodes.values()] };
   return restoring.flatMap((spec): DataProblem[] => {
-    const volumes = listRequiredVolumes(spec, context);
+    const volumes = listRequiredVolumes(
+      resolveSharing(withSharedVolumes(view, view.services.byName(spec.name), { spec })),
+      context,
+    );
     const restored = volumes.filter(({ onLoss }) => onLoss === 'restore');
     const waiting = volumes.find(({ onLoss }) => onLoss === 'wait');
     const dataNode = view.nodes.get(restored[0]?.record?.node_id ?? '');

@@ -304,9 +304,7 @@ function createSharerPredicate(
   view: StoreView,
 ): (node: Node) => boolean {
   const placement = new HostPathPlacement(view, task, service, listHostBinds(task));
-  const volumes = listVolumeBindings(task, service.spec, view).flatMap(({ volume }) =>
-    volume?.has_data ? volume : [],
-  );
+  const volumes = listVolumeBindings(task, service, view).flatMap(({ volume }) => (volume?.has_data ? volume : []));
   return (node) =>
     fitsPlacement(node, service) && placement.allows(node) && volumes.every(({ node_id }) => node_id === node.id);
 }

@@ -12,6 +12,7 @@ import { volumeAllows } from '../../../model/volume/arbiter.js';
 import {
   listVolumeBindings,
   resolveOnLossPolicy,
+  resolveSharing,
   sharesVolumeName,
   type VolumeBinding,
 } from '../../../model/volume/binding.js';
@@ -20,7 +21,7 @@ import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } f
 import { listNamedVolumeSources } from '../../../model/volume/policy.js';
 import { listNodesToFollow } from '../../../model/volume/readers.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
-import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isOnLostNode } from '../tasks/task.js';
 import { hasStarted, hasUsedTrueCopy, listTasksOnTrueCopy } from './find.js';
@@ -39,10 +40,11 @@ export interface LocatedVolumeNeed extends VolumeNeed {
 }
 
 export function listVolumeNeeds(task: MountingTask, service: Service, view: StoreView): VolumeNeed[] {
-  return listVolumeBindings(task, service.spec, view).map((binding) => ({
+  const spec = resolveSharing(service);
+  return listVolumeBindings(task, service, view).map((binding) => ({
     ...binding,
-    isStrict: requiresTrueCopy(binding, task, service, view),
-    isShared: sharesVolumeName(service.spec, binding.name, task),
+    isStrict: requiresTrueCopy(binding, task, spec, view),
+    isShared: sharesVolumeName(spec, binding.name, task),
   }));
 }
 
@@ -56,7 +58,7 @@ export const isVolumeLocated = (need: VolumeNeed): need is LocatedVolumeNeed => 
 function requiresTrueCopy(
   { name, volume }: VolumeBinding,
   task: MountingTask,
-  { spec }: Service,
+  spec: ServiceSpec,
   view: StoreView,
 ): boolean {
   if (volume && (isRelocating(volume) || (isJob(spec) && holdsServiceData(volume, view)))) return true;

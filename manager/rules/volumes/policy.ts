@@ -7,7 +7,7 @@ import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { buildInheritedPolicy, isCoveredByStackBackup } from '../../../model/stack/backup.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
-import { isSharedBy } from '../../../model/volume/binding.js';
+import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { OnLoss, Service, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
@@ -30,8 +30,9 @@ const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
  */
 export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
   const ordered = consumers.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
-  const requested = ordered.flatMap(({ service: { spec }, sample }) =>
-    spec.volumes
+  const requested = ordered.flatMap(({ service, sample }) => {
+    const spec = resolveSharing(service);
+    return spec.volumes
       .filter(
         ({ source }) =>
           listLocalVolumes(spec.task_template).includes(source) &&
@@ -41,8 +42,8 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
         ...settings,
         isShared: isSharedBy(spec, source),
         backup: backup && { ...backup, service: backup.service || spec.name },
-      })),
-  );
+      }));
+  });
   const [inherited = null] = listCoveringSpecs(ordered, name).flatMap((spec) =>
     spec.stack_backup ? buildInheritedPolicy(spec.stack_backup, spec.name) : [],
   );

@@ -1,8 +1,8 @@
 /**
  * Reconciles the cluster's records of one volume name with the services and tasks that mount it. Local volumes of the
  * same name may hold different data on different nodes, so each body of data has its own record, which names the node
- * with its true copy. A service is "bound" to a record if its tasks must run on that node. A service with several tasks
- * is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged from the true copy. `survey:
+ * with its true copy. A service is "bound" to a record if its tasks must run on that node. A service whose tasks
+ * have separate copies is unbound, and each of its nodes gets a record of its own. A "split" copy has diverged from the true copy. `survey:
  * 'due'` makes the leader ask the nodes which of them have the volume. Pure.
  */
 import { limits } from '../../../lib/limits.js';
@@ -16,6 +16,7 @@ import {
   listBoundVolumeNames,
   mayMissWrites,
   resolveOnLossPolicy,
+  resolveSharing,
   sharesVolumeName,
 } from '../../../model/volume/binding.js';
 import {
@@ -47,9 +48,7 @@ interface MountingService extends VolumeConsumer {
   tasks: readonly Task[];
   /** Whether the service's tasks go to a true copy. Otherwise each task uses the copy on its own node. */
   isBound: boolean;
-  /**
-   * Whether the service has `x-shared` in its stack file, which lets several tasks use one true copy at the same time.
-   */
+  /** Whether several tasks of the service may use one true copy at the same time. */
   shares: boolean;
   /** Whether the volume is in the service's current spec. Otherwise only tasks of an earlier version mount it. */
   isInSpec: boolean;
@@ -97,7 +96,7 @@ export function withIdleServices(view: StoreView, volume: Volume): Volume {
       (service) => shouldHaveNoTasks(service) && !records.some((each) => isServiceBoundTo(each, service.spec.name)),
     )
     .filter((service) =>
-      listBoundVolumeNames(buildSlotTask(service.spec, 1, service.id), service.spec).includes(volume.name),
+      listBoundVolumeNames(buildSlotTask(service.spec, 1, service.id), resolveSharing(service)).includes(volume.name),
     );
   if (idle.length === 0) return volume;
   const joined = { ...volume, services: [...volume.services, ...idle.map(({ spec }) => spec.name)] };
@@ -132,7 +131,7 @@ class VolumeRecordSet {
   }
 
   /**
-   * Binds all services with `x-shared` to one record. `absorbReplicaCopies` handles the other copies that they have
+   * Binds all services whose tasks share the volume to one record. `absorbReplicaCopies` handles the other copies that they have
    * used.
    */
   bindSharers(mountingServices: readonly MountingService[]): void {
@@ -326,7 +325,8 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
       ? serviceTasks.filter((task) => hasData(task) || (isDesiredToRun(task) && mayMissWrites(task, view)))
       : serviceTasks;
     if (hasOnlyUploadedFiles && relevantTasks.length + stored.length === 0) return [];
-    const isBound = listBoundVolumeNames(representativeTask, service.spec).includes(name);
+    const spec = resolveSharing(service);
+    const isBound = listBoundVolumeNames(representativeTask, spec).includes(name);
     return [
       {
         service,
@@ -334,7 +334,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
         sample: representativeTask,
         isBound,
         isInSpec,
-        shares: isBound && sharesVolumeName(service.spec, name, representativeTask),
+        shares: isBound && sharesVolumeName(spec, name, representativeTask),
       },
     ];
   });

@@ -136,9 +136,10 @@ class ManifestCopier {
    */
   #copyService({ spec, ...service }: Service): Service {
     const isInSet = (name: string): boolean => this.#original.services.some((other) => other.spec.name === name);
-    const copyPolicy = ({ source, shared_by_tasks }: VolumePolicy): VolumePolicy => ({
+    const copyPolicy = ({ source, shared_by_tasks, separate_copies, on_loss }: VolumePolicy): VolumePolicy => ({
       source: this.#rename(source),
       shared_by_tasks,
+      separate_copies: separate_copies || on_loss === 'empty',
       on_loss: 'wait',
       ...DEFAULT_AUTO_RESTORE,
       backup: null,

@@ -118,7 +118,9 @@ test('replicas ask before they split or leave a volume that has been written to'
   const write_records = [{ service: 'web', volume: 'data', target: '/app/uploads', start_epoch: 1, change_epoch: 1 }];
   const object = makeNode({ ...node, description: { ...node.description, write_records } });
   await cluster.change({ action: 'update', kind: 'node', object });
-  assert.match(await ask(cluster, { web: uploads(two) }), /^SPLIT_DATA web: replicas on other nodes get an empty/);
+  assert.equal(await ask(cluster, { web: uploads(two) }), '');
+  const copies = uploads({ ...two, volumes: [{ source: 'data', separate_copies: true }] });
+  assert.match(await ask(cluster, { web: copies }), /^SPLIT_DATA web: replicas on other nodes get an empty/);
   for (const policy of [{ shared_by_tasks: true }, { on_loss: 'empty' }] as const)
     assert.equal(await ask(cluster, { web: uploads({ ...two, volumes: [{ source: 'data', ...policy }] }) }), '');
   const pinned = uploads(two, ['node.hostname==h1']);

@@ -54,7 +54,7 @@ export function findRunPlacement({ service, task }: RunOrigin, view: StoreView):
     slot: referenceTask?.slot ?? 1,
   };
   /** The records of the volumes that tie the task to a node. */
-  const boundVolumes = listVolumeBindings(mountingTask, service.spec, view).flatMap(({ volume }) => volume ?? []);
+  const boundVolumes = listVolumeBindings(mountingTask, service, view).flatMap(({ volume }) => volume ?? []);
   const node_id = boundVolumes[0]?.node_id ?? referenceTask?.node_id ?? '';
   if (node_id === '' && listLocalVolumes(template).length > 0)
     throw createError('none of its tasks has had its volumes yet');

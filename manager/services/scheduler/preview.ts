@@ -15,6 +15,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
+import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { getDataNodeId } from '../../../model/volume/sharing.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
@@ -92,9 +93,10 @@ export function* simulateChanges(
   });
   let replicaBudget: number = limits.preview_replicas_max;
   for (const [index, spec] of specs.entries()) {
+    const requested = buildProposedService(view, spec, index, stopped_services?.values);
     const service = withAssumedConsent(
       { view, now },
-      buildProposedService(view, spec, index, stopped_services?.values),
+      withSharedVolumes(view, view.services.byName(spec.name), requested),
     );
     const isSkipped = skips_jobs && isOneOffJob(spec);
     // At least one task of each service is simulated, since it reveals requirements that no node meets.

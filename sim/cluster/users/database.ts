@@ -212,7 +212,8 @@ export class Database {
   }
   #setShared(shared_by_tasks: boolean): Promise<void> {
     const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
-    const volumes = spec?.volumes.map((policy) => ({ ...policy, shared_by_tasks })) ?? [];
+    const volumes =
+      spec?.volumes.map((policy) => ({ ...policy, shared_by_tasks, separate_copies: !shared_by_tasks })) ?? [];
     return this.#update({ spec: { ...spec, volumes } }, `set x-shared of ${DATABASE} to ${String(shared_by_tasks)}`);
   }
   async #update(change: UpdateServiceRequestInput, what: string): Promise<void> {

@@ -136,7 +136,7 @@ export class Specs {
         container_spec: { image: dice.pick(SOUND), stop_grace_period: millisToNanos(GRACE), mounts },
         restart_policy: { condition: 'any', delay: dice.pick([0, 1]) * SECOND },
       },
-      volumes: [{ source: DATA, on_loss, backup: this.#backup() }],
+      volumes: [{ source: DATA, on_loss, separate_copies: true, backup: this.#backup() }],
     };
   }
   #backup(): BackupPolicyInput {
@@ -213,7 +213,7 @@ export const nodesIn = (view: StoreView): number => [...view.nodes.values()].len
 export const hasHostPort = ({ endpoint_spec }: ServiceSpecInput): boolean =>
   endpoint_spec?.ports?.some(({ publish_mode }) => publish_mode === 'host') ?? false;
 
-/** Whether it has several replicas, and its user has not asked that they share their volume. */
+/** Whether it has several replicas, and its user has not asked that they share their volume. The database then asks for copies. */
 export const hasOwnCopies = ({ mode, volumes }: ServiceSpec): boolean =>
   (mode.replicated?.replicas ?? 1) > 1 && !volumes.some(({ shared_by_tasks }) => shared_by_tasks);
 

@@ -136,8 +136,8 @@ export class BackupWorld {
   #followVolumes(): Promise<void> {
     return this.cluster.store.update((view) =>
       [...view.tasks.values()].filter(isDesiredToRun).flatMap((task) => {
-        const spec = view.services.get(task.service_id)?.spec;
-        const volumes = spec ? listVolumeBindings(task, spec, view).flatMap(({ volume }) => volume ?? []) : [];
+        const service = view.services.get(task.service_id);
+        const volumes = service ? listVolumeBindings(task, service, view).flatMap(({ volume }) => volume ?? []) : [];
         const [home, ...others] = new Set(volumes.map(({ node_id }) => node_id));
         if (!home) return [];
         const runs = others.length === 0 && isNodeUp(view, home) && !volumes.some(({ hold }) => hold);

@@ -48,6 +48,7 @@ export interface ServiceInput {
   'gives_up_no_data'?: (boolean);
   'former_services'?: (_swarm_v1_FormerServiceInput)[];
   'restored_hostnames'?: ({[key: string]: string});
+  'shared_volumes'?: (string)[];
   'app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
   'former_app_upgrade'?: (_swarm_v1_AppUpgradeInput | null);
 }
@@ -82,6 +83,7 @@ export interface Service {
   'gives_up_no_data': (boolean);
   'former_services': (_swarm_v1_FormerService)[];
   'restored_hostnames': ({[key: string]: string});
+  'shared_volumes': (string)[];
   'app_upgrade': (_swarm_v1_AppUpgrade | null);
   'former_app_upgrade': (_swarm_v1_AppUpgrade | null);
 }

@@ -32,6 +32,7 @@ export interface VolumePolicyInput {
   'standby'?: (boolean);
   'restore_after'?: (number | string | Long);
   'restore_max_age'?: (number | string | Long);
+  'separate_copies'?: (boolean);
 }
 
 export interface VolumePolicy {
@@ -42,4 +43,5 @@ export interface VolumePolicy {
   'standby': (boolean);
   'restore_after': (number);
   'restore_max_age': (number);
+  'separate_copies': (boolean);
 }

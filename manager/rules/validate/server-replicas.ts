@@ -1,0 +1,56 @@
+/** Refuses replicas that would be several servers on the files of one volume. */
+import { swarmError } from '../../../lib/errors.js';
+import { isDatabasePath } from '../../../model/directories/servers.js';
+import { hasDefaultCommand } from '../../../model/directories/programs.js';
+import {
+  adviseOnSharing,
+  expectsNoOtherWriter,
+  findMountOverlaps,
+  isConflict,
+  toWorkload,
+  type WorkloadMount,
+} from '../../../model/directories/sharing.js';
+import { isStatefulImage } from '../../../model/disruption/default-order.js';
+import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
+import { withSharedVolumes } from '../../../model/volume/default-sharing.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+
+/**
+ * Throws VOLUME_HAS_SERVER, unless the stored service already is in that state. Rollbacks and restores are not checked:
+ * they must succeed, and the scheduler holds a second server.
+ */
+export function checkServerReplicas(view: StoreView, spec: ServiceSpec): void {
+  const stored = view.services.byName(spec.name);
+  const existing = stored ? listContestedMounts(stored).map(({ source }) => source) : [];
+  const next = withSharedVolumes(view, stored, { spec, database_mounts: stored?.database_mounts ?? [] });
+  const mount = listContestedMounts(next).find(({ source }) => !existing.includes(source));
+  if (!mount) return;
+  const isKnownServer = mount.dataPath !== undefined || mount.database !== undefined;
+  const conflict = [
+    `the replicas of ${spec.name} would be several servers on the files of the volume ${mount.source}, so use one replica`,
+    `For a separate store in each, put {{.Task.Slot}} into the volume's name`,
+    ...(isKnownServer ? [] : [adviseOnSharing(mount)]),
+  ].join('. ');
+  throw swarmError('VOLUME_HAS_SERVER', { conflict });
+}
+
+/**
+ * Besides known servers, this guesses by the image and the target. The replicas of a new service start together, before
+ * any node has seen a database's files, so nothing else would hold the second one.
+ */
+function listContestedMounts(service: Pick<Service, 'spec' | 'shared_volumes' | 'database_mounts'>): WorkloadMount[] {
+  const task = buildFirstSlotTask(service.spec);
+  const workload = toWorkload(task, service);
+  const spec = resolveSharing(service);
+  const shared = workload.mounts.filter(({ source, isSoleTask }) => !isSoleTask && isSharedBy(spec, source));
+  if (shared.length === 0) return [];
+  const { container } = workload;
+  const conflicts = findMountOverlaps(workload, workload).filter(isConflict);
+  const mayBeServer = (mount: WorkloadMount): boolean =>
+    expectsNoOtherWriter(mount) &&
+    (isStatefulImage(container.image) || (isDatabasePath(mount.target) && hasDefaultCommand(container)));
+  const holdsServerData = (mount: WorkloadMount): boolean => conflicts.some(({ own }) => own.target === mount.target);
+  return shared.filter((mount) => holdsServerData(mount) || mayBeServer(mount));
+}

@@ -1,0 +1,91 @@
+/**
+ * Decides which named volumes the replicas of a service share although their file has no `x-shared`. The managers store
+ * the result with each specification (`Service.shared_volumes`), since it depends on the data that exists by then:
+ * replicas that have separate copies keep them. Pure.
+ */
+import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
+import { DEFAULT_SHARING_LEVEL } from '../features/levels.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import {
+  isBoundToVolume,
+  isSharedBy,
+  isSoleUser,
+  resolveSharing,
+  type SharingService,
+  type VolumeLookup,
+} from './binding.js';
+import { resolveNodeIndependentVolumeName } from './names.js';
+import { buildFirstSlotTask } from './policy.js';
+
+interface SharingFacts {
+  cluster: Cluster | undefined;
+  listRecords: (name: string) => Iterable<Volume>;
+}
+
+/** Whether the file says that each replica has its own data: as such, as a cache, or as a member of a clustered store. */
+export const declaresCopies = ({ volumes, quorum }: ServiceSpec, source: string): boolean =>
+  Boolean(quorum?.group) ||
+  volumes.some((policy) => policy.source === source && (policy.separate_copies || policy.on_loss === 'empty'));
+
+/**
+ * Whether the replicas may be unable to run on one node. Those that join another service's network namespace go where
+ * its tasks are. A placement preference does not count, since it gives way to any need.
+ */
+const mustSpread = ({ task_template: { placement, network_owner }, endpoint_spec }: ServiceSpec): boolean =>
+  (placement?.max_replicas ?? 0) > 0 ||
+  network_owner !== '' ||
+  (endpoint_spec?.ports ?? []).some(
+    ({ publish_mode, published_port }) => publish_mode === 'host' && published_port > 0,
+  );
+
+/** Returns the mount sources for which the specification chooses neither sharing nor copies. */
+function listUndecidedVolumes(spec: ServiceSpec): string[] {
+  if (!spec.mode.replicated || mustSpread(spec)) return [];
+  // Each node gets the uploaded files of a project, so these are no reason to keep the replicas together.
+  const isUploaded = (source: string): boolean =>
+    spec.task_template.container_spec.project_mounts.some(({ volume, is_data }) => volume === source && !is_data);
+  return listLocalVolumes(spec.task_template).filter(
+    (source) => !isSharedBy(spec, source) && !declaresCopies(spec, source) && !isUploaded(source),
+  );
+}
+
+/** Returns the `shared_volumes` of a service that gets this specification. */
+export function decideSharedVolumes(
+  spec: ServiceSpec,
+  stored: SharingService | undefined,
+  { cluster, listRecords }: SharingFacts,
+): string[] {
+  if ((cluster?.feature_level ?? 0) < DEFAULT_SHARING_LEVEL) return [];
+  return listUndecidedVolumes(spec).filter((source) => {
+    if (stored?.shared_volumes.includes(source)) return true;
+    const task = buildFirstSlotTask(spec);
+    const name = resolveNodeIndependentVolumeName(source, task);
+    if (name === undefined || isSoleUser(spec, source, task)) return false;
+    const before = stored && resolveSharing(stored);
+    if (before && listLocalVolumes(before.task_template).includes(source)) {
+      if (isSharedBy(before, source)) return true;
+      if (!isBoundToVolume(before, source, buildFirstSlotTask(before))) return false;
+    }
+    const records = [...listRecords(name)];
+    return !hasSeveralCopies(records) && !records.some((record) => isCacheOfOthers(record, spec.name));
+  });
+}
+
+/** Sharing would serve only one of them. The copies of replicas become split when their service is scaled down. */
+const hasSeveralCopies = (records: readonly Volume[]): boolean =>
+  records.filter(({ has_data }) => has_data).length > 1 ||
+  records.some(({ copies }) => copies.some(({ state, cause }) => state === 'split' && cause === 'replica'));
+
+/** Sharing would make the other services wait for a lost node, against their `x-on-loss`. */
+const isCacheOfOthers = ({ policy, services, in_use }: Volume, service: string): boolean =>
+  in_use && policy.on_loss === 'empty' && services.some((name) => name !== service);
+
+/** Returns `desired` with its decision. `stored` is undefined for a new service. */
+export function withSharedVolumes<Desired extends Pick<Service, 'spec'>>(
+  view: VolumeLookup,
+  stored: SharingService | undefined,
+  desired: Desired,
+): Desired & SharingService {
+  const facts = { cluster: view.cluster(), listRecords: (name: string) => view.volumes.byName(name) };
+  return { ...desired, shared_volumes: decideSharedVolumes(desired.spec, stored, facts) };
+}
