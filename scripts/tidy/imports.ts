@@ -28,7 +28,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
 const MANAGER_LAYERS: Record<string, readonly string[]> = {
   store: [],
   loops: [],
-  rules: ['objects', 'directories', 'tasks', 'networks', 'volumes', 'disruption', 'placement', 'validate', 'specs'],
+  rules: ['objects', 'datasets', 'tasks', 'networks', 'volumes', 'disruption', 'placement', 'validate', 'specs'],
   access: ['ca', 'tunnels', 'roles'],
   cluster: ['features', 'migrations', 'members', 'sessions', 'dispatcher', 'recovery'],
   data: ['volumes', 'host-paths', 'filesets', 'backups', 'standby'],
