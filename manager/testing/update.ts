@@ -52,3 +52,19 @@ export async function prepare(w: World): Promise<void> {
     await decideAll(w);
   }
 }
+
+/** Ends each running task of the image by itself. */
+export async function endSoon(w: World, image: string, state: 'complete' | 'failed' = 'complete'): Promise<void> {
+  for (const task of w.wanted('web'))
+    if (task.spec.container_spec.image === image && task.status.state === 'running') await w.report(task, state);
+}
+/** Runs for `rounds` half seconds. Each task that starts is reported as running before it ends. */
+export async function live(w: World, image: string, rounds = 60): Promise<void> {
+  for (let i = 0; i < rounds; i++) {
+    await decideAll(w);
+    await w.work();
+    await decideAll(w);
+    await w.clock.advance(500);
+    await endSoon(w, image);
+  }
+}
