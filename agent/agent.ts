@@ -233,7 +233,6 @@ export class Agent {
     const sampler = new UsageSampler({
       ...{ meter, engine, clock, log },
       proxy: this.#networks.proxy,
-      anonymousVolumes: this.#tunnels?.anonymousVolumes,
       tasks: () => worker.listRunningTasks(),
       folders: () => ({ engine: this.#engine.lastInfo?.rootDir, state: stateDir }),
       onMeasured: (usage, at) => {

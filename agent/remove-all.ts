@@ -6,7 +6,7 @@ import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
 import { NodeNetworkController } from './network/network-controller.js';
 import { NO_NETWORK_CALLBACKS, type NetworksOptions } from './network/options.js';
-import { stopAndRemoveContainer } from './worker.js';
+import { stopContainerIfExists } from './task/removal.js';
 
 /**
  * Stops and removes all containers that this node's agent has created. Throws ENGINE_UNREACHABLE. A container that the
@@ -14,8 +14,12 @@ import { stopAndRemoveContainer } from './worker.js';
  */
 export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
   const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isTaskContainer);
-  const hooks = { logs: undefined, keptVolumes: undefined };
-  const removals = await Promise.allSettled(containers.map(({ id }) => stopAndRemoveContainer(engine, id, hooks)));
+  const removals = await Promise.allSettled(
+    containers.map(async ({ id }) => {
+      await stopContainerIfExists(engine, id);
+      await engine.removeContainer(id, { keepVolumes: true }); // an anonymous volume may be the only copy of its data
+    }),
+  );
   for (const [i, removal] of removals.entries()) {
     if (removal.status === 'fulfilled') continue;
     if (!hasCode(removal.reason, 'ENGINE_REFUSED')) throw removal.reason;

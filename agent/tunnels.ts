@@ -10,7 +10,6 @@ import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
-import type { AnonymousVolumeScanner } from './volumes/anonymous-survey.js';
 import type { TaskMountResolver } from './volumes/driver-options.js';
 import type { VolumeRetainer } from './volumes/retained-volumes.js';
 import type { VolumeGuard } from './volumes/volume-guard.js';
@@ -34,9 +33,7 @@ export interface AgentTunnels {
   /** Gives a PostgreSQL standby's volume, cloned from the primary, to the container's user. */
   readonly chownClone: ChownClone | undefined;
   /** Retains volumes whose data would otherwise be removed with a task's container. */
-  readonly keptVolumes: Pick<VolumeRetainer, 'withRetention'> | undefined;
-  /** Finds the anonymous volumes to which a container has written. */
-  readonly anonymousVolumes: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
+  readonly keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
   /** Keeps the private copies of the backup method `freeze`. */
   readonly freezes: Pick<FreezeService, 'removeCopies'> | undefined;
   close(): void;

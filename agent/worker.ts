@@ -10,7 +10,7 @@ import { isTaskContainer } from '../engine/own-containers.js';
 import type { LogRedaction } from '../engine/proxy/redacted-logs.js';
 import { Backoff } from '../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { hasCode, getErrorMessage, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
@@ -37,7 +37,7 @@ import type { FolderWatchDeps } from './task/folder-watch.js';
 import { ImageCoordinator, type ImagePuller } from './task/images.js';
 import { PodCoordinator } from './task/pod.js';
 import type { TaskPreparer } from './task/prepare.js';
-import { removeTaskContainer, type RemovalHooks } from './task/removal.js';
+import { removeTaskContainer, stopContainerIfExists, type RemovalHooks } from './task/removal.js';
 import { chooseReportDelay } from './task/report-delay.js';
 import { mustAwaitTask } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
@@ -396,11 +396,7 @@ export class TaskWorker {
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function stopAndRemoveContainer(engine: Engine, id: string, hooks: RemovalHooks): Promise<void> {
-  try {
-    await engine.stopContainer(id);
-  } catch (error) {
-    if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
-  }
+async function stopAndRemoveContainer(engine: Engine, id: string, hooks: RemovalHooks): Promise<void> {
+  await stopContainerIfExists(engine, id);
   await removeTaskContainer({ ...hooks, engine }, id);
 }

@@ -139,6 +139,8 @@ const NEVER_SHOWN = new Set([
   'pulled_images',
   'driver_volumes',
   'written_volumes',
+  'anonymous_volumes',
+  'written_anonymous_volumes',
   'extra_start_time',
   'first_start_time',
   'start_overrun',

@@ -77,7 +77,7 @@ export class NodeTunnels {
   readonly driverOptions: VolumeDriverReconciler;
   /** Retains anonymous volumes that contain data for a while after their container is removed. */
   readonly keptVolumes: VolumeRetainer;
-  readonly anonymousVolumes: AnonymousVolumeScanner;
+  readonly #anonymousVolumes: AnonymousVolumeScanner;
   /** Provides the tasks' mounts of files that were uploaded with their stack. */
   readonly projectMounts: ProjectMountManager;
   /** Makes the user of a PostgreSQL standby's container the owner of its volume, which was cloned from the primary. */
@@ -101,11 +101,10 @@ export class NodeTunnels {
     const { volumeGuard } = this.#volumes;
     this.driverOptions = new VolumeDriverReconciler(volumeGuard.engine, options.random);
     this.keptVolumes = new VolumeRetainer({ engine: volumeGuard.engine, disk: readDiskSpace, clock, log });
-    this.anonymousVolumes = new AnonymousVolumeScanner({
+    this.#anonymousVolumes = new AnonymousVolumeScanner({
       engine: this.#engine.client,
       retainer: this.keptVolumes,
       clock,
-      log,
     });
     this.chownClone = createCloneChowner(volumeGuard.engine);
     this.directoryProbe = new FileProbe({
@@ -147,7 +146,7 @@ export class NodeTunnels {
         return result;
       },
       ...uploadedFileVolumes.calls,
-      ...this.anonymousVolumes.calls,
+      ...this.#anonymousVolumes.calls,
       ...createComposeHandlers(this.#engine.client),
       ...this.#staging.calls,
       ...this.#sender.calls,

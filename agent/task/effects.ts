@@ -12,7 +12,7 @@ import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/c
 import { hasCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { listLocalVolumes } from '../../model/service/local-volumes.js';
+import { listTaskVolumes } from '../../model/service/local-volumes.js';
 import { formatContainerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
@@ -77,7 +77,7 @@ export interface TaskRunnerHandle {
   /** Stores the task's write records. Throws WRITE_RECORD_UNSTORED. */
   recordStart(): Promise<void>;
   /** Looks for the last writes of a container that has exited. */
-  checkForWrites(): Promise<void>;
+  checkForWrites(containerId: string): Promise<void>;
   onReleased(): void;
 }
 
@@ -108,7 +108,7 @@ export class TaskEffectExecutor {
         const container = await engine.inspectContainer(id);
         const answeredIn = clock.monotonic() - requestedAt;
         // The terminal status must include the task's last writes, or its successor might start without that data.
-        if (container.state === 'exited') await runner.checkForWrites();
+        if (container.state === 'exited') await runner.checkForWrites(id);
         return runner.applyEvent({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
       }
       case 'create':
@@ -129,7 +129,7 @@ export class TaskEffectExecutor {
       case 'forbid-restart':
         return this.#forbidRestart(id);
       case 'remove':
-        await removeTaskContainer(this.#deps, id, runner.task().service_labels);
+        await removeTaskContainer(this.#deps, id, runner.task());
         return runner.applyEvent({ is: 'removed' });
       case 'release':
         await preparer.release(runner.task());
@@ -239,7 +239,7 @@ export class TaskEffectExecutor {
    */
   async #needsManager(): Promise<boolean> {
     const task = this.#runner.task();
-    return listLocalVolumes(task.spec).length > 0 || !(await this.#deps.preparer.hasFiles(task));
+    return listTaskVolumes(task).length > 0 || !(await this.#deps.preparer.hasFiles(task));
   }
   async #awaitManager(): Promise<void> {
     if (this.#runner.awaitsManager()) await this.#wakeup.next;

@@ -30,6 +30,7 @@ import { validateHostname, validateMountPaths } from '../../model/service/names-
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
 import { buildTemplateContext } from '../../model/template/context.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
+import { withAnonymousVolumes } from '../../model/volume/anonymous.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import { checkConfined, selectRuntime, type InspectedVolume } from './confine.js';
 
@@ -122,9 +123,10 @@ export class TaskPreparer {
     const drivers = this.#options.driverOptions();
     const projectMounts = await this.#findProjectMounts(task)?.prepare(task, container_spec, info());
     files.push(...(projectMounts?.files ?? []));
-    const mounts = [];
+    const resolved = [];
     for (const mount of projectMounts?.mounts ?? container_spec.mounts)
-      mounts.push(drivers ? await drivers.resolveMount(mount) : mount);
+      resolved.push(drivers ? await drivers.resolveMount(mount) : mount);
+    const mounts = withAnonymousVolumes(resolved, task.anonymous_volumes);
     const runtime = selectRuntime(task, info());
     const expanded = { ...task, spec: { ...task.spec, container_spec: { ...specWithVariables, mounts, runtime } } };
     const hostContext = {
@@ -265,7 +267,9 @@ export class TaskPreparer {
   async #checkConfined(task: Task): Promise<void> {
     if (task.confinement) checkConfined(task, await this.inspectVolumes(task));
   }
-  async #checkVolumes({ expected_volumes, volume_marks }: Task, { mounts }: ContainerSpec): Promise<void> {
+  async #checkVolumes(task: Task, spec: ContainerSpec): Promise<void> {
+    const { expected_volumes, volume_marks } = task;
+    const mounts = withAnonymousVolumes(spec.mounts, task.anonymous_volumes);
     const { volumes } = this.#options;
     if (!volumes) return;
     const marks = new Map(Object.entries(volume_marks));

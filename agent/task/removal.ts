@@ -1,4 +1,7 @@
 /** Removes a task's container, after saving what outlasts it: its logs and its anonymous volumes. */
+import { hasCode } from '../../lib/errors.js';
+import { listAnonymousVolumeNames } from '../../model/service/local-volumes.js';
+import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import type { VolumeRetainer } from '../volumes/retained-volumes.js';
@@ -10,15 +13,25 @@ export interface RemovalHooks {
    * Decides whether the container's anonymous volumes are kept or removed with it. `withRetention` passes that decision
    * to the given function, as the options for the removal.
    */
-  keptVolumes: Pick<VolumeRetainer, 'withRetention'> | undefined;
+  keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
+}
+
+/** Stops a container with its grace period. */
+export async function stopContainerIfExists(engine: Engine, id: string): Promise<void> {
+  try {
+    await engine.stopContainer(id);
+  } catch (error) {
+    if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
+  }
 }
 
 export async function removeTaskContainer(
   { engine, logs, keptVolumes }: RemovalHooks & { engine: Engine },
   id: string,
-  serviceLabels: Record<string, string> = {},
+  task?: Task,
 ): Promise<void> {
   await logs?.flushBeforeRemoval(id);
-  if (keptVolumes) await keptVolumes.withRetention(id, serviceLabels, (options) => engine.removeContainer(id, options));
-  else await engine.removeContainer(id);
+  if (!keptVolumes) return engine.removeContainer(id);
+  const remove = (options: { keepVolumes: boolean }): Promise<void> => engine.removeContainer(id, options);
+  await keptVolumes.withRetention(id, task?.service_labels ?? {}, remove, task && listAnonymousVolumeNames(task));
 }

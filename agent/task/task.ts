@@ -22,6 +22,7 @@ import type { ContainerDetails, EngineEvent } from '../engine/engine.js';
 import { getTaskReason, type TaskReason } from '../../model/reasons.js';
 import { VolumeWriteWatcher } from '../project/write-watch.js';
 import type { QuickCheckerDeps } from '../ready/quick-checks.js';
+import type { AnonymousWriteWatcher } from '../volumes/anonymous-watch.js';
 import { TaskChecks, type TaskCheckStatus } from './checks.js';
 import {
   hasRemovablePolicy,
@@ -93,6 +94,7 @@ export class TaskRunner implements PodTask {
   readonly #retries: RetryTracker;
   readonly #checks: TaskChecks;
   readonly #writeWatcher: VolumeWriteWatcher;
+  readonly #anonymousWatcher: AnonymousWriteWatcher | undefined;
   readonly #writes: WriteRecorder;
   readonly #oomKills: OomKillTracker;
   readonly #done: Promise<void>;
@@ -120,6 +122,11 @@ export class TaskRunner implements PodTask {
       () => this.#wakeup.wake(),
     );
     this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
+    this.#anonymousWatcher = deps.keptVolumes?.watchWrites({
+      container: task.spec.container_spec,
+      written: status.written_anonymous_volumes,
+      onWritten: (written_anonymous_volumes) => this.#amendStatus({ written_anonymous_volumes }),
+    });
     this.#writes = new WriteRecorder(deps.journal, deps.clock, task);
     this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
     if (containerId !== undefined) this.#oomKills.markEventsMissed();
@@ -250,7 +257,10 @@ export class TaskRunner implements PodTask {
   }
   /** Adds fields to the current status, and schedules it to be sent again. */
   #amendStatus(
-    fields: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & TaskCheckStatus>,
+    fields: Partial<
+      Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'written_anonymous_volumes' | 'oom_kills'> &
+        TaskCheckStatus
+    >,
   ): void {
     const status = { ...this.#status, ...fields };
     if (isSameMessage(status, this.#status)) return;
@@ -275,7 +285,9 @@ export class TaskRunner implements PodTask {
       },
       onDriverVolumes: (driver_volumes) => this.#amendStatus({ driver_volumes }),
       recordStart: () => this.#writes.beforeStart(),
-      checkForWrites: async () => {
+      checkForWrites: async (id) => {
+        // A task that has ended under 0.24.0 has a successor with newer data.
+        if (!isTerminal(this.#status.state)) await this.#anonymousWatcher?.check(id);
         await this.#writeWatcher.check(this.#task);
         await this.#writes.end(this.#status);
       },
@@ -324,6 +336,7 @@ export class TaskRunner implements PodTask {
       this.#checks.observe(this.#task, this.#status, container, this.#deps.pods.findAddresses(this));
       this.#amendStatus(this.#checks.status);
       this.#writeWatcher.start(this.#task);
+      this.#anonymousWatcher?.start(container.id);
       this.#deps.preparer.syncProjectFiles(this.#task);
     }
   }
@@ -333,6 +346,7 @@ export class TaskRunner implements PodTask {
   }
   async #stopChecks(): Promise<void> {
     this.#writeWatcher.stop();
+    this.#anonymousWatcher?.stop();
     this.#oomKills.stop();
     await this.#checks.stop();
   }
@@ -438,6 +452,7 @@ export class TaskRunner implements PodTask {
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,
+      written_anonymous_volumes: this.#status.written_anonymous_volumes,
       oom_kills: this.#oomKills.count,
       start_overrun: this.#checks.startOverrun,
       ...this.#checks.status,

@@ -115,6 +115,5 @@ export const buildTunnels = (volumeWork: AgentTunnels['volumeWork']): AgentTunne
   directoryProbe: undefined,
   chownClone: undefined,
   keptVolumes: undefined,
-  anonymousVolumes: undefined,
   freezes: undefined,
 });

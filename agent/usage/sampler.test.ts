@@ -22,7 +22,6 @@ function setUp(
   const sampler = new UsageSampler({
     meter,
     proxy: undefined,
-    anonymousVolumes: undefined,
     engine: { getContainerTotals: (id) => ask(id, clock) },
     tasks: () => ids.map((id) => ({ task: makeTask({ id }), container: { id, pid: 1 } })),
     folders: () => ({ engine: undefined, state: '' }),

@@ -12,7 +12,6 @@ import { SAMPLE_INTERVAL, computeUsageRates, type CounterReading, type Use } fro
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { Proxy } from '../ingress/proxy.js';
-import type { AnonymousVolumeScanner } from '../volumes/anonymous-survey.js';
 import type { NodeUsageSample } from './measured.js';
 import type { MeteredFolders, UsageMeter, MeteredContainer } from './meter.js';
 
@@ -32,8 +31,6 @@ export interface UsageSamplerOptions {
   engine: Pick<Engine, 'getContainerTotals'>;
   /** This node's reverse proxy, whose request counts go into each sample. */
   proxy: Pick<Proxy, 'takeSamples'> | undefined;
-  /** Finds the anonymous volumes to which containers have written. Each sample lists them. */
-  anonymousVolumes: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];
   /** Returns the folders whose disk usage is measured. */
   folders: () => MeteredFolders;
@@ -65,16 +62,12 @@ export class UsageSampler {
   }
 
   async #measure(at: Millis): Promise<NodeUsageSample> {
-    const { meter, proxy, anonymousVolumes, tasks, folders } = this.#options;
+    const { meter, proxy, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
     // Query the proxy first, without waiting for the other readings: the leader assumes that the request counts cover
     // the time up to `at`.
-    const [requests, reading, volumes = []] = await Promise.all([
-      proxy?.takeSamples(),
-      meter.read(containers, folders()),
-      anonymousVolumes?.listWritten(containers.map(({ id }) => id)),
-    ]);
+    const [requests, reading] = await Promise.all([proxy?.takeSamples(), meter.read(containers, folders())]);
     const engineStats = await this.#fetchEngineStats(containers.filter(({ id }) => !reading.containers.has(id)));
 
     const previous = this.#previous;
@@ -85,11 +78,7 @@ export class UsageSampler {
     };
     return {
       ...(requests && { requests }),
-      host: {
-        ...reading.host,
-        ...(volumes.length > 0 && { anonymous: { volumes } }),
-        use: computeRates(HOST_KEY, { at, totals: reading.host.use ?? {} }),
-      },
+      host: { ...reading.host, use: computeRates(HOST_KEY, { at, totals: reading.host.use ?? {} }) },
       tasks: running.flatMap(({ task, container: { id } }) => {
         const counterReading = reading.containers.get(id) ?? engineStats.get(id);
         return counterReading ? [{ task, totals: counterReading.totals, use: computeRates(id, counterReading) }] : [];

@@ -1,17 +1,13 @@
 /**
- * Reports to the managers which anonymous volumes this node's tasks have, and how much the tasks have written to them.
- * A task's replacement does not get such data. This file also reports which volumes an image declares. It changes
- * nothing.
+ * Answers which anonymous volumes the engine has created for this node's tasks, and how much the tasks have written to
+ * them. It also reports which volumes an image declares. It changes nothing.
  */
 import type { EngineClient } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { findContainerTask } from '../../engine/log-files.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
 import { formatRfc3339, type Clock, type Millis } from '../../lib/clock.js';
-import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import type { Log } from '../../lib/log.js';
-import { resolvesWithin } from '../../lib/timeout.js';
 import { summarizeImageConfig } from '../../model/image/config.js';
 import { isAnonymousName, getRetentionDeadline } from '../../model/volume/anonymous.js';
 import type { AnonymousCalls } from '../../model/volume/calls/anonymous.js';
@@ -23,38 +19,15 @@ import type { RetainedVolumeInfo, VolumeRetainer } from './retained-volumes.js';
 import { inspectTaskVolumes, type TaskAnonymousVolume, type TaskContainerVolumes } from './task-volumes.js';
 import { measureWrites } from './written.js';
 
-/**
- * How long the node's periodic report of resource usage (a "usage sample") waits for the scan. If the scan takes
- * longer, its result goes into a later sample.
- */
-const SCAN_WAIT: Millis = 1000;
-/**
- * A container's volumes are scanned again no sooner than this multiple of the scan's duration, so that scans do not
- * keep a disk busy.
- */
-const COOLDOWN_FACTOR = 1000;
-
 interface AnonymousVolumeScannerOptions {
   engine: Pick<EngineClient, 'get' | 'find'>;
   /** Lists the anonymous volumes that this node retains for some days after their containers are removed. */
   retainer: Pick<VolumeRetainer, 'list'>;
   clock: Clock;
-  log: Log;
-}
-
-interface WatchedContainer {
-  /** Undefined if the container is gone. */
-  task: TaskContainerVolumes | undefined;
-  written: AnonymousVolume[];
-  /** The earliest monotonic time for the next scan. */
-  dueAt: Millis;
 }
 
 export class AnonymousVolumeScanner {
   readonly #options: AnonymousVolumeScannerOptions;
-  /** By the ids of running containers. Each container is inspected only once. */
-  readonly #watched = new Map<string, WatchedContainer>();
-  #isScanning = false;
 
   constructor(options: AnonymousVolumeScannerOptions) {
     this.#options = options;
@@ -68,39 +41,6 @@ export class AnonymousVolumeScanner {
       return { images: found.filter((one) => one !== undefined) };
     },
   };
-
-  /**
-   * Returns the anonymous volumes to which these running containers have written, largest first, for a usage sample.
-   * Never rejects.
-   */
-  async listWritten(containerIds: readonly string[]): Promise<AnonymousVolume[]> {
-    if (!this.#isScanning) await resolvesWithin(this.#options.clock, SCAN_WAIT, this.#scan(containerIds));
-    return containerIds
-      .flatMap((id) => this.#watched.get(id)?.written ?? [])
-      .sort((a, b) => b.written_bytes - a.written_bytes)
-      .slice(0, limits.sample_anonymous_volumes_max);
-  }
-
-  async #scan(containerIds: readonly string[]): Promise<void> {
-    const { engine, clock, log } = this.#options;
-    this.#isScanning = true;
-    const running = new Set(containerIds);
-    for (const id of this.#watched.keys()) if (!running.has(id)) this.#watched.delete(id);
-    for (const id of running) {
-      try {
-        const watched = this.#watched.get(id) ?? { task: await inspectTaskVolumes(engine, id), written: [], dueAt: 0 };
-        this.#watched.set(id, watched);
-        const startedAt = clock.monotonic();
-        if (!watched.task || startedAt < watched.dueAt) continue;
-        const volumes = await this.#describe(watched.task, startedAt + limits.volume_scan_ms);
-        watched.written = volumes.filter(({ written_bytes }) => written_bytes > 0);
-        watched.dueAt = startedAt + COOLDOWN_FACTOR * (clock.monotonic() - startedAt);
-      } catch (error) {
-        log.debug({ container: id, reason: getErrorMessage(error) }, 'cannot read the anonymous volumes of a task');
-      }
-    }
-    this.#isScanning = false;
-  }
 
   /**
    * Lists the anonymous volumes of the running tasks of `services`. Without `services`, lists those of all task

@@ -49,8 +49,9 @@ export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: st
   const listMounts = (selected: readonly ListedTaskContainer[]) =>
     selected.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {
-    if (usesCustomDriver(volume) || isAnonymousName(volume.Name)) return false;
+    if (usesCustomDriver(volume)) return false;
     const { mark } = readMark(volume);
+    if (isAnonymousName(volume.Name)) return Boolean(mark);
     // A volume with a mark has data. An unmarked volume counts only if a running task uses it: a volume whose data has
     // been moved to another node has no mark, but stopped containers still mount it. If marks cannot be read (`mark` is
     // undefined), stopped containers count too.

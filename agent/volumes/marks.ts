@@ -23,6 +23,9 @@ const NOTICE_FILE_NAME = 'swarm-replaced';
 
 export type VolumeMarkResult = Pick<VolumeFinding, 'mark' | 'notice'>;
 
+/** Whether the volume with this data folder has a mark. */
+export const hasMark = (folder: string): boolean => existsSync(join(dirname(folder), MARK_FILE_NAME));
+
 /** Returns undefined if only the engine can access the volume, as when swarmd runs in a container. */
 function findMarkFolder(volume: EngineVolume): string | undefined {
   if (usesCustomDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;

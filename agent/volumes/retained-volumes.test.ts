@@ -98,6 +98,18 @@ test('only a volume that the task has written to outlasts its container', async 
   assert.deepEqual(names(), [written]);
 });
 
+test('a volume with a mark outlasts its container and its retention, even on a full disk', async (t) => {
+  const { run, names, clock, disk, kept, folderOf } = await node(t);
+  const mark = (folder: string): void => writeFileSync(join(folder, '..', 'swarm-mark'), 'm\n');
+  const [early = ''] = await run({ work: { '/data': mark, '/untouched': nothing } });
+  const [late = ''] = await run({ work: { '/data': writes } });
+  mark(folderOf(late));
+  disk.free = 0;
+  await clock.advance(limits.anonymous_kept_ms);
+  await kept.sweep();
+  assert.deepEqual(names(), [early, late]);
+});
+
 test('it is removed when its time is over, also after a restart of swarmd', async (t) => {
   const { run, names, clock, kept, start } = await node(t);
   const written = await run({ work: { '/data': writes } });

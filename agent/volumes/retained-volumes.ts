@@ -4,8 +4,8 @@
  * anonymous volumes or none. So volumes without useful data may be left too. Their records have `isWanted` false, and
  * the next periodic cleanup (`sweep`) removes them.
  *
- * This class never removes a volume that has no record or that a container uses, and never keeps a container from being
- * removed.
+ * A volume that its slot keeps needs no record. This class never removes a volume that has a mark or no record, or that
+ * a container uses, and never keeps a container from being removed.
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -23,7 +23,9 @@ import {
   selectRetainedVolumes,
   type RetainedVolume,
 } from '../../model/volume/anonymous.js';
+import { AnonymousWriteWatcher, type AnonymousWatchTarget } from './anonymous-watch.js';
 import type { VolumeEngine } from './engine.js';
+import { hasMark } from './marks.js';
 import { inspectTaskVolumes } from './task-volumes.js';
 import { ignoreVanished } from './tree.js';
 import { measureWrites } from './written.js';
@@ -61,22 +63,28 @@ export class VolumeRetainer {
     this.#options = options;
   }
 
+  watchWrites(target: AnonymousWatchTarget): AnonymousWriteWatcher {
+    const { engine, clock, log } = this.#options;
+    return new AnonymousWriteWatcher({ client: engine.client, clock, log }, target);
+  }
+
   /**
-   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. Throws the errors of
-   * `remove`, and ENGINE_UNREACHABLE.
+   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. `slotVolumes` are those that
+   * the task's slot keeps. Throws the errors of `remove`, and ENGINE_UNREACHABLE.
    */
   async withRetention(
     containerId: string,
     serviceLabels: Record<string, string>,
     remove: RemoveContainer,
+    slotVolumes: readonly string[] = [],
   ): Promise<void> {
-    const keepVolumes = await this.#writeRecords(containerId, serviceLabels).catch((error: unknown) => {
+    const keepVolumes = await this.#writeRecords(containerId, serviceLabels, slotVolumes).catch((error: unknown) => {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.warn(
         { container: containerId, err: getErrorMessage(error) },
         'cannot keep its anonymous volumes',
       );
-      return false;
+      return slotVolumes.length > 0;
     });
     await remove({ keepVolumes });
     if (keepVolumes) void this.sweep();
@@ -85,7 +93,7 @@ export class VolumeRetainer {
   async list(): Promise<RetainedVolumeInfo[]> {
     const volumes: RetainedVolumeInfo[] = [];
     for (const { Name: name, Mountpoint: folder } of await this.#options.engine.listLocalVolumes()) {
-      const record = isAnonymousName(name) ? await readRecord(folder) : undefined;
+      const record = isAnonymousName(name) && !hasMark(folder) ? await readRecord(folder) : undefined;
       if (record === 'unreadable') this.#warnUnreadable(name);
       else if (record) volumes.push({ ...record, name, folder });
     }
@@ -125,16 +133,21 @@ export class VolumeRetainer {
    * lists the anonymous volumes of earlier tasks that this task has mounted by name. Their records are deleted, so that
    * these volumes are never removed.
    */
-  async #writeRecords(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
+  async #writeRecords(
+    containerId: string,
+    serviceLabels: Record<string, string>,
+    slotVolumes: readonly string[],
+  ): Promise<boolean> {
     const { engine, clock } = this.#options;
     const task = await inspectTaskVolumes(engine.client, containerId);
     if (!task) return false;
     const { service, slot, startedAt, endedAt = clock.now() } = task;
     for (const { folder } of task.adopted) await removeRecord(folder);
-    if (getRetentionDeadline({ endedAt }) <= clock.now()) return false;
+    const kept = task.anonymous.filter(({ name, folder }) => slotVolumes.includes(name) || hasMark(folder));
+    if (kept.length === 0 && getRetentionDeadline({ endedAt }) <= clock.now()) return false;
     const records: RetainedVolumeInfo[] = [];
     let hasUnreadable = false;
-    for (const volume of task.anonymous) {
+    for (const volume of task.anonymous.filter((each) => !kept.includes(each))) {
       const isCache = isLabeledAsCache([serviceLabels, task.labels], volume.target);
       const deadline = clock.monotonic() + limits.volume_scan_ms;
       const written = isCache
@@ -155,7 +168,8 @@ export class VolumeRetainer {
       if (earlier === 'unreadable') hasUnreadable = true;
       else records.push({ ...volume, ...(earlier?.isWanted ? earlier : newRecord) });
     }
-    if (!hasUnreadable && !records.some(({ isWanted: shouldRetain }) => shouldRetain)) return false;
+    if (kept.length === 0 && !hasUnreadable && !records.some(({ isWanted: shouldRetain }) => shouldRetain))
+      return false;
     for (const { name: _, folder, ...record } of records) await writeRecord(folder, record);
     return true;
   }

@@ -10,7 +10,7 @@ export interface ContainerLifetime {
 }
 
 export interface WrittenData {
-  /** Also true if the scan timed out before all files were read. */
+  /** Also true if the scan was stopped before all files were read. */
   isWritten: boolean;
   /** The size of the written files that were found. */
   bytes: number;
@@ -27,13 +27,13 @@ const SEPARATOR = Buffer.from('/');
 export async function measureWrites(
   rootFolder: string,
   { createdAt, startedAt }: ContainerLifetime,
-  isTimedOut: () => boolean,
+  shouldStop: (bytes: number) => boolean,
 ): Promise<WrittenData> {
   let bytes = 0;
   const folders = [Buffer.from(rootFolder)];
   for (const folder of folders) {
     for (const name of (await readdir(folder, { encoding: 'buffer' }).catch(ignoreVanished)) ?? []) {
-      if (isTimedOut()) return { isWritten: true, bytes };
+      if (shouldStop(bytes)) return { isWritten: true, bytes };
       const path = Buffer.concat([folder, SEPARATOR, name]);
       const stats = await lstat(path).catch(ignoreVanished);
       if (stats?.isDirectory()) folders.push(path);

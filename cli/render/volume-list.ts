@@ -144,7 +144,12 @@ export const buildVolumeColumns = (now: Millis, { isForPeople = false } = {}): L
     value: (row) => findTrueCopyRecord(row)?.operation?.kind ?? '',
     extra: true,
   },
-  { key: 'Target', header: 'TARGET', value: ({ anonymous }) => anonymous?.target ?? '', extra: true },
+  {
+    key: 'Target',
+    header: 'TARGET',
+    value: ({ anonymous, copy }) => (anonymous ?? copy?.volume.anonymous)?.target ?? '',
+    extra: true,
+  },
 ];
 
 /** Only the true copy's row shows the volume's operations and backups. */
@@ -170,6 +175,7 @@ function listRemarks(row: VolumeRow, now: Millis): string[] {
   return [
     row.absence || (trueCopyPresence === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
+    ...(row.copy?.volume.anonymous ? ['anonymous', row.copy.volume.anonymous.target] : []),
     ...(row.anonymous && !row.copy ? listAnonymousRemarks(row.anonymous, now) : []),
   ];
 }

@@ -31,19 +31,6 @@ export const DIFFERENCES: readonly Difference[] = [
     ],
   },
   {
-    row: '`- /data`, or a `VOLUME` of the image',
-    facts: [
-      differs('storage', 'writer: anonymous volume', 'kept', 'empty', [...RESTARTS, 'update']),
-      differs('process', 'inherits: VOLUME of the image', 'kept', 'empty', [...RESTARTS, 'update']),
-    ],
-    plans: [
-      { project: 'storage', step: 'start', text: /storage_writer: each task gets a new anonymous volume/ },
-      { project: 'storage', step: 'update', text: /storage_writer: its new tasks start without the data/ },
-      { project: 'process', step: 'start', text: /process_inherits: each task gets a new anonymous volume/ },
-      { project: 'process', step: 'update', text: /process_inherits: its new tasks start without the data/ },
-    ],
-  },
-  {
     row: '`replicas` with a volume or a writable folder',
     facts: [differs('storage', 'pair: volume of the other replica', 'unwritten, written', 'unwritten, unwritten')],
     plans: [{ project: 'storage', step: 'start', text: /storage_pair: .* each node has its own copy/ }],

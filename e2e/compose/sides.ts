@@ -83,9 +83,6 @@ export function createComposeSide(cluster: Cluster, compose: Compose, host: stri
   };
 }
 
-/** These services write to anonymous volumes, to show that difference. Any other question fails the deploy. */
-const CONSENTS = ['storage_writer', 'process_inherits'].flatMap((name) => ['--accept', `anonymous-data=${name}`]);
-
 export function createSwarmSide(cluster: Cluster, hosts: readonly string[], client: Client): Side {
   const { lab } = cluster;
   const variables = Object.entries(client.env ?? {}).map(([name, value]) => `${name}=${value}`);
@@ -99,7 +96,7 @@ export function createSwarmSide(cluster: Cluster, hosts: readonly string[], clie
   return {
     name: 'swarm',
     host: client.host,
-    run: (command, project, folder) => runStack(folder, command, ...(command === 'deploy' ? CONSENTS : []), project),
+    run: (command, project, folder) => runStack(folder, command, project),
     async plan(folder) {
       const { stdout, stderr } = await runStack(folder, 'plan');
       const aboutFiles = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('Target: '));

@@ -34,7 +34,7 @@ export const volumeLimits = {
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
   /**
-   * An anonymous volume that a task has written to is kept this long after the task exits, so that a user has a week to
+   * A written anonymous volume that no slot keeps stays this long after the task exits, so that a user has a week to
    * notice that data is missing.
    */
   anonymous_kept_ms: 7 * 24 * 3600_000,
@@ -47,8 +47,8 @@ export const volumeLimits = {
    * that the node answers in time.
    */
   anonymous_listing_ms: 1000,
-  /** Anonymous volumes with data in one periodic report of a node. The smaller ones are left out. */
-  sample_anonymous_volumes_max: 50,
+  /** Written anonymous volumes in the status of one task. Images declare a few. */
+  task_anonymous_volumes_max: 50,
   /**
    * A plan waits this long for the nodes' "findings": their reports of the volumes, ports and other things that already
    * exist on their engines.

@@ -132,6 +132,9 @@ class DraftVolumeTable extends DraftTable<Volume, StoreView['volumes']> {
   byName(name: string): Volume[] {
     return this.select(this.stored.byName(name), (volume) => volume.name === name);
   }
+  byOwner(service: string): Volume[] {
+    return this.select(this.stored.byOwner(service), (volume) => volume.anonymous?.service === service);
+  }
 }
 
 class DraftSecretTable extends DraftTable<Secret, StoreView['secrets']> {

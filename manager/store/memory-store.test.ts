@@ -287,6 +287,7 @@ test('an update of a task can change each field that may change, to any value an
     quick_checks: 'from_start',
     owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],
+    anonymous_volumes: [{ name: 'abc', target: '/data' }],
     volume_marks: { db: 'a' },
     excused: true,
     move_failure: 'exit code 1',

@@ -74,7 +74,7 @@ export class TaskTable extends ObjectTable<Task> {
   );
   readonly #byVolume = this.addMultiIndex(
     listNodeIndependentVolumeNames,
-    (a, b) => a.spec === b.spec && a.slot === b.slot,
+    (a, b) => a.spec === b.spec && a.slot === b.slot && a.anonymous_volumes.length + b.anonymous_volumes.length === 0,
   );
 
   byService(serviceId: string): Iterable<Task> {
@@ -95,9 +95,14 @@ export class TaskTable extends ObjectTable<Task> {
 
 export class VolumeTable extends ObjectTable<Volume> {
   readonly #byName = this.addIndex((volume) => volume.name);
+  readonly #byOwner = this.addIndex((volume) => volume.anonymous?.service ?? '');
 
   byName(name: string): Iterable<Volume> {
     return this.#byName.get(name);
+  }
+  /** Returns the anonymous volumes that the slots of the service with this name keep. */
+  byOwner(service: string): Iterable<Volume> {
+    return this.#byOwner.get(service);
   }
 }
 

@@ -305,6 +305,7 @@ function pickMutableFields(task: Task, now: string): TaskInput {
     owner_task: task.owner_task,
     expected_volumes: task.expected_volumes,
     volume_marks: task.volume_marks,
+    anonymous_volumes: task.anonymous_volumes,
     excused: task.excused,
     move_failure: task.move_failure,
     awaited_member: task.awaited_member,

@@ -5,6 +5,8 @@
 
 /** From this level on, all managers ask questions, and a commit's attempt records the consents that it lacks. */
 export const QUESTIONS_LEVEL = 24;
+/** From this level on, a node reports the anonymous volumes that tasks write to, and their slots keep them. */
+export const ANONYMOUS_VOLUMES_LEVEL = 24;
 /** From this level on, an app upgrade records which earlier images have run beside its own. */
 export const CONCURRENT_IMAGES_LEVEL = 24;
 /** From this level on, replicas share a named volume unless their file asks for copies. */

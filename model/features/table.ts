@@ -18,6 +18,11 @@ export interface Feature {
 }
 
 export const FEATURES: readonly Feature[] = [
+  {
+    name: 'anonymous volumes that a slot keeps',
+    level: 24,
+    indicators: ['Task.anonymous_volumes', 'Volume.anonymous'],
+  },
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },

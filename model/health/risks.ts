@@ -8,7 +8,6 @@ import type { ServiceSpec, Volume } from '../../proto/types.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
-import { describeAnonymousData } from './anonymous-volumes.js';
 import { describePlainTraffic } from './encryption.js';
 import type { HealthContext } from './problem.js';
 
@@ -23,7 +22,6 @@ export function listRisks(
   );
   return [
     ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
-    ...describeAnonymousData(context),
     ...describeUnprotectedData(specs, [...view.volumes.values()], unprotected),
     ...describeNameConflicts(specs, {
       getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,

@@ -96,19 +96,18 @@ export function findRecentRestore(volume: Volume, { now }: HealthContext): Healt
 
 /**
  * Finds a named volume that gets no data, because the image declares a VOLUME inside its mount point, so that the data
- * goes to an anonymous volume (stray data). Jobs and the one-off tasks of `swarm run` (`run`) are ignored.
+ * goes to an anonymous volume (stray data).
  */
 export function findShadowedVolume(
   { id, name, node_id }: Volume,
-  { view, samples, now }: HealthContext,
+  { view, now }: HealthContext,
 ): HealthFinding | undefined {
   const node = view.nodes.get(node_id);
-  const anonymous = samples.getHostSample(node_id)?.anonymous?.volumes ?? [];
-  if (!node || node.status.state === 'down' || anonymous.length === 0) return undefined;
+  if (!node || node.status.state === 'down') return undefined;
   const tasks = [...view.tasks.byNode(node_id)].filter(
-    ({ status, run, job_iteration }) => status.state === 'running' && !run && job_iteration === null,
+    ({ status, anonymous_volumes }) => anonymous_volumes.length > 0 && status.state === 'running',
   );
-  const shadowingData = listStrayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
+  const shadowingData = listStrayData(name, tasks).find(({ isShadow }) => isShadow);
   if (!shadowingData) return undefined;
   const title = `volume ${id} does not get its service's data`;
   return {

@@ -1,12 +1,16 @@
 /**
- * Rules for anonymous volumes: which ones a service has, and which ones a node retains for some days after their tasks
- * have exited, so that users can rescue their data. Pure.
+ * Rules for anonymous volumes: which ones a service has, and which ones its slots keep. A node retains other written
+ * ones for some days after their tasks have exited, so that users can rescue their data. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { ServiceSpec } from '../../proto/types.js';
-import { CACHE_LABEL } from '../labels.js';
+import { makeMount } from '../../proto/blank.js';
+import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
+import type { Mount, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { classifyStorage } from '../directories/storage.js';
+import { ARCHIVE_LABEL, CACHE_LABEL, STANDBY_LABEL } from '../labels.js';
 import { formatSetting } from '../service/label-settings.js';
+import { isJob } from '../service/mode.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -23,6 +27,35 @@ export const isLabeledAsCache = (labels: readonly Labels[], target: string): boo
 
 export const isCacheVolume = ({ labels, task_template: { container_spec } }: ServiceSpec, target: string): boolean =>
   isLabeledAsCache([labels, container_spec.labels], target);
+
+/** Whether the template leaves the path to a local anonymous volume: it mounts one there, or nothing. */
+export function allowsAnonymousVolume({ container_spec: { mounts } }: TaskSpec, target: string): boolean {
+  const mount = mounts.find((each) => normalizeMountTarget(each.target) === target);
+  return !mount || (mount.source === '' && !mount.read_only && classifyStorage(mount).kind === 'volume');
+}
+
+/**
+ * Whether the service wants what its tasks write to an anonymous volume at this path. A job's volume is meant to end
+ * with its task. A database with a standby could not fail over if a further volume tied it to its node.
+ */
+export const wantsAnonymousData = (spec: ServiceSpec, target: string): boolean =>
+  !isJob(spec) &&
+  !isCacheVolume(spec, target) &&
+  !(ARCHIVE_LABEL in spec.labels || STANDBY_LABEL in spec.labels || spec.volumes.some(({ standby }) => standby));
+
+/** Whether the next task of a slot gets the volume that the slot has at this path. */
+export const keepsAnonymousVolume = (spec: ServiceSpec, target: string): boolean =>
+  wantsAnonymousData(spec, target) && allowsAnonymousVolume(spec.task_template, target);
+
+/** Returns the mounts with a slot's anonymous volumes, which are mounted by their names. */
+export function withAnonymousVolumes(mounts: readonly Mount[], volumes: readonly AnonymousMount[] = []): Mount[] {
+  const findMount = (target: string): Mount | undefined =>
+    mounts.find((mount) => normalizeMountTarget(mount.target) === target);
+  return [
+    ...mounts.filter((mount) => !volumes.some(({ target }) => target === normalizeMountTarget(mount.target))),
+    ...volumes.map(({ name, target }) => makeMount({ ...findMount(target), type: 'volume', source: name, target })),
+  ];
+}
 
 /**
  * Returns the paths at which tasks can write to an anonymous volume. `imageVolumes` are the paths that the image

@@ -7,7 +7,7 @@
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { Cluster, OnLoss, Service, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { isReproducibleVolume } from '../project/mounts.js';
-import { listLocalVolumes } from '../service/local-volumes.js';
+import { hasMounts, listAnonymousVolumeNames, listLocalVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
 import {
   isNamedBySlot,
@@ -84,8 +84,9 @@ export const isBoundToVolume = (spec: ServiceSpec, source: string, task: Mountin
 
 /** Returns the names of the volumes to which the task's service is bound. `spec` is the service's current spec. */
 export function listBoundVolumeNames(task: MountingTask, spec: ServiceSpec): string[] {
-  if (task.spec.container_spec.mounts.length === 0) return [];
+  if (!hasMounts(task)) return [];
   const sources = listLocalVolumes(task.spec).filter((source) => isBoundToVolume(spec, source, task));
+  if (spec.mode.replicated) sources.push(...listAnonymousVolumeNames(task));
   return [...new Set(sources.flatMap((source) => resolveNodeIndependentVolumeName(source, task) ?? []))];
 }
 
@@ -112,7 +113,7 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
  * driver, whose data every node may reach.
  */
 export function listVolumeBindings(task: MountingTask, service: SharingService, view: VolumeLookup): VolumeBinding[] {
-  if (task.spec.container_spec.mounts.length === 0) return [];
+  if (!hasMounts(task)) return [];
   const spec = resolveSharing(service);
   const boundNames = listBoundVolumeNames(task, spec);
   return listNodeIndependentVolumeNames(task).flatMap((name): VolumeBinding[] => {

@@ -4,7 +4,7 @@
  */
 import { SwarmError } from '../../lib/errors.js';
 import type { Task, Volume } from '../../proto/types.js';
-import { listLocalVolumes } from '../service/local-volumes.js';
+import { hasMounts, listAnonymousVolumeNames, listTaskVolumes } from '../service/local-volumes.js';
 import { buildTemplateContext } from '../template/context.js';
 import { expandTemplate } from '../template/template.js';
 
@@ -15,7 +15,8 @@ import { expandTemplate } from '../template/template.js';
 export const formatExactVolumeRef = ({ id }: Pick<Volume, 'id'>): string => `:${id}`;
 
 /** The fields of a task that a volume's name may depend on. */
-export type MountingTask = Pick<Task, 'service_id' | 'service_name' | 'service_labels' | 'slot' | 'spec'>;
+export type MountingTask = Pick<Task, 'service_id' | 'service_name' | 'service_labels' | 'slot' | 'spec'> &
+  Partial<Pick<Task, 'anonymous_volumes'>>;
 
 /**
  * Returns the volume name that a mount's source expands to for the task. Returns undefined if the name depends on the
@@ -29,14 +30,13 @@ export function resolveNodeIndependentVolumeName(source: string, task: MountingT
 
 /** Returns the names of the task's local volumes, except those that depend on the node or on the task's id. */
 export function listNodeIndependentVolumeNames(task: MountingTask): string[] {
-  if (task.spec.container_spec.mounts.length === 0) return [];
-  return [
-    ...new Set(listLocalVolumes(task.spec).flatMap((source) => resolveNodeIndependentVolumeName(source, task) ?? [])),
-  ];
+  if (!hasMounts(task)) return [];
+  return [...new Set(listTaskVolumes(task).flatMap((source) => resolveNodeIndependentVolumeName(source, task) ?? []))];
 }
 
 /** Whether the task mounts the volume for writing. */
 export const writesToVolume = (task: MountingTask, name: string): boolean =>
+  listAnonymousVolumeNames(task).includes(name) ||
   task.spec.container_spec.mounts.some(
     ({ type, source, read_only }) =>
       type === 'volume' && !read_only && resolveNodeIndependentVolumeName(source, task) === name,

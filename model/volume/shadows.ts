@@ -38,31 +38,36 @@ export function shadowsVolume(task: MountingTask, path: string, name: string): b
 }
 
 /** Data that a task has written to an anonymous volume. */
-export interface StrayData extends AnonymousVolume {
+export interface StrayData extends Pick<AnonymousVolume, 'name' | 'service' | 'target'> {
   /** Whether the anonymous volume is below the mount of the named volume. */
   isShadow: boolean;
 }
 
 /**
- * Returns the data that tasks have written to anonymous volumes, the largest first. `tasks` are the tasks on one node
- * that mount the volume `name`, and `anonymous` is what that node reports.
+ * Returns the data that tasks have written to anonymous volumes. `tasks` are the tasks on one node that mount the
+ * volume `name`. `reported` is what that node has found just now, of which the largest comes first.
  */
-export const listStrayData = (
+export function listStrayData(
   name: string,
   tasks: readonly MountingTask[],
-  anonymous: readonly AnonymousVolume[],
-): StrayData[] =>
-  anonymous
-    .flatMap((volume) => {
-      const task = tasks.find(({ service_name }) => service_name === volume.service);
-      if (!task || volume.written_bytes === 0 || isTaskCachePath(task, volume.target)) return [];
-      return { ...volume, isShadow: shadowsVolume(task, volume.target, name) };
-    })
+  reported: readonly AnonymousVolume[] = [],
+): StrayData[] {
+  const written = reported
+    .filter((volume) => volume.written_bytes > 0)
     .sort((a, b) => b.written_bytes - a.written_bytes);
+  const kept = tasks.flatMap(({ service_name: service, anonymous_volumes = [] }) =>
+    anonymous_volumes.map((volume) => ({ ...volume, service })),
+  );
+  return [...written, ...kept].flatMap((volume) => {
+    const task = tasks.find(({ service_name }) => service_name === volume.service);
+    if (!task || isTaskCachePath(task, volume.target)) return [];
+    return { ...volume, isShadow: shadowsVolume(task, volume.target, name) };
+  });
+}
 
 export const describeStrayData = ({ service, target, isShadow }: StrayData, name: string): string =>
   `${service} writes to ${target}, which is not in the volume ${name} but in an anonymous one` +
-  `${isShadow ? ', since its image has a VOLUME there' : ''}. Its next task starts without that data`;
+  `${isShadow ? ', since its image has a VOLUME there' : ''}`;
 
 export const formatStrayDataAdvice = (
   { service, target, name: anonymous }: StrayData,

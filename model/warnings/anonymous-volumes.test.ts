@@ -13,10 +13,8 @@ function plan(spec: ServiceSpec, before?: ServiceSpec, Volumes: object = { '/dat
   return risks(spec, { ...(before && { before }), images: { [spec.task_template.container_spec.image]: { Volumes } } });
 }
 
-test('a new service is told of each anonymous volume that is no cache', async () => {
-  assert.match(await plan(redis(7, [named('', '/own')])), /volume at \/data \(a VOLUME of its image\), \/own, so/);
-  assert.equal(await plan(redis(7, [named('shop_data')])), '');
-  assert.equal(await plan(redis(7, [], { 'swarm.cache-volumes': '/data' })), '');
+test('an anonymous volume beside the named ones needs no warning', async () => {
+  assert.equal(await plan(redis(7, [named('', '/own')])), '');
 });
 
 test('a volume above the VOLUME of PostgreSQL is a question, also before any node has the image', async () => {
@@ -41,14 +39,15 @@ test('a volume above the VOLUME of PostgreSQL is a question, also before any nod
 const planMongo = (spec: ServiceSpec, before?: ServiceSpec): Promise<string> =>
   plan(spec, before, { '/data/configdb': {}, '/data/db': {} });
 
-const member = (image: string, args: string[] = [], mounts = [named('db', '/data/db')]): ServiceSpec =>
+const member = (image: string, args: string[] = [], mounts = [named('db', '/data')]): ServiceSpec =>
   makeServiceSpec({ name: 'db', task_template: { container_spec: { image, args, mounts } } });
 
 test("a VOLUME beside a database's data directory counts only if the server uses it", async () => {
-  assert.equal(await planMongo(member('mongo:8', ['mongod', '--replSet', 'rs'])), '');
-  assert.match(await planMongo(member('mongo:8', [], [])), /volume at \/data\/db \(a VOLUME of its image\), so/);
-  assert.match(await planMongo(member('mongo:8', ['--configsvr'])), /volume at \/data\/configdb/);
-  assert.match(await planMongo(member('unknown:8')), /volume at \/data\/configdb/);
+  const mounts = [named('all', '/data'), named('db', '/data/db')];
+  assert.equal(await planMongo(member('mongo:8', ['mongod', '--replSet', 'rs'], mounts)), '');
+  assert.match(await planMongo(member('mongo:8')), /writes to \/data\/db is not in/);
+  assert.match(await planMongo(member('mongo:8', ['--configsvr'], mounts)), /writes to \/data\/configdb is not in/);
+  assert.match(await planMongo(member('unknown:8', [], mounts)), /writes to \/data\/configdb is not in/);
 });
 
 test('a VOLUME that the last image had too is not new, even if no node has that image', async () => {

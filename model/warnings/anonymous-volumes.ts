@@ -1,5 +1,5 @@
 /**
- * Finds the anonymous volumes that a change gives to services. A task's successor does not get their data. A "target"
+ * Finds the anonymous volumes that a change puts inside named volumes, whose backups would lack their data. A "target"
  * is a mount path in the container. Paths that a user has labeled as caches do not count.
  */
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
@@ -12,10 +12,9 @@ import { mayRelocateData } from './images.js';
 import { findMountProblem, findPostgresData } from './postgres.js';
 import type { InspectedChanges } from './proposal.js';
 import type { Risk } from './risk.js';
-import { createWarning, type Warning } from './warning.js';
+import { createWarning } from './warning.js';
 
-/** Only a plan, which has a `forecast`, warns of new volumes. */
-export function listAnonymousVolumeRisks({ services, forecast, images }: InspectedChanges): Risk[] {
+export function listAnonymousVolumeRisks({ services, images }: InspectedChanges): Risk[] {
   const findImage = ({ task_template }: ServiceSpec): ImageVolumes | undefined =>
     images.get(task_template.container_spec.image);
   return services.flatMap((change) => {
@@ -26,10 +25,7 @@ export function listAnonymousVolumeRisks({ services, forecast, images }: Inspect
       ? listAnonymousTargets(before, listDataTargets(before, findImage(before) ?? findImage(spec)))
       : [];
     const addedTargets = declaredTargets.filter((target) => !knownTargets.includes(target));
-    return [
-      ...listShadowRisks(spec, addedTargets, findImage(spec)),
-      ...(forecast ? listNewVolumeWarnings(spec, declaredTargets, knownTargets) : []),
-    ];
+    return listShadowRisks(spec, addedTargets, findImage(spec));
   });
 }
 
@@ -71,32 +67,7 @@ function listShadowRisks(spec: ServiceSpec, targets: readonly string[], image: I
       : 'Mount a second named volume there';
     const text =
       `${spec.name}: what it writes to ${path} is not in the volume ${mount.source}, since its image has a VOLUME there. ` +
-      `Each task starts without that data, and backups fail. ${advice}. ${formatCacheAdvice([path])}`;
+      `So the backups of ${mount.source} would lack it. ${advice}. ${formatCacheAdvice([path])}`;
     return isDatabase ? createQuestion('ANONYMOUS_DATA', [spec.name], text) : createWarning('shadowed_volume', text);
   });
-}
-
-/**
- * `declaredTargets` are the VOLUME paths of a new image, and `knownTargets` the paths at which the service already has
- * anonymous volumes.
- */
-function listNewVolumeWarnings(
-  spec: ServiceSpec,
-  declaredTargets: readonly string[],
-  knownTargets: readonly string[],
-): Warning[] {
-  const targets = listAnonymousTargets(spec, declaredTargets).filter(
-    (target) =>
-      !knownTargets.includes(target) && !isCacheVolume(spec, target) && !findShadowedMount(getMounts(spec), target),
-  );
-  if (targets.length === 0) return [];
-  const explicit = listAnonymousTargets(spec);
-  const places = targets.map((target) => (explicit.includes(target) ? target : `${target} (a VOLUME of its image)`));
-  return [
-    createWarning(
-      'new_anonymous_volume',
-      `${spec.name}: each task gets a new anonymous volume at ${places.join(', ')}, so an update or a restart begins without its data. ` +
-        `To keep the data, mount a named volume there. ${formatCacheAdvice(targets)}`,
-    ),
-  ];
 }

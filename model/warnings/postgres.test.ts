@@ -29,7 +29,7 @@ test('the working forms of PostgreSQL 18 get no warning, whether or not its imag
     assert.equal(await plan('postgres:18', config, [HOME]), '');
     assert.equal(await plan('postgres:18', config, [`${HOME}/18/docker`]), '');
     assert.equal(await plan('postgres:18', config, [DATA], { env: [`PGDATA=${DATA}`] }), '');
-    assert.match(await plan('postgres:18', config, []), /new anonymous volume at \/var\/lib\/postgresql /);
+    assert.equal(await plan('postgres:18', config, []), '');
   }
 });
 
@@ -48,7 +48,7 @@ test('an official image that cannot be read gets a warning, but no advice to mov
   for (const image of ['postgres:18', 'docker.io/library/postgres', 'postgres:alpine'])
     assert.match(await plan(image, undefined, [DATA]), /^db: from version 18 on, .* set PGDATA=\S+data$/);
   assert.match(await plan('postgres', undefined, [DATA, HOME]), /Keep only the mount that has the data$/);
-  assert.match(await plan('postgres:17', undefined, [HOME]), /backups fail\. Mount a second named volume there\./);
+  assert.match(await plan('postgres:17', undefined, [HOME]), /would lack it\. Mount a second named volume there\./);
   assert.match(await plan('postgres:17', OFFICIAL_17, [HOME]), /Mount v0 at \S+data instead of \S+ql,/);
 });
 

@@ -49,10 +49,8 @@ export const WARNING_REASONS = {
       'A name means services of several stacks. The change that made it so for a caller has asked, and full names stay exact.',
   },
   'Volumes and backups': {
-    new_anonymous_volume:
-      'A service gets an anonymous volume, which is empty yet. An update asks before it leaves written data. After a crash, that data is set aside for some days, and `status` names it.',
     shadowed_volume:
-      'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. An update asks before it leaves data there, and backups fail instead of lacking it.',
+      'A `VOLUME` of the image hides a folder of a named volume. The program is no known database. The slot keeps that data, and no backup succeeds without it.',
     volume_per_node:
       'Replicas that the file spreads, or that have had separate copies, each use the volume of their own node. It is not known yet that they write to it. A change asks before it splits or leaves a volume that has been written to.',
     unpinned_folder:

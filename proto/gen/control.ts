@@ -17,6 +17,8 @@ import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as 
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
 import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertChannelSpec as _swarm_v1_AlertChannelSpec } from './swarm/v1/AlertChannelSpec.js';
 import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from './swarm/v1/AlertChannelStatus.js';
+import type { AnonymousMountInput as _swarm_v1_AnonymousMountInput, AnonymousMount as _swarm_v1_AnonymousMount } from './swarm/v1/AnonymousMount.js';
+import type { AnonymousOwnerInput as _swarm_v1_AnonymousOwnerInput, AnonymousOwner as _swarm_v1_AnonymousOwner } from './swarm/v1/AnonymousOwner.js';
 import type { AnonymousVolumeInput as _swarm_v1_AnonymousVolumeInput, AnonymousVolume as _swarm_v1_AnonymousVolume } from './swarm/v1/AnonymousVolume.js';
 import type { AnswersInput as _swarm_v1_AnswersInput, Answers as _swarm_v1_Answers } from './swarm/v1/Answers.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
@@ -544,7 +546,6 @@ import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck 
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from './swarm/v1/WithdrawalRequest.js';
 import type { WriteGapInput as _swarm_v1_WriteGapInput, WriteGap as _swarm_v1_WriteGap } from './swarm/v1/WriteGap.js';
 import type { WriteRecordInput as _swarm_v1_WriteRecordInput, WriteRecord as _swarm_v1_WriteRecord } from './swarm/v1/WriteRecord.js';
-import type { WrittenVolumesInput as _swarm_v1_WrittenVolumesInput, WrittenVolumes as _swarm_v1_WrittenVolumes } from './swarm/v1/WrittenVolumes.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -569,6 +570,8 @@ export interface ProtoGrpcType {
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
       AlertChannelSpec: MessageTypeDefinition<_swarm_v1_AlertChannelSpecInput, _swarm_v1_AlertChannelSpec>
       AlertChannelStatus: MessageTypeDefinition<_swarm_v1_AlertChannelStatusInput, _swarm_v1_AlertChannelStatus>
+      AnonymousMount: MessageTypeDefinition<_swarm_v1_AnonymousMountInput, _swarm_v1_AnonymousMount>
+      AnonymousOwner: MessageTypeDefinition<_swarm_v1_AnonymousOwnerInput, _swarm_v1_AnonymousOwner>
       AnonymousVolume: MessageTypeDefinition<_swarm_v1_AnonymousVolumeInput, _swarm_v1_AnonymousVolume>
       Answers: MessageTypeDefinition<_swarm_v1_AnswersInput, _swarm_v1_Answers>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>
@@ -1098,7 +1101,6 @@ export interface ProtoGrpcType {
       WithdrawalRequest: MessageTypeDefinition<_swarm_v1_WithdrawalRequestInput, _swarm_v1_WithdrawalRequest>
       WriteGap: MessageTypeDefinition<_swarm_v1_WriteGapInput, _swarm_v1_WriteGap>
       WriteRecord: MessageTypeDefinition<_swarm_v1_WriteRecordInput, _swarm_v1_WriteRecord>
-      WrittenVolumes: MessageTypeDefinition<_swarm_v1_WrittenVolumesInput, _swarm_v1_WrittenVolumes>
     }
   }
 }

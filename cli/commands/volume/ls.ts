@@ -45,7 +45,7 @@ In a pipe and in JSON, it is more exact:
   stale      Another copy has replaced it, and nothing has written to it since
   split      It may have data that the true copy lacks. "swarm volume use" decides
   copied     "swarm volume cp" has put it there, and no task has run since
-  anonymous  A running task has it, at the path shown. The next task gets a new one
+  anonymous  A running task has it, at the path shown, but its slot does not keep it
   kept       Its task has ended. "swarm volume cp" copies it into a named volume until the time shown
 
 A size is missing if the node cannot measure it within a few seconds.`,
@@ -59,9 +59,9 @@ async function printVolumes(app: App, { node: refs = [], all, format = '' }: Opt
   const { code, ...nodeResults } = await queryNodes(app, refs, isTable || /json|Size|\{\{\s*\.\s*\}\}/.test(format));
   const selectedNodeIds = new Set((await Promise.all(refs.map((ref) => findNode(app, ref)))).map(({ id }) => id));
   const rows = toVolumeRows({ ...clusterState, ...nodeResults }).filter(
-    ({ nodeId, Name, anonymous }) =>
+    ({ nodeId, Name, anonymous, copy }) =>
       (selectedNodeIds.size === 0 || selectedNodeIds.has(nodeId)) &&
-      (all || !isAnonymousName(Name) || anonymous?.is_written),
+      (all || copy || !isAnonymousName(Name) || anonymous?.is_written),
   );
   const columns = buildVolumeColumns(app.io.clock.now(), { isForPeople: app.io.isOnTerminal });
   app.io.out(toRawOutput(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));

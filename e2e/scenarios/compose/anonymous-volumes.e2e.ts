@@ -1,97 +1,105 @@
 // Tier: promises
 // Software: current
 // Promise: Tasks stay with their data
-// Failure: an update replaces a task that has kept its data in an anonymous volume
+// Failure: a task that has its data in an anonymous volume crashes, is updated, backed up, moved and restored
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { folder as directory, layerOf, text } from '../../images/layer.js';
 import { loadImage } from '../../images/load.js';
 import { base } from '../../images/programs.js';
+import { redisImage } from '../../images/redis.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
+import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
+import { hostOf } from '../probe.js';
+import { Vault } from '../sets/vault.js';
 import { assertLoneSqliteFileRefused } from './lone-sqlite-file.js';
 
-test('data in an anonymous volume is announced, named by status, and kept after its task', async (t) => {
-  const cluster = await Cluster.up(t, 1, 1, 1, {}, ['--task-history-limit', '1']);
-  const chapter = chapters(t);
-  const write = folder(t);
+const QUICK = { update_config: { monitor: '100ms' }, restart_policy: { delay: '100ms' } };
+
+test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
+  const cluster = await clusterWith(t, [redisImage()], () => Cluster.up(t, 2, 2, 1, {}, ['--task-history-limit', '1']));
+  if (!cluster) return;
+  const { lab } = cluster;
+  const [chapter, write] = [chapters(t), folder(t)];
   const defaults = ['data', 'defaults'].flatMap((path) => [directory(path), text(`${path}/readme`, 'from the image')]);
   const layers = [await layerOf([...(await base()), ...defaults])];
-  await loadImage(cluster.lab, { name: 'notes', config: { Volumes: { '/data': {}, '/defaults': {} } }, layers });
+  await loadImage(lab, { name: 'notes', config: { Volumes: { '/data': {}, '/defaults': {} } }, layers });
 
-  const deploy = async (release: number, { volumes = '', labels = '', accepts = false } = {}): Promise<string> => {
-    const file = write(
-      'compose.yaml',
-      'services:',
-      '  app:',
-      '    image: notes',
-      "    command: [sh, -c, 'chown -R nobody /defaults; echo x > /cache/page; exec sleep 1000000']",
-      '    stop_signal: SIGKILL',
-      `    environment: [RELEASE=${release}]`,
-      `    volumes: [/cache, ${volumes}]`,
-      `    deploy: { update_config: { monitor: 100ms }, labels: [${labels}] }`,
-      'volumes: { data: {} }',
-    );
-    const { code, stdout, stderr } = await cluster.trySwarm(
-      'stack',
-      'deploy',
-      '-c',
-      file,
-      ...(accepts ? ['--accept', 'anonymous-data'] : []),
-      'notes',
-    );
+  const deploy = async (release: number, { volumes = [] as string[], more = {} } = {}): Promise<string> => {
+    const app = {
+      image: 'notes',
+      command: ['sh', '-c', 'chown -R nobody /defaults; echo x >>/cache/page; exec sleep 1000000'],
+      stop_signal: 'SIGKILL',
+      environment: { RELEASE: release },
+      volumes: ['/cache', ...volumes],
+      'x-cache-volumes': ['/cache'],
+      deploy: QUICK,
+    };
+    const file = write('compose.json', JSON.stringify({ services: { app }, volumes: { data: {} }, ...more }));
+    const { code, stdout, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, 'notes');
     assert.equal(code, 0, stderr);
     return stdout + stderr;
   };
-  const labels = 'swarm.cache-volumes=/cache';
-  const onEngine = async () => (await cluster.lab.must('h1', ['docker', 'volume', 'ls', '-q'])).trim().split('\n');
-  let first: string[] = [];
-  let kept = '';
+  const getTask = (service = 'notes_app') => must(cluster.running(service)[0], `a task of ${service}`);
+  const run = (script: string): Promise<string> => cluster.swarm('exec', 'notes_app', 'sh', '-c', script);
+  /** The cache has one line, since each task gets an empty one. */
+  const assertKeptAfter = async (action: () => Promise<unknown>): Promise<void> => {
+    const { id } = getTask();
+    await action();
+    await cluster.until('the next task runs', () => cluster.running('notes_app').some((task) => task.id !== id));
+    assert.equal(await run('cat /data/note /cache/page'), 'precious\nx\n');
+  };
+  const listKept = async () => (await cluster.volumes()).filter(({ anonymous }) => anonymous);
+  let name = '';
 
-  await chapter('the first deploy says so, and an unchanged one does not', async () => {
-    const said = await deploy(1, { labels });
-    assert.match(said, /new anonymous volume at \/data \(a VOLUME of its image\), \/defaults \(a VOLUME/);
-    assert.doesNotMatch(await deploy(1, { labels }), /Warning|Note|Downtime/);
-    first = await onEngine();
-    assert.equal(first.length, 3);
-  });
-
-  await chapter(
-    'status names what the task has written, but neither the cache nor the files of the image',
-    async () => {
-      await cluster.swarm('exec', 'notes_app', 'sh', '-c', 'echo precious > /data/note');
-      let status = '';
-      await until('status names the volume', async () =>
-        (status = await cluster.swarm('status')).includes('anonymous'),
-      );
-      assert.match(status, /^No problems, but .*Risks:.*without that data: notes_app at \/data \(9 ?B on h1\)\./s);
-    },
-  );
-
-  await chapter('an update asks, and afterwards only that volume outlasts the container', async () => {
-    await assert.rejects(deploy(2, { labels }), /--accept anonymous-data/);
-    assert.equal(await cluster.swarm('exec', 'notes_app', 'cat', '/data/note'), 'precious\n');
-    const said = await deploy(2, { labels, accepts: true });
-    assert.match(
-      said,
-      /start without the data \(9 ?B\) in the anonymous volume at \/data, which stays on h1 for 7 days/,
+  await chapter('a crash right after the first write', async () => {
+    assert.doesNotMatch(await deploy(1), /anonymous/);
+    const task = getTask();
+    const script = 'docker exec $0 sh -c "echo precious >/data/note"; docker kill $0';
+    const id = must(task.status.container_status, 'its container').container_id;
+    await assertKeptAfter(() => lab.must(hostOf(cluster, task), ['sh', '-ec', script, id]));
+    const kept = await listKept();
+    assert.deepEqual(
+      kept.map(({ anonymous }) => anonymous?.target),
+      ['/data'],
     );
-    assert.doesNotMatch(said, /\/defaults|\/cache/);
-    assert.equal(await cluster.swarm('exec', 'notes_app', 'ls', '/data'), 'readme\n');
-    await until('the old container is removed', async () => (await cluster.containers('h1')).length === 1);
-    const left = async () => (await onEngine()).filter((name) => first.includes(name));
-    await until('two of its volumes are removed', async () => (await left()).length <= 1);
-    kept = must((await left())[0], 'a kept volume');
-    assert.match(await cluster.swarm('volume', 'ls'), new RegExp(`${kept} .* kept \\(/data, until .*\\) +notes_app`));
+    name = must(kept[0], 'the record').name;
+    assert.match(await cluster.swarm('volume', 'ls'), new RegExp(`${name} .*anonymous, /data\\) +notes_app`));
   });
 
-  await chapter('a copy into a named volume brings the data back', async () => {
-    await cluster.swarm('volume', 'cp', `h1:${kept}`, 'h1:notes_data');
-    await deploy(2, { labels, volumes: 'data:/data' });
-    assert.equal(await cluster.swarm('exec', 'notes_app', 'cat', '/data/note'), 'precious\n');
+  await chapter('a deploy, which asks only if a mount takes its place', async () => {
+    await assertKeptAfter(() => deploy(2));
+    await assert.rejects(deploy(2, { volumes: ['data:/data'] }), /--accept anonymous-data/);
+  });
+
+  await chapter('a backup of the stack, a move, and a restore', async () => {
+    await new Vault(t).addTo(cluster, [name, '_stack.notes']);
+    await deploy(2, { more: { 'x-backup': { to: 'vault', schedule: '0 3 29 2 *' } } });
+    await assertKeptAfter(() => cluster.swarm('stack', 'backup', 'notes'));
+    const other = hostOf(cluster, getTask()) === 'h1' ? 'h2' : 'h1';
+    await assertKeptAfter(() => cluster.swarm('volume', 'move', name, other));
+    assert.equal(hostOf(cluster, getTask()), other);
+    await run('echo spoiled >/data/note');
+    await assertKeptAfter(() => cluster.swarm('stack', 'restore', '--yes', 'notes'));
+  });
+
+  await chapter('Redis is a cache, unless it has an append-only file', async () => {
+    const services = { votes: { image: 'redis:7', deploy: QUICK }, jobs: { image: 'redis:7', deploy: QUICK } };
+    await cluster.swarm('stack', 'deploy', '-c', write('queues.json', JSON.stringify({ services })), 'queues');
+    const call = (service: string, ...command: string[]) =>
+      until(`${service} answers`, async () =>
+        (await cluster.trySwarm('exec', service, 'redis-cli', ...command)).stdout.includes('OK'),
+      );
+    await call('queues_votes', 'save');
+    await call('queues_jobs', 'config', 'set', 'appendonly', 'yes');
+    await cluster.swarm('service', 'stop', 'queues_votes');
+    const listOwners = async () => (await listKept()).map(({ anonymous }) => anonymous?.service).sort();
+    await until('the running one keeps its volume', async () => (await listOwners()).includes('queues_jobs'));
+    assert.deepEqual(await listOwners(), ['notes_app', 'queues_jobs']);
   });
 
   await chapter('a SQLite file that is mounted without its log is refused', () =>

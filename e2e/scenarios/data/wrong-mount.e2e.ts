@@ -65,6 +65,7 @@ test('a volume above the VOLUME of its image', async (t) => {
           ({ id, backup_status: { archive } }) => id === name && (!archive || archive.stored_until > before),
         );
       await until('the backups cover that moment', isCovered, { everyMs: 1000 });
+      await user.type(`swarm service update --force ${name}`);
       await user.deploy(stack(volume, WRONG), method, '--accept anonymous-data');
       assert.equal(await user.sql(name, `SELECT to_regclass('orders')`), '');
       if (method === 'postgres') await user.statusWith(/backup of volume postgres_db has failed/);

@@ -9,6 +9,7 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { TASK_STATE_ORDER } from '../../../model/task/state.js';
+import { isAnonymousName } from '../../../model/volume/anonymous.js';
 import {
   address,
   anything,
@@ -29,6 +30,7 @@ import {
   type FieldCheck,
   type FieldViolation,
 } from '../../../proto/check.js';
+import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { AttachedContainer } from '../../../proto/gen/swarm/v1/AttachedContainer.js';
@@ -248,6 +250,10 @@ const taskStatusRule = fields<TaskStatus>({
   listener: oneOf(['unknown', 'awaited', 'open', 'silent']),
   driver_volumes: list(statusText, limits.task_driver_volumes_max),
   written_volumes: list(statusText, limits.project_mounts_max),
+  written_anonymous_volumes: list(
+    fields<AnonymousMount>({ name: rule('the name of an anonymous volume', isAnonymousName), target: statusText }),
+    limits.task_anonymous_volumes_max,
+  ),
   start_overrun: nonNegative,
   unconfirmed: anything,
   head_start: nonNegative,

@@ -4,7 +4,6 @@
  */
 import { limits } from '../../../lib/limits.js';
 import { anything, fields, id, list, optional, rule } from '../../../proto/check.js';
-import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { DiskFill } from '../../../proto/gen/swarm/v1/DiskFill.js';
 import type { DiskFiller } from '../../../proto/gen/swarm/v1/DiskFiller.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
@@ -12,10 +11,7 @@ import type { RequestSample } from '../../../proto/gen/swarm/v1/RequestSample.js
 import type { Sample } from '../../../proto/gen/swarm/v1/Sample.js';
 import type { TaskSample } from '../../../proto/gen/swarm/v1/TaskSample.js';
 import type { Use } from '../../../proto/gen/swarm/v1/Use.js';
-import type { WrittenVolumes } from '../../../proto/gen/swarm/v1/WrittenVolumes.js';
 
-/** Linux's limit for a path. */
-const PATH_MAX = 4096;
 /** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
 const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);
 const optionalAmount = optional(amount);
@@ -41,19 +37,6 @@ const diskConsumerRule = fields<DiskFiller>({
 const diskRule = optional(
   fields<DiskFill>({ used: amount, total: amount, fillers: list(diskConsumerRule, limits.disk_fillers_max) }),
 );
-const anonymousVolumeRule = fields<AnonymousVolume>({
-  name: shortName,
-  node_id: shortName,
-  service: shortName,
-  slot: shortName,
-  target: rule('a path', (text: string) => text.length <= PATH_MAX),
-  is_written: anything,
-  written_bytes: amount,
-  kept_until: shortName,
-});
-const anonymousVolumesRule = optional(
-  fields<WrittenVolumes>({ volumes: list(anonymousVolumeRule, limits.sample_anonymous_volumes_max) }),
-);
 
 export const usageSampleRules = fields<Sample>({
   age: anything,
@@ -65,7 +48,6 @@ export const usageSampleRules = fields<Sample>({
       memory_total: optionalAmount,
       engine_disk: diskRule,
       state_disk: diskRule,
-      anonymous: anonymousVolumesRule,
     }),
   ),
   tasks: list(fields<TaskSample>({ task_id: id, use: resourceUseRule }), limits.sample_tasks_max),

@@ -99,7 +99,7 @@ function buildLoaderFromService(
   const { secrets, variables, configs } = task.spec.container_spec;
   const toBase64 = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString('base64');
   return {
-    task: { ...task, expects_image: findTaskPullRecord(view, task) !== undefined },
+    task: { ...task, anonymous_volumes: [], expects_image: findTaskPullRecord(view, task) !== undefined },
     volume: name,
     secrets: [...secrets, ...variables]
       .flatMap(({ secret_id }) => view.secrets.get(secret_id) ?? [])

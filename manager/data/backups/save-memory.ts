@@ -5,6 +5,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { MEMORY_SAVES_LEVEL } from '../../../model/features/levels.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
+import { withAnonymousVolumes } from '../../../model/volume/anonymous.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { findUnsavedProgram, type MemoryStoreProgram } from '../../../model/volume/write-gaps.js';
 import type { Task, Volume } from '../../../proto/types.js';
@@ -53,7 +54,7 @@ function listUnsavedWriters(view: StoreView, volume: Volume): { task: Task; prog
     .filter((task) => !task.run && isRunningOrWaitingForPort(task))
     .flatMap((task) => {
       const { container_spec: container } = task.spec;
-      const [program] = container.mounts
+      const [program] = withAnonymousVolumes(container.mounts, task.anonymous_volumes)
         .filter(
           ({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === volume.name,
         )

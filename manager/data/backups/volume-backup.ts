@@ -263,7 +263,7 @@ function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
  * the good backups expire.
  */
 async function checkDataLocation(
-  { view, volume }: SingleVolumeRun,
+  { view, volume, operation }: SingleVolumeRun,
   { kind }: BackupSource,
   callNode: CallNode,
   signal: AbortSignal,
@@ -273,12 +273,14 @@ async function checkDataLocation(
   const tasks = listTasksOnTrueCopy(view, volume).filter((task) => !task.run && task.job_iteration === null);
   if (tasks.length === 0) return;
   const services = [...new Set(tasks.map(({ service_name }) => service_name))];
-  /** Anonymous volumes in which these tasks have data. */
+  const isInSameSet = ({ name: other }: { name: string }): boolean =>
+    kind === 'files' && [...view.volumes.byName(other)].some(({ stacks }) => stacks.includes(operation.stack));
+  /** Anonymous volumes in which these tasks have data that this backup would lack. */
   const strayVolumes = listStrayData(
     name,
     tasks,
     (await callNode(nodeId, 'anonymous-volumes', { services }, { signal })).volumes,
-  );
+  ).filter((stray) => !isInSameSet(stray));
   if (strayVolumes.length === 0) return;
   const isEmpty = async (): Promise<boolean> =>
     (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);

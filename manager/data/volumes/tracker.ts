@@ -66,7 +66,8 @@ export class VolumeTracker extends KeyedLoop {
   /** Also enqueues the records that name the service, since it may have no task, for example if it is scaled to 0. */
   #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
-    if (!hasMounts || old?.spec_version.index === spec_version.index) return;
+    const hasAnonymousVolumes = [...this.options.store.view.volumes.byOwner(spec.name)].length > 0;
+    if (!(hasMounts || hasAnonymousVolumes) || old?.spec_version.index === spec_version.index) return;
     this.#enqueueLostVolumes();
     const { tasks, volumes } = this.options.store.view;
     for (const task of tasks.byService(id)) this.#enqueueTaskVolumes(task);

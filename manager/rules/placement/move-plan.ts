@@ -29,6 +29,7 @@ import { TaskRequirements } from './task-requirements.js';
 import type { NodeInfo } from './node-info.js';
 import { buildNodeInfoWithout, reserveResources } from './node-fit.js';
 import { listPodPeers } from '../tasks/pods.js';
+import { listSlotAnonymousVolumes } from '../tasks/anonymous-volumes.js';
 import { listBoundServices, formatNodeName, formatStoredVolumeRef } from '../volumes/find.js';
 import { listOperationVolumes } from '../volumes/operation.js';
 import { adviseOnSplitCopy } from '../volumes/split-advice.js';
@@ -133,18 +134,19 @@ function listVolumesOfSameRemovedService(view: StoreView, { services, node_id, i
 /** Returns the other tasks of the slot's pod (those that share its network namespace), which move with it. */
 function listMovingPodSlots(view: StoreView, service: Service, slot: number): MovingSlot[] {
   return listPodPeers(service, view).map((peer) => ({
-    task: buildNextTask(peer, slot),
+    task: buildNextTask(view, peer, slot),
     isActive: [...view.tasks.bySlot(peer.id, slot)].some(isDesiredToRun),
   }));
 }
 
-const buildNextTask = ({ id, spec }: Service, slot: number): Task => ({
+const buildNextTask = (view: StoreView, { id, spec }: Service, slot: number): Task => ({
   ...makeTask({
     service_id: id,
     service_name: spec.name,
     service_labels: spec.labels,
     slot,
     ports: getPublishedPorts(spec),
+    anonymous_volumes: listSlotAnonymousVolumes(view, spec, { slot }),
   }),
   spec: spec.task_template,
   desired_state: 'running',
@@ -155,8 +157,8 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   const serviceTasks = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
   const findNamingSlot = (): number | undefined =>
     buildSlotTasks(spec).find((each) => listNodeIndependentVolumeNames(each).includes(volume.name))?.slot;
-  const slot = isJob(spec) ? 1 : (serviceTasks.at(-1)?.slot ?? findNamingSlot() ?? 1);
-  const task = buildNextTask(service, slot);
+  const slot = isJob(spec) ? 1 : (volume.anonymous?.slot ?? serviceTasks.at(-1)?.slot ?? findNamingSlot() ?? 1);
+  const task = buildNextTask(view, service, slot);
   if (!listNodeIndependentVolumeNames(task).includes(volume.name)) return [];
   const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
   // Count only replicas that have a node. A replica that never found free resources on the old node must not keep the
@@ -164,7 +166,7 @@ function listMovingSlots(view: StoreView, service: Service, volume: Volume): Mov
   const placed = active.filter((each) => getDataNodeId(each) !== '');
   if (placed.length === 0 || !sharesVolumeName(resolveSharing(service), volume.name, task))
     return [{ task, isActive: active.length > 0 }];
-  return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
+  return placed.map((each) => ({ task: buildNextTask(view, service, each.slot), isActive: true }));
 }
 
 function checkVolumeCanLeave(view: StoreView, volume: Volume): void {

@@ -7,7 +7,7 @@ import { isSchedulableOrSuspect } from '../../../model/node/schedulable.js';
 import { getTaskReason } from '../../../model/reasons.js';
 import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { listAwaitedPorts } from '../../../model/stack/copy-ports.js';
 import { deriveHostname, findLastHostname, getSlotKey, getsDefaultHostname } from '../../../model/task/hostname.js';
@@ -15,6 +15,7 @@ import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../.
 import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
+import { listSlotAnonymousVolumes } from './anonymous-volumes.js';
 import type { StoreView } from '../../store/types.js';
 import { needsListenerReport } from './waiting-sites.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type ReconcileContext } from './plan.js';
@@ -124,7 +125,7 @@ export function computeNodeWaitDeadline(
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return undefined;
   const hasData = task.running_since !== '' || task.data_node_id === task.node_id;
-  if (!mayBeRunningJob(task) && !(hasData && listLocalVolumes(task.spec).length > 0)) return undefined;
+  if (!mayBeRunningJob(task) && !(hasData && listTaskVolumes(task).length > 0)) return undefined;
   if (violatesPlacement(task, service, view)) return undefined;
   return node && computeNodeReturnDeadline(node, now);
 }
@@ -210,6 +211,8 @@ export function createTask(
     checks_ports: awaitedPorts.length > 0,
     reports_listener: needsListenerReport(service, view),
     default_hostname: chooseDefaultHostname(view, service, place),
+    // A canary runs beside the task that has the slot's volumes.
+    anonymous_volumes: place.canary ? [] : listSlotAnonymousVolumes(view, service.spec, place),
     confinement: service.confinement,
     status: { state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
     ...fields,

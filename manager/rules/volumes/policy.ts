@@ -3,7 +3,7 @@
  * from the policies of the services that mount it, and of their stacks. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listAnonymousVolumeNames, listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { buildInheritedPolicy, isCoveredByStackBackup } from '../../../model/stack/backup.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
@@ -68,7 +68,7 @@ export const listBackupSetStacks = (consumers: readonly VolumeConsumer[], name: 
 function listCoveringSpecs(consumers: readonly VolumeConsumer[], name: string): ServiceSpec[] {
   const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
   const covers = ({ service: { spec }, sample }: VolumeConsumer): boolean =>
-    listLocalVolumes(spec.task_template).some(
+    [...listLocalVolumes(spec.task_template), ...listAnonymousVolumeNames(sample)].some(
       (source) => isCoveredByStackBackup(spec, source) && resolveNodeIndependentVolumeName(source, sample) === name,
     );
   return (writers.length > 0 ? writers : consumers).filter(covers).map(({ service }) => service.spec);

@@ -28,7 +28,7 @@ import {
   withMergedCopies,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { listNodeIndependentVolumeNames, writesToVolume } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { buildSlotTask } from '../../../model/volume/policy.js';
 import { computeMountPurpose } from '../../../model/volume/purpose.js';
 import { chooseSharedRecord } from '../../../model/volume/sharing.js';
@@ -36,6 +36,7 @@ import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { hasCrashed } from '../tasks/restart.js';
+import { listSlotAnonymousVolumes } from '../tasks/anonymous-volumes.js';
 import { findCreatorStack, mayMount } from './creator.js';
 import { findFreeId, hasStarted, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
 import { mergeVolumePolicies, listBackupSetStacks, type VolumeConsumer } from './policy.js';
@@ -312,7 +313,7 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
     const service = view.services.get(id);
     if (!service) return [];
     const serviceTasks = tasks.get(id) ?? [];
-    const nextTask = buildSlotTask(service.spec, serviceTasks.at(-1)?.slot ?? 1, id);
+    const nextTask = buildNextTask(view, service, serviceTasks, stored[0]);
     // A task that shows how the service mounts the volume. During an update, only old tasks may still have the volume.
     const isInSpec = listNodeIndependentVolumeNames(nextTask).includes(name);
     const representativeTask = isInSpec ? nextTask : serviceTasks.findLast(isDesiredToRun);
@@ -338,6 +339,15 @@ function listMountingServices(view: StoreView, name: string, stored: readonly Vo
       },
     ];
   });
+}
+
+/** Returns a stand-in for the service's next task in the slot that has the volume. */
+function buildNextTask(view: StoreView, { id, spec }: Service, tasks: readonly Task[], record?: Volume): MountingTask {
+  const slot = record?.anonymous?.slot ?? tasks.at(-1)?.slot ?? 1;
+  const task = buildSlotTask(spec, slot, id);
+  const hasSlot = slot <= (spec.mode.replicated?.replicas || 1) || tasks.some(isDesiredToRun);
+  if (!record?.anonymous || !hasSlot) return task;
+  return { ...task, anonymous_volumes: listSlotAnonymousVolumes(view, spec, { slot, node_id: record.node_id }) };
 }
 
 const without = (names: readonly string[], name: string): string[] => names.filter((each) => each !== name);

@@ -18,9 +18,10 @@ import {
 import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { hasMounts, listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isBeingMoved } from '../../../model/volume/activity.js';
+import { keepsAnonymousVolume } from '../../../model/volume/anonymous.js';
 import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
 import { isNamedBySlot, listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
@@ -98,8 +99,10 @@ export function isDecidedByRecords(task: Task, nodeId: string, service: Service,
  * writers are safe.
  */
 export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
-  if (old.spec.container_spec.mounts.length === 0) return undefined;
+  if (!hasMounts(old)) return undefined;
   const next = withCurrentTemplate(old, service);
+  const [anonymous] = next.anonymous_volumes ?? [];
+  if (anonymous) return { code: 'volume', subject: anonymous.name };
   const need = listVolumeNeeds(next, service, view).find(
     ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
   );
@@ -120,7 +123,7 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
  */
 export function rankSlotByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
   const task = tasks.findLast(isDesiredToRun);
-  if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
+  if (!task || !hasMounts(task)) return Infinity;
   const { name } = service.spec;
   /**
    * The records of the service's volumes. A record's `services` are those whose tasks run on the node of the true copy.
@@ -131,7 +134,8 @@ export function rankSlotByData(slot: number, tasks: readonly Task[], service: Se
     .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));
   const hasData = ({ node_id, has_data }: Volume): boolean =>
     has_data && node_id === (task.node_id || task.data_node_id);
-  const hasVolumePerSlot = listLocalVolumes(task.spec).some((source) => isNamedBySlot(source, task));
+  const hasVolumePerSlot =
+    task.anonymous_volumes.length > 0 || listLocalVolumes(task.spec).some((source) => isNamedBySlot(source, task));
   /** The policy 'empty' lets a task start elsewhere with an empty volume if the volume's node is lost. */
   const waitsForData = (volume: Volume): boolean => resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
   return records.some((volume) => (hasVolumePerSlot ? volume.has_data && waitsForData(volume) : hasData(volume)))
@@ -165,4 +169,8 @@ export function computeStandbyWaitEnd(task: Task, view: StoreView, now: Millis):
 const listPodVolumes = (task: Task, view: StoreView): Volume[] =>
   [task, ...listPodPeerTasks(task, view)].flatMap((each) => listVolumesUsedByTask(each, view));
 
-const withCurrentTemplate = (task: Task, { spec }: Service): MountingTask => ({ ...task, spec: spec.task_template });
+const withCurrentTemplate = (task: Task, { spec }: Service): MountingTask => ({
+  ...task,
+  spec: spec.task_template,
+  anonymous_volumes: task.anonymous_volumes.filter(({ target }) => keepsAnonymousVolume(spec, target)),
+});

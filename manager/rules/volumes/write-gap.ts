@@ -1,4 +1,5 @@
 /** Keeps `write_gap` in a volume's record, so that the age of its backups can be told from the record alone. Pure. */
+import { withAnonymousVolumes } from '../../../model/volume/anonymous.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { resolveNodeIndependentVolumeName, type MountingTask } from '../../../model/volume/names.js';
 import { findWriteGap } from '../../../model/volume/write-gaps.js';
@@ -26,7 +27,7 @@ export function withWriteGap(
   ];
   const [cause] = writers.flatMap((task) => {
     const { container_spec: container } = task.spec;
-    return container.mounts
+    return withAnonymousVolumes(container.mounts, task.anonymous_volumes)
       .filter(({ type, source }) => type === 'volume' && resolveNodeIndependentVolumeName(source, task) === name)
       .flatMap((mount) => findWriteGap(container, mount, backup) ?? []);
   });

@@ -47,8 +47,11 @@ export const listBackupSetVolumes = (view: StoreView, stack: string): Volume[] =
     .filter((volume) => !isTrueCopyLost(volume, view) || resolveOnLossPolicy(volume, view.cluster()) !== 'empty');
 
 /** Returns the volume's entry in a backup set. Its backup is filled in later. */
-export const toBackupSetVolume = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
-  ...{ id, name, services, policy },
+export const toBackupSetVolume = (
+  view: StoreView,
+  { id, name, services, policy, anonymous, node_id }: Volume,
+): SetVolume => ({
+  ...{ id, name, services, policy, anonymous },
   node: formatNodeName(view, node_id),
   backup: makeBackupChoice(),
   bytes: 0,

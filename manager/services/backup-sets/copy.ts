@@ -233,7 +233,15 @@ class ManifestCopier {
   #copyVolume({ policy, ...volume }: SetVolume): SetVolume {
     const name = this.#renameVolume(volume.name);
     const backup = policy.backup && { ...policy.backup, service: this.#rename(policy.backup.service) };
-    return { ...volume, id: name, name, services: volume.services.map(this.#rename), policy: { ...policy, backup } };
+    const anonymous = volume.anonymous && { ...volume.anonymous, service: this.#rename(volume.anonymous.service) };
+    return {
+      ...volume,
+      id: name,
+      name,
+      anonymous,
+      services: volume.services.map(this.#rename),
+      policy: { ...policy, backup },
+    };
   }
 
   /**

@@ -11,7 +11,7 @@ import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import { isServiceBoundTo } from '../../../model/volume/copies.js';
 import { getDataStoreName } from '../../../model/volume/membership.js';
-import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
+import { listNodeIndependentVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Node, Service, SetVolume, Task, Volume } from '../../../proto/types.js';
@@ -142,11 +142,13 @@ function groupColocatedVolumes(volumes: readonly SetVolume[], services: readonly
   let groups: VolumeGroup[] = [];
   for (const volume of volumes) {
     const isReplicaCopy = volume.services.length === 0;
+    const isOwner = ({ service_name, slot }: MountingTask): boolean =>
+      volume.anonymous?.service === service_name && [0, slot].includes(volume.anonymous.slot);
     const slots = services
       .filter(({ spec }) => isReplicaCopy || volume.services.includes(spec.name))
       .flatMap((service) =>
         buildSlotTasks(service.spec)
-          .filter((task) => listNodeIndependentVolumeNames(task).includes(volume.name))
+          .filter((task) => isOwner(task) || listNodeIndependentVolumeNames(task).includes(volume.name))
           .map(({ slot }) => `${isReplicaCopy ? volume.node : slot} ${getPodName(service)}`),
       );
     const overlapping = [

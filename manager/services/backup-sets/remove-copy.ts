@@ -31,8 +31,12 @@ export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   // stops the whole stack, so call it only if all of the stack's services belong to the test copy.
   if (listCopyObjects(view.services).length === listStackServices(view, stack).length) await stopStackServices(run);
   const { services, volumes } = run.operation;
+  const anonymous = services.flatMap(({ spec }) => [...view.volumes.byOwner(spec.name)]);
   const names = [
-    ...new Set([...services.flatMap(({ spec }) => listMountedVolumeNames(spec)), ...volumes.map(({ name }) => name)]),
+    ...new Set([
+      ...services.flatMap(({ spec }) => listMountedVolumeNames(spec)),
+      ...[...volumes, ...anonymous].map(({ name }) => name),
+    ]),
   ];
   const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));

@@ -21,6 +21,7 @@ import { isNodeGone } from '../../data/backups/nodes.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import { buildVariablesRestore } from '../../rules/objects/variables.js';
 import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
+import { listRestoredOwners } from '../../rules/tasks/anonymous-volumes.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreMoment } from '../../store/types.js';
 import { findRestoredSources } from '../deploys/definitions.js';
@@ -213,6 +214,7 @@ async function replaceData(run: StackOperationRun): Promise<void> {
   const successMessage = `restored from the backup set ${set.id}`;
   const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(successMessage, '')));
   for (const warning of listStoppedWarnings(stack, run.operation.services)) notes.add(`. ${warning}`);
+  await run.advance(() => ({ changes: listRestoredOwners(view, run.operation.volumes).map(buildVolumeUpdate) }));
   await run.advance(() => ({
     record: {
       ...computeLineage(set, stack, getClusterId(view)),

@@ -10,6 +10,7 @@
  *   it records which other member of a quorum group a task's stop waits for.
  * - Of services, it writes: `update_status`, the spec during a rollback, a job's `schedule_status` and `force_update`
  *   when a run is due, and a warning about a schedule's time zone.
+ * - Of volumes, it writes: the records of written anonymous volumes, and which slot keeps them.
  * - It never places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
  *   task reaper does), or waits inside a decision.
  */
@@ -129,6 +130,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     },
     volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
+      if (event.action === 'update' && event.old.feature_level !== event.object.feature_level) this.enqueueAll();
       if (event.action !== 'update' || event.old.spec.on_loss === event.object.spec.on_loss) return;
       for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
       for (const id of this.#strandedServices) this.enqueue(id);
@@ -143,6 +145,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state || task.draining?.since !== old.draining?.since) return true;
     if (HEALTH_FIELDS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
+    if (task.status.written_anonymous_volumes.length !== old.status.written_anonymous_volumes.length) return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;

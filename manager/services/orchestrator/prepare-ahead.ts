@@ -41,7 +41,7 @@ import { allowsStartAhead, hasStartedAhead, isSoundAhead, mayRunAhead, startAhea
  */
 function mayPrepareAhead(service: Service, view: StoreView): boolean {
   const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
-  if (!isRolling) return false;
+  if (!isRolling || [...view.volumes.byOwner(service.spec.name)].some(({ in_use }) => in_use)) return false;
   if (reservesRoom(service.spec) && !allowsStartAhead(service)) return false;
   return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec);
 }

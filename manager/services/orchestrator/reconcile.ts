@@ -2,6 +2,7 @@
  * Reconciles one service: computes the changes that bring its tasks toward its spec. The parts are:
  * - reconcile-replicated.ts, reconcile-global.ts and reconcile-jobs.ts: which slots should exist
  * - slot.ts: the tasks of one slot
+ * - anonymous-volumes.ts: which anonymous volumes the slots keep
  * - dependencies.ts: whether new tasks may start
  * - app-upgrade.ts: the wait for the backup before an app upgrade
  * - slot-version.ts: which version a slot runs while an update waits or is paused
@@ -27,6 +28,7 @@ import { needsListenerReport } from '../../rules/tasks/waiting-sites.js';
 import { ReconcilePlan, type ReconcileContext, type StartBlocker } from '../../rules/tasks/plan.js';
 import { findStableVersion } from '../../rules/tasks/slot-version.js';
 import { isTaskOutdated } from '../../rules/tasks/task.js';
+import { recordAnonymousVolumes } from './anonymous-volumes.js';
 import { findGateBlocker, recordUpgradeStart } from './app-upgrade.js';
 import { beginCanaries, promoteOrStopCanaryTasks, reconcileCanaries } from './canary.js';
 import { admitNewTasks, hasLeftStateNew, waitsForDependents, findDependencyBlocker } from './dependencies.js';
@@ -62,7 +64,7 @@ export function reconcileServiceById(context: ReconcileContext, serviceId: strin
     if (!view.tasks.get(serviceId)?.run) markForRemoval(plan, view.tasks.byService(serviceId)); // a one-off task of `swarm run` has no service, and stays
     return plan;
   }
-  if (recordUpgradeStart(plan, service)) return plan;
+  if (recordAnonymousVolumes(plan, service) || recordUpgradeStart(plan, service)) return plan;
   if (dropPreparedTasks(plan, service)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);

@@ -47,6 +47,7 @@ import {
 import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { wouldOpenNewerData } from '../../rules/tasks/upgrade-start.js';
 import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
+import { lacksAnonymousVolume } from '../../rules/tasks/anonymous-volumes.js';
 import { computeDataWaitDeadline, findSlotDataNode } from '../../rules/volumes/data-node.js';
 import {
   awaitsVolumeRecord,
@@ -189,6 +190,7 @@ export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot:
       hasTerminated(task) ||
       stuckStarting.includes(task) ||
       findVolumeStopReason(task, service, view) ||
+      (task === desiredTasks.at(-1) && lacksAnonymousVolume(task, service.spec, view)) ||
       findPodStopReason(plan, task) ||
       wouldOpenNewerData(view, storedService, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||

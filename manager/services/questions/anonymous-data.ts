@@ -1,13 +1,19 @@
-/** Asks before a change replaces tasks that have written to anonymous volumes, since their successors start empty. */
+/**
+ * Asks before a change leaves the data of anonymous volumes behind: another mount takes their path, or their node runs
+ * 0.24.0, and so reports no volume for a slot to keep.
+ */
 import { formatShortList } from '../../../lib/short-list.js';
+import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/levels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { isJob } from '../../../model/service/mode.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { formatRoundedBytes } from '../../../model/usage/disks.js';
 import {
   formatCacheAdvice,
   isCacheVolume,
+  keepsAnonymousVolume,
   normalizeMountTarget,
   RETENTION_DAYS_TEXT,
 } from '../../../model/volume/anonymous.js';
@@ -16,9 +22,12 @@ import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
+import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import type { StoreView } from '../../store/types.js';
 import type { QuestionRule } from './context.js';
+
+type WrittenVolume = Pick<AnonymousVolume, 'name' | 'node_id' | 'target' | 'written_bytes'>;
 
 export const findLeftAnonymousData: QuestionRule = async ({ services }, { view, cluster, call }) => {
   const changes = services.flatMap(({ spec, before }) => {
@@ -37,14 +46,32 @@ export const findLeftAnonymousData: QuestionRule = async ({ services }, { view, 
   const { volumes } = await cluster.listAnonymousVolumes(request, call);
   return changes.flatMap(({ spec, replacesAll }) => {
     const keptNodes = replacesAll ? [] : listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
-    const written = volumes
-      .filter(({ service, is_written, target }) => service === spec.name && is_written && !isDispensable(spec, target))
+    const reported = volumes.filter(
+      ({ service, is_written, target }) => service === spec.name && is_written && !isDispensable(spec, target),
+    );
+    const kept = listKeptVolumes(view, spec).filter(({ name }) => !reported.some((volume) => volume.name === name));
+    const written = [...reported, ...kept]
+      .filter(({ node_id, target }) => !keepsAnonymousVolume(spec, target) || !reportsVolumes(view, node_id))
       .filter(({ node_id }) => !keptNodes.some(({ id }) => id === node_id));
     return [...Map.groupBy(written, ({ target }) => normalizeMountTarget(target))].map(([target, copies]) =>
       askAboutData(view, spec, target, copies),
     );
   });
 };
+
+/** A stopped service has none, since its user has probably copied them. */
+const listKeptVolumes = (view: StoreView, spec: ServiceSpec): WrittenVolume[] =>
+  [...view.tasks.byService(view.services.byName(spec.name)?.id ?? '')]
+    .filter(isDesiredToRun)
+    .flatMap(({ anonymous_volumes }) => anonymous_volumes.filter(({ target }) => !isCacheVolume(spec, target)))
+    .flatMap(({ name, target }) =>
+      [...view.volumes.byName(name)].map(({ node_id }) => ({ name, node_id, target, written_bytes: 0 })),
+    );
+
+function reportsVolumes(view: StoreView, nodeId: string): boolean {
+  const node = view.nodes.get(nodeId);
+  return !node || Math.min(getClusterLevel(view), getNodeLevel(node)) >= ANONYMOUS_VOLUMES_LEVEL;
+}
 
 /** Redis with neither a named volume nor an append-only file is a cache, although it saves a snapshot now and then. */
 function isDispensable(spec: ServiceSpec, target: string): boolean {
@@ -55,8 +82,8 @@ function isDispensable(spec: ServiceSpec, target: string): boolean {
   return isCacheVolume(spec, target) || (!isNamed && findMemoryStore(container, target)?.isRedis === true);
 }
 
-function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies: AnonymousVolume[]): Question {
-  const getHost = ({ node_id }: AnonymousVolume): string => {
+function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies: WrittenVolume[]): Question {
+  const getHost = ({ node_id }: WrittenVolume): string => {
     const node = view.nodes.get(node_id);
     return node ? getNodeName(node) : node_id;
   };
@@ -65,6 +92,7 @@ function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies
   const named = mount?.type === 'volume' ? mount.source : '';
   const copy = `"swarm volume cp ${getHost(largest)}:${largest.name} ${getHost(largest)}:${named || 'NAME'}"`;
   const bytes = copies.reduce((sum, { written_bytes }) => sum + written_bytes, 0);
+  const period = view.volumes.get(largest.name) ? '' : ` for ${RETENTION_DAYS_TEXT}`;
   const remedy = named
     ? `To take it along, first stop the service and run ${copy}`
     : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
@@ -72,6 +100,6 @@ function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies
     'ANONYMOUS_DATA',
     [spec.name],
     `${spec.name}: its new tasks start without the data${bytes > 0 ? ` (${formatRoundedBytes(bytes)})` : ''} in the anonymous volume at ${target}, ` +
-      `which stays on ${formatShortList([...new Set(copies.map(getHost))])} for ${RETENTION_DAYS_TEXT}. ${remedy}`,
+      `which stays on ${formatShortList([...new Set(copies.map(getHost))])}${period}. ${remedy}`,
   );
 }

@@ -20,13 +20,18 @@ const running = (container_spec: ContainerSpecInput, more: SpecOverrides = {}): 
   ...more,
 });
 
-test('written anonymous volumes: a change that replaces the task asks, unless they are caches', async () => {
+test('written anonymous volumes: a change that replaces a task on a node of 0.24.0 asks, unless they are caches', async () => {
   const written: AnonymousVolume = {
     ...{ name: 'abc', node_id: 'h1', service: 'db', slot: 'db.1', target: '/data', kept_until: '' },
     ...{ is_written: true, written_bytes: 2048 },
   };
-  const update = async (old: ContainerSpecInput, next: SpecOverrides, volume = written): Promise<string> =>
-    ask(await start({ db: running(old) }), { db: next }, { anonymous: [volume] });
+  const update = async (old: ContainerSpecInput, next: SpecOverrides, volume = written): Promise<string> => {
+    const cluster = await start({ db: running(old) });
+    const node = cluster.view.nodes.get('h1');
+    const object = makeNode({ ...node, description: { ...node?.description, feature_level: 23 } });
+    await cluster.change({ action: 'update', kind: 'node', object });
+    return ask(cluster, { db: next }, { anonymous: [volume] });
+  };
   const [app, next] = [{ image: 'app:1' }, { image: 'app:2' }];
   assert.match(await update(app, running(next)), /^ANONYMOUS_DATA db: .* data \(2 ?KiB\) .* stays on h1 for 7 days/);
   assert.match(await update(app, { task_template: { container_spec: app, force_update: 1 } }), /^ANONYMOUS_DATA/);

@@ -1,7 +1,7 @@
 import { must } from '../../../lib/assert.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { isSchedulable } from '../../../model/node/schedulable.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { isRunningAndReady } from '../../../model/task/readiness.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
@@ -51,7 +51,7 @@ export class ProjectedPlacement {
       if (!isDesiredToRun(task) || !isRunningAndReady(task) || this.#leaving.has(task.id)) return false;
       if (task.prepared_ahead || !this.#isSchedulable(task.node_id) || isTaskOutdated(task, service, this.view))
         return false;
-      return listLocalVolumes(task.spec).length === 0; // a local volume's data would stay behind
+      return listTaskVolumes(task).length === 0; // a local volume's data would stay behind
     });
     const byNode = Map.groupBy(movable, (task) => task.node_id);
     // The first slots of a stateful service are often its primaries, so they move last.

@@ -5,7 +5,7 @@ import { isManagedDnsName } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { getServedRoutes } from '../../../model/route/hosts.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listAnonymousVolumeNames, listLocalVolumes, listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isWalReceiver } from '../../../model/volume/archive.js';
 import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
@@ -39,9 +39,7 @@ export function listServicesOnNode(view: StoreView, node: Node): Service[] {
  */
 function isMovable(view: StoreView, task: Task): boolean {
   const service = view.services.get(task.service_id);
-  return (
-    service !== undefined && isRunningReplica(task, service) && !task.run && listLocalVolumes(task.spec).length === 0
-  );
+  return service !== undefined && isRunningReplica(task, service) && !task.run && listTaskVolumes(task).length === 0;
 }
 
 /** Returns the services whose serving tasks are all on the node, each with these tasks. */
@@ -77,7 +75,8 @@ export function predictRebootDowntimes(view: StoreView, node: Node, isForced: bo
   const stayingTasks = tasks.filter((task) => !movingTasks.includes(task) && !switchingTasks.includes(task));
   const services = new Set(tasks.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
   const downtimes = [...services].flatMap((service) => {
-    const [localVolume] = listLocalVolumes(service.spec.task_template);
+    const anonymous = tasks.filter(({ service_id }) => service_id === service.id).flatMap(listAnonymousVolumeNames);
+    const [localVolume] = [...listLocalVolumes(service.spec.task_template), ...anonymous];
     /** Why the service's tasks cannot move: the data of its volume is on this node. */
     const exclusion = localVolume === undefined ? undefined : ({ code: 'data_on_node', subject: localVolume } as const);
     return [

@@ -61,6 +61,7 @@ export function createOneOffTask(context: ReconcileContext, origin: RunOrigin, r
   const task = {
     ...baseTask,
     service_id: baseTask.id,
+    anonymous_volumes: [], // as with `docker compose run`
     spec: { ...baseTask.spec, container_spec: { ...baseTask.spec.container_spec, mounts: mounts.map(protectMount) } },
     run: { service_id: service.id, renewed_at: formatRfc3339(now), exclusive, end_reason: '' },
   };

@@ -12,7 +12,7 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { needsAddresses } from '../../../model/network/needs.js';
 import { findIsolatedNodes } from '../../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
-import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
@@ -161,7 +161,7 @@ class SchedulingPass {
     const { sample } = group;
     if (this.#isAwaitingHostPathChecks(sample)) return;
     const preferred = this.#listNodePreferences(sample);
-    if (listLocalVolumes(sample.spec).length + preferred.length === 0) return;
+    if (listTaskVolumes(sample).length + preferred.length === 0) return;
     const requirements = this.#getRequirements(sample);
     yield* forEachInSteps(group.listTasks(), (task) => {
       const placement = this.#getVolumePlacement(task);
@@ -431,7 +431,7 @@ class SchedulingPass {
     const assigned_generic_resources = this.#predecessors.withoutPredecessor(task, info, () =>
       info.chooseGenericResources(task),
     );
-    const placement = listLocalVolumes(task.spec).length > 0 ? this.#getVolumePlacement(task) : undefined;
+    const placement = listTaskVolumes(task).length > 0 ? this.#getVolumePlacement(task) : undefined;
     const writes = placement?.buildWrites(info.id, this.#timestamp);
     const expected = writes && placement?.getVolumeExpectations(info.id, writes);
     /** Lets the node wait for a copy of the image from the managers, if it lacks the image and cannot pull it. */

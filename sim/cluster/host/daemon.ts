@@ -147,7 +147,7 @@ export class Daemon {
         driverOptions: process.reach(driverOptions(storage)),
         projectMounts: process.reach(projectMounts(storage)),
         directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
-        ...{ chownClone: undefined, keptVolumes: undefined, anonymousVolumes: undefined, freezes: undefined },
+        ...{ chownClone: undefined, keptVolumes: undefined, freezes: undefined },
       }),
       probes: host.checks.probes,
       ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },

@@ -2,7 +2,6 @@
 
 import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from '../../swarm/v1/Use.js';
 import type { DiskFillInput as _swarm_v1_DiskFillInput, DiskFill as _swarm_v1_DiskFill } from '../../swarm/v1/DiskFill.js';
-import type { WrittenVolumesInput as _swarm_v1_WrittenVolumesInput, WrittenVolumes as _swarm_v1_WrittenVolumes } from '../../swarm/v1/WrittenVolumes.js';
 
 export interface HostSampleInput {
   'use'?: (_swarm_v1_UseInput | null);
@@ -10,10 +9,8 @@ export interface HostSampleInput {
   'memory_total'?: (number | string);
   'engine_disk'?: (_swarm_v1_DiskFillInput | null);
   'state_disk'?: (_swarm_v1_DiskFillInput | null);
-  'anonymous'?: (_swarm_v1_WrittenVolumesInput | null);
   '_load'?: "load";
   '_memory_total'?: "memory_total";
-  '_anonymous'?: "anonymous";
 }
 
 export interface HostSample {
@@ -22,5 +19,4 @@ export interface HostSample {
   'memory_total'?: (number);
   'engine_disk': (_swarm_v1_DiskFill | null);
   'state_disk': (_swarm_v1_DiskFill | null);
-  'anonymous'?: (_swarm_v1_WrittenVolumes | null);
 }

@@ -2,6 +2,7 @@
 
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from '../../swarm/v1/VolumePolicy.js';
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from '../../swarm/v1/BackupChoice.js';
+import type { AnonymousOwnerInput as _swarm_v1_AnonymousOwnerInput, AnonymousOwner as _swarm_v1_AnonymousOwner } from '../../swarm/v1/AnonymousOwner.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SetVolumeInput {
@@ -12,6 +13,7 @@ export interface SetVolumeInput {
   'node'?: (string);
   'backup'?: (_swarm_v1_BackupChoiceInput | null);
   'bytes'?: (number | string | Long);
+  'anonymous'?: (_swarm_v1_AnonymousOwnerInput | null);
 }
 
 export interface SetVolume {
@@ -22,4 +24,5 @@ export interface SetVolume {
   'node': (string);
   'backup': (_swarm_v1_BackupChoice | null);
   'bytes': (number);
+  'anonymous': (_swarm_v1_AnonymousOwner | null);
 }

@@ -13,6 +13,7 @@ import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1
 import type { MemberWaitInput as _swarm_v1_MemberWaitInput, MemberWait as _swarm_v1_MemberWait } from '../../swarm/v1/MemberWait.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from '../../swarm/v1/DataSwitch.js';
 import type { TaskDrainingInput as _swarm_v1_TaskDrainingInput, TaskDraining as _swarm_v1_TaskDraining } from '../../swarm/v1/TaskDraining.js';
+import type { AnonymousMountInput as _swarm_v1_AnonymousMountInput, AnonymousMount as _swarm_v1_AnonymousMount } from '../../swarm/v1/AnonymousMount.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -136,6 +137,7 @@ export interface TaskInput {
   'draining'?: (_swarm_v1_TaskDrainingInput | null);
   'default_hostname'?: (string);
   'first_start_time'?: (number | string | Long);
+  'anonymous_volumes'?: (_swarm_v1_AnonymousMountInput)[];
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -191,4 +193,5 @@ export interface Task {
   'draining': (_swarm_v1_TaskDraining | null);
   'default_hostname': (string);
   'first_start_time': (number);
+  'anonymous_volumes': (_swarm_v1_AnonymousMount)[];
 }

@@ -3,6 +3,7 @@
 import type { _swarm_v1_Task_StateInput, _swarm_v1_Task_State } from '../../swarm/v1/Task.js';
 import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerStatus as _swarm_v1_ContainerStatus } from '../../swarm/v1/ContainerStatus.js';
 import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm_v1_PortConfig } from '../../swarm/v1/PortConfig.js';
+import type { AnonymousMountInput as _swarm_v1_AnonymousMountInput, AnonymousMount as _swarm_v1_AnonymousMount } from '../../swarm/v1/AnonymousMount.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -49,6 +50,7 @@ export interface TaskStatusInput {
   'passed_quick_checks'?: (boolean);
   'awaits_port'?: (boolean);
   'listener'?: (_swarm_v1_TaskStatus_ListenerInput);
+  'written_anonymous_volumes'?: (_swarm_v1_AnonymousMountInput)[];
 }
 
 export interface TaskStatus {
@@ -74,4 +76,5 @@ export interface TaskStatus {
   'passed_quick_checks': (boolean);
   'awaits_port': (boolean);
   'listener': (_swarm_v1_TaskStatus_Listener);
+  'written_anonymous_volumes': (_swarm_v1_AnonymousMount)[];
 }

@@ -8,6 +8,7 @@ import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOper
 import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from '../../swarm/v1/BackupStatus.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from '../../swarm/v1/StandbyStatus.js';
 import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from '../../swarm/v1/VolumeReplacement.js';
+import type { AnonymousOwnerInput as _swarm_v1_AnonymousOwnerInput, AnonymousOwner as _swarm_v1_AnonymousOwner } from '../../swarm/v1/AnonymousOwner.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -75,6 +76,7 @@ export interface VolumeInput {
   'standby'?: (_swarm_v1_StandbyStatusInput | null);
   'replacement'?: (_swarm_v1_VolumeReplacementInput | null);
   'creator'?: (string);
+  'anonymous'?: (_swarm_v1_AnonymousOwnerInput | null);
 }
 
 export interface Volume {
@@ -106,4 +108,5 @@ export interface Volume {
   'standby': (_swarm_v1_StandbyStatus | null);
   'replacement': (_swarm_v1_VolumeReplacement | null);
   'creator': (string);
+  'anonymous': (_swarm_v1_AnonymousOwner | null);
 }
