@@ -16,7 +16,7 @@ import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData } from '../warnings/volume-context.js';
 import { findLastUse, isData } from './admit.js';
 import { isSameDataFolder, type ServiceChange, type StackComparison } from './comparison.js';
-import { getServiceMounts, isBelow, type ServiceMounts } from './service-mounts.js';
+import { getServiceMounts, isBelow, keepsFiles, type ServiceMounts } from './service-mounts.js';
 import {
   findLastSpec,
   getLastWrite,
@@ -83,15 +83,25 @@ function findReturn({ view }: StackComparison, change: ServiceChange, mount: Tra
   const isLater = (use: DataUse): boolean => {
     if (!older || isConverted(use)) return isConverted(use);
     const epoch = older.bound_epoch - Number(before.includes(use));
-    return use.change_epoch > epoch || (before.includes(use) && isOpen(use) && mounts.holdsData(use));
+    if (use.change_epoch > epoch) return true;
+    // Restored managers start tasks in an earlier epoch, so only the clocks show what those have written.
+    const isForked =
+      use.served_epoch > 0 && use.start_epoch < older.start_epoch && getLastWrite(use) > getLastWrite(older);
+    return before.includes(use) && (isForked || (isOpen(use) && mounts.holdsData(use)));
   };
   // After a change of the image, the newer directory may be gone together with its target.
   const isInPlace = ({ target }: DataUse): boolean =>
     arePathsNested(target, mount.target) ||
     (older !== undefined && hasChanged(older) && !mounts.all.some((other) => arePathsNested(other.target, target)));
+  // The program does not look for its files at another target while this mount has the old one.
+  const isDisplaced = (use: DataUse): boolean =>
+    before.includes(use) &&
+    [use, older].every((each) => each?.target === mount.target) &&
+    !earlier.includes(use) &&
+    !keepsFiles(view, mount, use);
   const rank = (use: DataUse): number => 2 * Number(isData(view, mounts, use)) + Number(use.target === mount.target);
   const [left] = uses
-    .filter((use) => !isKept(use) && !use.is_cache && isInPlace(use) && isLater(use))
+    .filter((use) => (!isKept(use) || isDisplaced(use)) && !use.is_cache && isInPlace(use) && isLater(use))
     .sort((a, b) => rank(b) - rank(a) || b.bound_epoch - a.bound_epoch);
   if (!left || (rank(left) === 0 && !arePathsNested(left.target, mount.target))) return undefined;
   return { kind: isData(view, mounts, left) ? 'older' : 'older_files', spec: mounts.spec, mount, older, left };

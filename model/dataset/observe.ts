@@ -79,14 +79,10 @@ export class DatasetObserver {
     for (const node of view.nodes.values())
       for (const record of groupWriteRecords(node).get(name) ?? [])
         addReport(this.#ensureUse(uses, record, node), record);
-    if (service) {
-      this.#addTasks(uses, service);
-      this.#addUnrecordedVolumes(uses, service);
-    }
-    for (const use of uses) {
-      if (use.service === name) settleTasks(use);
-      this.#bind(use, uses);
-    }
+    if (service) this.#addTasks(uses, service);
+    for (const use of uses) if (use.service === name) settleTasks(use);
+    if (service) this.#addUnrecordedVolumes(uses, service);
+    for (const use of uses) this.#bind(use, uses);
     const byId = Map.groupBy(
       uses.filter((use) => use.service !== name || this.#isKept(use)),
       formatDatasetId,
@@ -174,8 +170,8 @@ export class DatasetObserver {
     for (const version of [spec, previous_spec ?? spec]) {
       const mounts = getServiceMounts(version);
       for (const mount of mounts.writable) {
-        if (mount.path !== '/' || mounts.isReproducible(mount) || uses.some(({ volume }) => volume === mount.volume))
-          continue;
+        const isRecorded = uses.some((use) => use.volume === mount.volume && this.#isKept(use));
+        if (mount.path !== '/' || mounts.isReproducible(mount) || isRecorded) continue;
         for (const volume of this.#view.volumes.byName(mount.volume)) {
           const node = this.#view.nodes.get(volume.node_id);
           if (!node || !hasLocalData(volume) || (volume.services.length > 0 && !isServiceBoundTo(volume, spec.name)))
@@ -250,7 +246,7 @@ function settleTasks(use: ObservedUse): void {
   const started = use.tasks.filter(({ desired_state }) => isAtLeast(desired_state, 'running'));
   const ready = use.tasks.filter(({ status, job_iteration }) => status.state === 'running' && job_iteration === null);
   use.in_use &&= use.isReported;
-  const isFinal = !use.in_use && use.start_epoch >= use.ready_epoch;
+  const isFinal = use.isReported && !use.in_use && use.start_epoch >= use.ready_epoch;
   use.opened_epoch = findLastEpoch(started);
   use.ready_epoch = Math.max(findLastEpoch(ready), isFinal ? 0 : use.ready_epoch);
 }

@@ -7,7 +7,7 @@ import { findLackedData, getDataEpoch, hasServed, type LackedData } from './admi
 import { StackComparison, type ComparisonView, type ProposedServices, type ServiceChange } from './comparison.js';
 import { findLeftData, type LeftData } from './left-data.js';
 import { getServiceMounts } from './service-mounts.js';
-import { listOwnUses, type DataUse, type DataView } from './use.js';
+import { hasChanged, isOpen, listOwnUses, type DataUse, type DataView } from './use.js';
 
 /** A person is asked about any data that the change may leave. The leader, which rolls back, minds only served data. */
 export type ChangeActor = 'user' | 'rollback';
@@ -85,9 +85,9 @@ function bindService(
   const data_epoch = computeEpoch(all, stored, epoch);
   const former_services = stored?.former_services ?? formerNames.map((name) => ({ name, epoch: data_epoch }));
   // A user gives up only what the store knows. An automatic rollback gives up nothing: a task may yet become ready.
-  const givesUp =
-    (actor === 'user' || !stored) &&
-    (guessed.length > 0 || !all.every((use) => isKept(use) && mounts.reaches(view, use)));
+  const isLeft = (use: DataUse): boolean =>
+    (hasChanged(use) || isOpen(use)) && !(isKept(use) && mounts.reaches(view, use));
+  const givesUp = (actor === 'user' || !stored) && (guessed.length > 0 || all.some(isLeft));
   return { data_epoch, gives_up_no_data: !givesUp, data_switch: null, former_services };
 }
 
@@ -100,11 +100,17 @@ function listServedLosses(
 ): LeftData[] {
   const { view } = comparison;
   const { spec } = mounts;
-  const served = guessed.filter((finding) => {
+  // Only a person can know that a filled directory has the same data.
+  const findings = guessed.map((each): LeftData =>
+    each.kind === 'foreign' ? { ...each, kind: 'older', older: undefined } : each,
+  );
+  const served = findings.filter((finding) => {
     if (finding.kind === 'older') {
       // No rollback undoes the conversion of a folder, since the next deploy would take the volume again.
       const isConverted = finding.left.is_project_folder && isHostFolder(finding.mount);
-      return isConverted || hasServed(view, mounts, finding.left, finding.older?.bound_epoch ?? 0);
+      return (
+        isConverted || hasServed(view, mounts, finding.left, finding.older?.bound_epoch ?? finding.left.given_up_epoch)
+      );
     }
     const owner = view.services.byName(finding.left.owner);
     const epoch = finding.kind === 'covered' && owner ? owner.data_epoch - 1 : finding.left.given_up_epoch;

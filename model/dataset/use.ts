@@ -71,7 +71,7 @@ export const isOpen = ({ in_use, opened_epoch, ready_epoch }: DatasetUse): boole
 
 export const hasChanged = ({ change_epoch }: DatasetUse): boolean => change_epoch > 0;
 
-/** Nodes' clocks differ, so this only compares the uses of different services, which epochs do not order. */
+/** Nodes' clocks differ, so this only compares the uses that epochs do not order. */
 export const getLastWrite = (use: DatasetUse): Millis =>
   isOpen(use) ? Number.MAX_SAFE_INTEGER : parseTime(use.last_write);
 
