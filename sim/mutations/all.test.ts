@@ -5,6 +5,7 @@ import test from 'node:test';
 import { mutations } from './all.js';
 import { changesOf } from './cluster-mutation.js';
 import { clusterMutations } from './cluster.js';
+import { datasetMutations } from './datasets.js';
 import { folderMutations } from './folders.js';
 import { historyMutations } from './history.js';
 import { compiled } from './plant.js';
@@ -17,7 +18,7 @@ test('sim: each planted mistake replaces a text that its file has exactly once',
     [],
   );
   assert.deepEqual(
-    [...clusterMutations, ...folderMutations, ...historyMutations]
+    [...clusterMutations, ...datasetMutations, ...folderMutations, ...historyMutations]
       .flatMap(changesOf)
       .filter((change) => readFileSync(compiled(change), 'utf8').split(change.find).length !== 2),
     [],

@@ -12,11 +12,14 @@ export interface Change {
  * All are planted into one copy of the compiled code, each behind a switch, so that one thread with warm code can try
  * them all.
  */
-export interface ClusterMutation extends Change {
+export interface PlantedMistake extends Change {
   /** The effect of the mistake: a sentence without its subject. */
   readonly title: string;
   /** Takes out a second guard, which would make up for the first. */
   readonly also?: Change;
+}
+
+export interface ClusterMutation extends PlantedMistake {
   /** The rules of which one must find it. Default: any. */
   readonly rules?: readonly string[];
   /** Default: `services`. */
@@ -25,4 +28,4 @@ export interface ClusterMutation extends Change {
   readonly seed: number;
 }
 
-export const changesOf = (mutation: ClusterMutation): Change[] => [mutation, ...(mutation.also ? [mutation.also] : [])];
+export const changesOf = (mutation: PlantedMistake): Change[] => [mutation, ...(mutation.also ? [mutation.also] : [])];

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { simulateCluster } from '../cluster/simulate.js';
-import { changesOf, type Change, type ClusterMutation } from './cluster-mutation.js';
+import { changesOf, type Change, type ClusterMutation, type PlantedMistake } from './cluster-mutation.js';
 import { clusterMutations } from './cluster.js';
 
 const DIST = join(import.meta.dirname, '../..');
@@ -30,9 +30,9 @@ export const compiled = ({ file }: Change, dist = DIST): string => join(dist, fi
 /** Copies the compiled code into `dir` with all mistakes. Returns its module `main`, with at most one switched on. */
 export async function plant<Module>(
   dir: string,
-  mutations: readonly ClusterMutation[],
+  mutations: readonly PlantedMistake[],
   main: string,
-): Promise<(mutation?: ClusterMutation) => Module> {
+): Promise<(mutation?: PlantedMistake) => Module> {
   const dist = join(dir, 'dist');
   const filter = (path: string): boolean => !/\.(map|test\.js)$/.test(path);
   for (const folder of FOLDERS) cpSync(join(DIST, folder), join(dist, folder), { recursive: true, filter });
