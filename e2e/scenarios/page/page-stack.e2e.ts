@@ -251,7 +251,8 @@ async function tour(stage: Stage, laptop: Laptop): Promise<void> {
         await dialog.getByRole('button', { name: button, exact: true }).click();
         await tab.setLook({ width: 'wide', colours: 'light' });
       };
-      await editor.fill(FILE.replace("'data:/data'", "'date:/data'").replace(/data:$/, 'date:'));
+      const mistyped = FILE.replace("'data:/data'", "'date:/data'").replace(/data:$/, 'date:');
+      await editor.fill(mistyped.replace('>/data/index.html', '>/dev/null'));
       await tab.sees('1 service, no problems');
       await press('Show the plan');
       await acceptLoss(
@@ -261,6 +262,8 @@ async function tour(stage: Stage, laptop: Laptop): Promise<void> {
       await tab.sees(/Revision \d+ has succeeded/, dialog);
       await until('the site lacks the note', async () => (await visit('/note')).includes('404'));
       await tab.open('/stacks/blog');
+      // This is the first write to the volume, so its node cannot have seen one when the plan is made.
+      await writeNote('late');
       await press('Roll back');
       await acceptLoss(/would get older data from the volume blog_data .* the volume blog_date /, 'Roll back');
       await until('the site has the note again', async () => (await visit('/note')) === 'before');
