@@ -240,8 +240,7 @@ test('volumes: a plan predicts what then happens, also for services without a re
   const [a, b] = plan(c, specOf('a', { mounts: ['new'], cpus: 2 }), specOf('b', { mounts: ['new'], cpus: 2 }));
   assert.deepEqual([a?.unplaced_tasks, b?.unplaced_tasks], [0, 1]);
   await c.deployAll({ a: { mounts: ['new'], cpus: 2 }, b: { mounts: ['new'], cpus: 2 } });
-  // Only the real volume has data, so only its task can say whether that could move.
-  assert.equal(b?.unplaced_reason, c.task('b').status.err.replace(/\. Cannot move .*/, ''));
+  assert.equal(b?.unplaced_reason, c.task('b').status.err);
 
   const [update] = plan(c, specOf('db', { image: 'app:2', ...START_FIRST }));
   assert.deepEqual([update?.stopped_first_tasks, update?.moved_task_ids, update?.unplaced_tasks], [1, [], 0]);

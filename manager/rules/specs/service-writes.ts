@@ -146,7 +146,7 @@ export function buildRevisionRollback(
  * Whether a job or migration that was not run again (`run_skipped`), because it had already completed, must run when
  * its specification changes from `before` to `spec`.
  */
-const shouldRunAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
+export const shouldRunAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
   isJob(spec)
     ? isNewRun(spec, before)
     : !isSameMessage(normalizeTaskSpec(spec.task_template), normalizeTaskSpec(before.task_template));

@@ -16,6 +16,8 @@ export interface ReconcileContext extends StoreMoment {
   newId: () => string;
   /** Request statistics for judging canaries. Without them, canaries are judged by their health alone. */
   requestStats?: CanaryRequestStats | undefined;
+  /** How many changes fill the plan. Default: those of one transaction. */
+  changesMax?: number;
 }
 
 /**
@@ -91,6 +93,7 @@ export class ReconcilePlan implements ReconcileContext {
   readonly now: Millis;
   readonly newId: () => string;
   readonly requestStats: CanaryRequestStats | undefined;
+  readonly changesMax: number;
   readonly changes: StoreChange[] = [];
   /** When to reconcile again. If undefined, only the next change triggers a reconciliation. */
   wakeAt: Millis | undefined;
@@ -126,16 +129,17 @@ export class ReconcilePlan implements ReconcileContext {
   #outage: { waits: StartBlocker | undefined } | undefined;
   #starting: { waits: StartBlocker | undefined } | undefined;
 
-  constructor({ view, now, newId, requestStats }: ReconcileContext, template?: TaskSpec) {
+  constructor({ view, now, newId, requestStats, changesMax }: ReconcileContext, template?: TaskSpec) {
     this.view = view;
     this.now = now;
     this.newId = newId;
     this.requestStats = requestStats;
+    this.changesMax = changesMax ?? limits.transaction_changes_max;
     this.#template = template;
   }
   /** Whether the transaction is full. Later reconciliations make the remaining changes. */
   get isFull(): boolean {
-    return this.changes.length >= limits.transaction_changes_max;
+    return this.changes.length >= this.changesMax;
   }
   scheduleWakeup(at: Millis): void {
     this.wakeAt = Math.min(at, this.wakeAt ?? at);

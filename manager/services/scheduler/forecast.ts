@@ -27,8 +27,20 @@ import { runSchedulingPass } from './schedule.js';
 const HORIZON: Millis = 15 * SECOND;
 /** Bounds the work on a live store, whose commits show through the draft. The move of a pod takes about ten rounds. */
 const ROUNDS_MAX = 30;
-/** The transactions of one service in one round. */
+/** Ten transactions in one step, since each step also reads all tasks of the service. */
+const CHANGES_PER_STEP = 2_000;
+/** The steps of one service in one round. */
 const STEPS_MAX = 100;
+
+/** Tasks that the action would create and stop in one slot. */
+export interface SlotForecast {
+  /** The tasks that were meant to run before the action, as they were then. */
+  before: Task[];
+  /** The tasks that are meant to run now, as they are now. */
+  after: Task[];
+  /** The newest of `after` that the action has created. */
+  created: Task | undefined;
+}
 
 export class Forecast {
   /** The store as the action would leave it so far. */
@@ -40,9 +52,9 @@ export class Forecast {
   readonly #start: Millis;
   #now: Millis;
   #wakeAt: Millis = Infinity;
-  /** The ids of the services that are reconciled. */
-  readonly #tracked = new Set<string>();
-  #createdCount = 0;
+  /** The services that are reconciled, by id, with their live tasks from before the action. */
+  readonly #tracked = new Map<string, Task[]>();
+  readonly #createdIds = new Set<string>();
   readonly #dueVolumes = new Set<string>();
   readonly #events: StoreEvent[] = [];
 
@@ -58,22 +70,42 @@ export class Forecast {
     this.#start = this.#now = now;
   }
 
-  /** Stores the service, and reconciles it and its pod from now on. */
-  putService(service: Service): void {
+  /** Stores the service, and reconciles it and its pod from now on. The orchestrator sees it as `reconciled`. */
+  putService(service: Service, reconciled = service): void {
     this.draft.services.put(service);
-    this.#unpaced.services.put(toUnpaced(service));
+    this.#unpaced.services.put(toUnpaced(reconciled));
     this.#track(service.id);
     for (const name of listPodServiceNames(service, this.draft)) {
       const peer = this.draft.services.byName(name);
       if (peer && !this.#tracked.has(peer.id)) this.putService(peer);
     }
   }
+  removeService({ id }: Service): void {
+    this.draft.services.remove(id);
+    this.#unpaced.services.remove(id);
+    this.#track(id);
+  }
+
+  /** Returns the slots of a service that was put or removed. */
+  listSlots(serviceId: string): SlotForecast[] {
+    const slots = new Map<number | string, SlotForecast>();
+    const getSlot = ({ slot, node_id }: Task): SlotForecast =>
+      slots.getOrInsertComputed(slot || node_id, () => ({ before: [], after: [], created: undefined }));
+    for (const task of this.#tracked.get(serviceId) ?? []) getSlot(task).before.push(task);
+    for (const task of this.draft.tasks.byService(serviceId).filter(isLive)) {
+      const slot = getSlot(task);
+      slot.after.push(task);
+      if (this.#createdIds.has(task.id)) slot.created = task;
+    }
+    return [...slots.values()];
+  }
 
   /** Runs the orchestrator alone, until it waits for the scheduler, a node or the time. */
   *reconcile(): PausableWork {
     this.#wakeAt = Infinity;
     yield* this.#reconcileVolumes();
-    for (const id of this.#tracked) for (let step = 0; step < STEPS_MAX && this.#reconcileOnce(id); step++) yield;
+    for (const id of this.#tracked.keys())
+      for (let step = 0; step < STEPS_MAX && this.#reconcileOnce(id); step++) yield;
   }
 
   /**
@@ -94,18 +126,23 @@ export class Forecast {
   }
 
   #track(serviceId: string): void {
-    this.#tracked.add(serviceId);
-    for (const task of this.draft.tasks.byService(serviceId).filter(isLive))
-      for (const name of listNodeIndependentVolumeNames(task)) this.#dueVolumes.add(name);
+    const tasks = this.#tracked.getOrInsertComputed(serviceId, () =>
+      this.draft.tasks.byService(serviceId).filter(isLive),
+    );
+    for (const task of tasks) for (const name of listNodeIndependentVolumeNames(task)) this.#dueVolumes.add(name);
   }
 
   /** Returns whether anything has changed. */
   #reconcileOnce(serviceId: string): boolean {
     // A run that the schedule starts is no effect of the action.
     const isScheduled = Boolean(this.draft.services.get(serviceId)?.spec.schedule);
-    const newId = (): string => `${serviceId}-preview-${++this.#createdCount}`;
+    const newId = (): string => {
+      const id = `${serviceId}-preview-${this.#createdIds.size + 1}`;
+      this.#createdIds.add(id);
+      return id;
+    };
     const now = isScheduled ? this.#start : this.#now;
-    const context = { view: this.#unpaced, now, newId };
+    const context = { view: this.#unpaced, now, newId, changesMax: CHANGES_PER_STEP };
     const { changes, wakeAt = Infinity } = reconcileServiceById(context, serviceId);
     if (!isScheduled) this.#wakeAt = Math.min(this.#wakeAt, wakeAt);
     const time = formatRfc3339(now);
@@ -152,7 +189,7 @@ export class Forecast {
   *#updateTasks(decide: (task: Task) => TaskState | undefined): PausableWork<boolean> {
     const timestamp = formatRfc3339(this.#now);
     const count = this.#events.length;
-    for (const id of this.#tracked)
+    for (const id of this.#tracked.keys())
       yield* forEachInSteps(this.draft.tasks.byService(id).filter(decide), (task) => {
         const state = decide(task);
         if (!state) return;

@@ -12,26 +12,43 @@ import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { findStopFirstReason } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import type { ClusterState } from './cluster-state.js';
-import type { SchedulingDecision } from './schedule.js';
-import type { PredictedTaskChanges } from './task-changes.js';
+import { isPlaced, type SlotForecast } from './forecast.js';
+
+export interface PredictedTaskChanges {
+  /** Running or starting tasks that are replaced. */
+  restarted: Task[];
+  /** Running or starting tasks without a successor. */
+  stopped: Task[];
+  /** The new tasks: first the successors of `restarted`, in the same order. */
+  added: Task[];
+}
+
+export function toTaskChanges(slots: readonly SlotForecast[]): PredictedTaskChanges {
+  const replaced = slots.filter(({ before, created }) => created && before.length > 0);
+  const filled = slots.filter(({ before, created }) => created && before.length === 0);
+  return {
+    restarted: replaced.flatMap(({ before }) => before.slice(-1)),
+    stopped: slots.flatMap(({ before, after }) => (after.length === 0 ? before : [])),
+    added: [...replaced, ...filled].flatMap(({ created }) => created ?? []),
+  };
+}
 
 export interface PredictedServiceUpdate {
   service: Service;
-  /**
-   * The tasks that the change affects: old tasks that are `restarted` or `stopped` without a successor, all that free
-   * their resources (`leaving`), and the new ones (`coming`).
-   */
   taskChanges: PredictedTaskChanges;
 }
 
-type UpdateAction = 'update' | 'rollback';
+/** The store and the scheduler's nodes before any task has stopped. */
+type StateBefore = Pick<ClusterState, 'view' | 'nodes' | 'resetTask'>;
+
+export type UpdateAction = 'update' | 'rollback';
 
 /**
  * Returns how many old tasks must stop first although the update order is start-first, because their successors do not
  * fit beside them, or write to the same volume.
  */
 export function countStopFirstTasks(
-  state: ClusterState,
+  state: StateBefore,
   { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): number {
@@ -45,22 +62,23 @@ export function countStopFirstTasks(
  * tasks can serve during the update.
  */
 export function predictUpdateDowntime(
-  state: ClusterState,
+  state: StateBefore,
   { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): ServiceDowntime[] {
-  const { restarted, stopped, leaving, added } = taskChanges;
+  const { restarted, stopped, added } = taskChanges;
   // Canaries start beside the old tasks, and serve while the others are replaced.
   if (added.length === 0 || (action === 'update' && service.spec.canary)) return [];
-  const stopping = new Set(stopped);
-  const serving = listExpectedTasks(state.view, service).filter((task) => !stopping.has(task));
+  const stopping = new Set(stopped.map(({ id }) => id));
+  const serving = listExpectedTasks(state.view, service).filter(({ id }) => !stopping.has(id));
   if (serving.length === 0) {
     // No serving task gets a successor, as when a global service moves to other nodes. The counts "1 of 1" stand for
     // all tasks.
     const overrides = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
     return predictDowntime(state.view, service, action, stopped, overrides);
   }
-  const replaced = leaving.filter((task) => !stopping.has(task));
+  const slots = new Set(restarted.map(({ slot, node_id }) => slot || node_id));
+  const replaced = serving.filter(({ slot, node_id }) => slots.has(slot || node_id));
   const lacksRoom = countWithoutRoom(state, taskChanges) === restarted.length;
   return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
 }
@@ -79,13 +97,9 @@ export function predictConversionDowntime(
 }
 
 /** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
-export function fitsNowhere(
-  { taskChanges }: PredictedServiceUpdate,
-  decisions: ReadonlyMap<string, SchedulingDecision>,
-  view: StoreView,
-): boolean {
+export function fitsNowhere({ taskChanges }: PredictedServiceUpdate, view: StoreView): boolean {
   const { restarted, stopped, added } = taskChanges;
-  if (stopped.length > 0 || added.some(({ id }) => decisions.get(id)?.node)) return false;
+  if (stopped.length > 0 || added.some(isPlaced)) return false;
   return !restarted.some((old, index) => added[index] && fitsOnNode(view, added[index], old.node_id, old));
 }
 
@@ -94,10 +108,13 @@ export const waitsForInactiveNode = ({ taskChanges }: PredictedServiceUpdate, vi
   return old !== undefined && successor !== undefined && fitsOnInactiveNode(view, successor, old);
 };
 
+const getRequirementsBesideOld = (task: Task, view: StoreView): TaskRequirements =>
+  TaskRequirements.forTask({ ...task, follows: '' }, view);
+
 /** Returns for how many restarted tasks a successor does not fit beside them. */
-function countWithoutRoom(state: ClusterState, { restarted, added: [first] }: PredictedTaskChanges): number {
+function countWithoutRoom(state: StateBefore, { restarted, added: [first] }: PredictedTaskChanges): number {
   if (!first || restarted.length === 0) return 0;
-  const requirements = TaskRequirements.forTask(first, state.view);
+  const requirements = getRequirementsBesideOld(first, state.view);
   const fitsOnNode = (nodeId: string): boolean => {
     const node = state.nodes.get(nodeId);
     return node !== undefined && requirements.fits(node);
@@ -111,14 +128,14 @@ function countWithoutRoom(state: ClusterState, { restarted, added: [first] }: Pr
  * those resources. Returns that task, which the caller must later remove from `state`.
  */
 export function reserveRoom(
-  state: ClusterState,
+  state: StateBefore,
   { service, taskChanges }: PredictedServiceUpdate,
   action: UpdateAction,
 ): Task[] {
   const { restarted, added } = taskChanges;
   const first = service.spec[`${action}_config`]?.order === 'start_first' ? added[0] : added[restarted.length];
   if (!first?.spec.resources?.reservations) return [];
-  const requirements = TaskRequirements.forTask(first, state.view);
+  const requirements = getRequirementsBesideOld(first, state.view);
   const node = [...state.nodes.values()].find(
     (candidate) => ['', candidate.id].includes(first.node_id) && requirements.fits(candidate),
   );
