@@ -28,15 +28,16 @@ export function observeServices(view: StoreView, names: Iterable<string>): (Stor
   });
 }
 
-const importCache = new WeakMap<StoreView['datasets'], { index: number; datasets: DatasetTable }>();
+/** A draft has its own table of services, so what it computes never reaches a real decision. */
+const importCache = new WeakMap<StoreView['services'], { index: number; datasets: DatasetTable }>();
 
 export function withDatasets(view: StoreView): StoreView {
   if (storesDatasets(view) || view.datasets.size > 0) return view;
-  let imported = importCache.get(view.datasets);
+  let imported = importCache.get(view.services);
   if (imported?.index !== view.index) {
     imported = { index: view.index, datasets: new DatasetTable() };
     for (const { object } of observeServices(view, listDataServices(view))) imported.datasets.put(object);
-    importCache.set(view.datasets, imported);
+    importCache.set(view.services, imported);
   }
   return { ...view, datasets: imported.datasets, cluster: () => view.cluster() };
 }
