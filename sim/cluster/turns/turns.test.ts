@@ -159,9 +159,18 @@ for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
     for (let turn = 0; turn < TURNS; turn++) {
       const by = turn % 2 === 0 ? ADMIN : CI;
       const [before, writes] = [engine.created.length, table.writesOfCi];
+      const services = [...cluster.view.services.values()];
       const [what, refusal] = await anyTurn(table, dice, by);
       story.push(`${by === CI ? 'ci' : 'admin'}: ${what}. ${refusal}`);
-      const caused = engine.created.slice(before).filter((one) => table.writesOfCi > writes || isOfCi(one));
+      // An administrator's program that keeps failing is restarted in anybody's turn.
+      const isUntouched = ({ config }: DiskEngine['created'][number]): boolean => {
+        const now = cluster.view.services.byName(config.Labels?.[SERVICE_NAME_LABEL] ?? '');
+        const old = services.find(({ id }) => id === now?.id);
+        return old !== undefined && old.spec_version.index === now?.spec_version.index && old.stopped === now.stopped;
+      };
+      const caused = engine.created
+        .slice(before)
+        .filter((one) => isOfCi(one) || (table.writesOfCi > writes && !isUntouched(one)));
       assert.deepEqual(caused.flatMap(powersOf), [], story.join('\n'));
 
       if (by === CI || refusal !== '' || !what.startsWith('deploy')) continue;
