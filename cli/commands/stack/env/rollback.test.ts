@@ -66,11 +66,11 @@ test('a rollback restores a PGDATA that the specification has as text', async (t
   await ana('deploy shop');
   await ana('env import shop');
   await ana('env set --accept-empty-data shop PGDATA=/d/b');
-  await ana('rollback --accept-empty-data shop');
+  await ana('rollback --accept-older-data shop');
   assert.match(await ana('env ls shop'), /^PGDATA +\/d\/a .* db$/m);
   assert.doesNotMatch(await ana('plan shop'), / -> /);
   await ana('env rm --accept-empty-data shop PGDATA');
-  await ana('rollback --accept-empty-data shop');
+  await ana('rollback --accept-older-data shop');
   assert.match(await ana('env ls shop'), /^PGDATA +\/d\/a /m);
 });
 
