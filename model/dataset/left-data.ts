@@ -84,10 +84,10 @@ function findReturn({ view }: StackComparison, change: ServiceChange, mount: Tra
     if (!older || isConverted(use)) return isConverted(use);
     const epoch = older.bound_epoch - Number(before.includes(use));
     if (use.change_epoch > epoch) return true;
+    if (!before.includes(use)) return false;
+    if (isOpen(use)) return mounts.holdsData(use);
     // Restored managers start tasks in an earlier epoch, so only the clocks show what those have written.
-    const isForked =
-      use.served_epoch > 0 && use.start_epoch < older.start_epoch && getLastWrite(use) > getLastWrite(older);
-    return before.includes(use) && (isForked || (isOpen(use) && mounts.holdsData(use)));
+    return use.served_epoch > 0 && getLastWrite(use) > getLastWrite(older);
   };
   // After a change of the image, the newer directory may be gone together with its target.
   const isInPlace = ({ target }: DataUse): boolean =>
