@@ -17,14 +17,16 @@ export interface Ghost {
   forgotten: Directories;
   /** Any task has changed a file. */
   changed: Directories;
-  /** A ready task has had them, and the managers have no later consent. A node cannot tell when that task wrote. */
+  /** A ready task has had them. A node cannot tell which task of an epoch has changed a file. */
+  served: Directories;
+  /** Those of `served` for which the managers have no later consent. */
   exposed: Directories;
 }
 
-export const FIRST_GHOST: Ghost = { owed: 0, forgotten: 0, changed: 0, exposed: 0 };
+export const FIRST_GHOST: Ghost = { owed: 0, forgotten: 0, changed: 0, served: 0, exposed: 0 };
 
-export const formatGhost = ({ owed, forgotten, changed, exposed }: Ghost): string =>
-  String.fromCharCode(owed, forgotten, changed, exposed);
+export const formatGhost = ({ owed, forgotten, changed, served, exposed }: Ghost): string =>
+  String.fromCharCode(owed, forgotten, changed, served, exposed);
 
 export const giveUp = (ghost: Ghost, left: Directories): Ghost => ({
   ...ghost,
@@ -36,7 +38,7 @@ export const giveUp = (ghost: Ghost, left: Directories): Ghost => ({
 export const forget = (ghost: Ghost, all: Directories): Ghost => ({
   ...ghost,
   forgotten: all,
-  exposed: ghost.exposed | ghost.changed,
+  exposed: ghost.served,
 });
 
 /** Returns the confirmed writes that a task with these directories would not find. */

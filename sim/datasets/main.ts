@@ -7,7 +7,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     changes: { type: 'string', default: '2' },
-    faults: { type: 'string', default: '1' },
+    faults: { type: 'string', default: '0' },
   },
 });
 

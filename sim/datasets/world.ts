@@ -236,8 +236,12 @@ export class World {
         // A session keeps its order, and the node has sent the record of the start before this status.
         const ready = advance('ready', 'ready');
         const next = this.#report(ready, task.node_id) ?? ready;
-        const exposed = ghost.exposed | kept;
-        return { ...next, store: managers.updateTask(next.store, task.id, 'ready'), ghost: { ...next.ghost, exposed } };
+        const [served, exposed] = [ghost.served | file.directories, ghost.exposed | kept];
+        return {
+          ...next,
+          store: managers.updateTask(next.store, task.id, 'ready'),
+          ghost: { ...next.ghost, served, exposed },
+        };
       });
     for (const [index, directory] of file.mounts.entries())
       visit(`${name} writes to ${this.#format(directory)}`, () => ({
