@@ -88,7 +88,9 @@ export class World {
   }
   async addService(id: string, spec: ServiceSpecInput): Promise<void> {
     const service = makeService({ id, spec: { name: id, ...spec } });
-    await this.write(...buildRevisionedWrites(this.#moment, undefined, service, { cause: 'created' }));
+    await this.write(
+      ...buildRevisionedWrites(this.#moment, undefined, service, { acceptsEmptyData: true, cause: 'created' }),
+    );
   }
   /** Changes the service as manager/control does. */
   async setService(id: string, spec: ServiceSpecInput): Promise<void> {
@@ -103,7 +105,10 @@ export class World {
     await setStopped(this, { refs, stopped });
   }
   async #change(old: Service, change: Partial<Service> | undefined, cause: ChangeOrigin['cause']): Promise<void> {
-    if (change) await this.write(...buildRevisionedWrites(this.#moment, old, { ...old, ...change }, { cause }));
+    if (change)
+      await this.write(
+        ...buildRevisionedWrites(this.#moment, old, { ...old, ...change }, { acceptsEmptyData: true, cause }),
+      );
   }
   get #moment() {
     return { view: this.store.view, now: this.clock.now() };

@@ -40,7 +40,7 @@ test('volumes: a task waits quietly for the survey, and claims its node in the c
   const claim = commits.find(({ events }) => events.some(({ object }) => 'node_id' in object && object.node_id !== ''));
   assert.deepEqual(
     claim?.events.map(({ kind }) => kind),
-    ['task', 'volume'],
+    ['task', 'volume', 'dataset'],
   );
   assert.deepEqual(c.records(), ['data on h1 for db']);
 });
