@@ -30,6 +30,8 @@ test('a misspelled command suggests one of its own group, or of docker, and neve
   assert.equal(await advice('network', 'delete', 'front'), 'Did you mean "swarm network rm"?');
   assert.equal(await advice('volume', 'delete', 'db'), 'Did you mean "swarm volume rm"?');
   assert.equal(await advice('volume', 'create', 'db'), `Did you mean "docker volume create", on the volume's node?`);
+  assert.equal(await advice('ui', 'ls'), 'Did you mean "swarm access ls"?');
+  assert.equal(await advice('api', 'cert', 'ann'), 'Did you mean "swarm access add NAME --role admin --out NAME"?');
   assert.equal(await advice('down', 'shop'), 'Did you mean "swarm stack rm"?');
   assert.match((await advice('volume', 'copy')) ?? '', /^"swarm volume" has these commands: backup, .*, cp, .*, use$/);
   assert.equal(

@@ -25,6 +25,11 @@ export const COMMAND_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['stack update', 'swarm stack deploy'],
   ['task ls', 'swarm service ps SERVICE'],
   ['task ps', 'swarm service ps SERVICE'],
+  ['ui token', 'swarm access add NAME --ui'],
+  ['ui ls', 'swarm access ls'],
+  ['ui revoke', 'swarm access revoke NAME'],
+  ['api cert', 'swarm access add NAME --role admin --out NAME'],
+  ['volume target', 'swarm backup-target'],
 ]);
 
 /** Docker commands for objects in a node's engine, which `swarm` has no equivalent for. */
