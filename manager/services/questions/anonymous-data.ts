@@ -93,9 +93,12 @@ function askAboutData(view: StoreView, spec: ServiceSpec, target: string, copies
   const copy = `"swarm volume cp ${getHost(largest)}:${largest.name} ${getHost(largest)}:${named || 'NAME'}"`;
   const bytes = copies.reduce((sum, { written_bytes }) => sum + written_bytes, 0);
   const period = view.volumes.get(largest.name) ? '' : ` for ${RETENTION_DAYS_TEXT}`;
-  const remedy = named
+  const copyAdvice = named
     ? `To take it along, first stop the service and run ${copy}`
     : `To take it along, first stop the service, run ${copy}, and mount that volume there. ${formatCacheAdvice([target])}`;
+  const remedy = keepsAnonymousVolume(spec, target)
+    ? 'To keep it, first run "swarm upgrade", so that its node and all managers have this version'
+    : copyAdvice;
   return createQuestion(
     'ANONYMOUS_DATA',
     [spec.name],

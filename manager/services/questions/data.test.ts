@@ -35,6 +35,7 @@ test('written anonymous volumes: a change that replaces a task on a node of 0.24
   const [app, next] = [{ image: 'app:1' }, { image: 'app:2' }];
   assert.match(await update(app, running(next)), /^ANONYMOUS_DATA db: .* data \(2 ?KiB\) .* stays on h1 for 7 days/);
   assert.match(await update(app, { task_template: { container_spec: app, force_update: 1 } }), /^ANONYMOUS_DATA/);
+  assert.match(await update(app, running(next)), /To keep it, first run "swarm upgrade"/);
   const mounts = [{ type: 'volume', source: 'shop_data', target: '/data' } as const];
   assert.match(await update(app, running({ ...app, mounts })), /"swarm volume cp h1:abc h1:shop_data"$/);
   assert.equal(await update(app, running(next), { ...written, is_written: false }), '');
