@@ -95,8 +95,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'rolls back across a renamed volume without asking',
     file: 'model/dataset/rebind.ts',
-    find: "return 'OLDER_DATA'",
-    replace: 'return undefined',
+    find: "'OLDER_DATA'",
+    replace: 'undefined',
     rule: 'lost numbers',
     only: ['stack deploy', 'stack rollback'],
     isPromising: (plan) =>

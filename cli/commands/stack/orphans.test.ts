@@ -34,8 +34,9 @@ test('a service of an inactive profile is called that, and a renamed one with a 
 
 test('services with the same finding share a line, but not in the JSON of a plan', async (t) => {
   const { deploy } = await liveSwarm(t);
-  const text = 'services: { a: &same { image: "app:1", volumes: [/data] }, b: *same }';
-  assert.match((await deploy(text, '--dry-run')).out, /^Warning: each of shop_a, shop_b: each task gets a new anon/m);
+  const text =
+    'services: { a: &same { image: "app:1", volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }, b: *same }';
+  assert.match((await deploy(text, '--dry-run')).out, /^Warning: each of shop_a, shop_b: through docker/m);
   const { warnings } = JSON.parse((await deploy(text, '--dry-run --format json')).out) as { warnings: string[] };
-  assert.equal(warnings.filter((warning) => /^shop_[ab]: each task gets/.test(warning)).length, 2);
+  assert.equal(warnings.filter((warning) => /^shop_[ab]: through docker/.test(warning)).length, 2);
 });
