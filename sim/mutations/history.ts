@@ -210,6 +210,6 @@ export const historyMutations: readonly HistoryMutation[] = [
     rule: 'false suspicion',
     only: ['volume backup'],
     isPromising: (plan) => hasNotesBackups(plan) && plan.project.services.some(({ compactsLog }) => compactsLog),
-    seed: 84,
+    seed: 272,
   },
 ];
