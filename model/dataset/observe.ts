@@ -14,6 +14,7 @@ import {
   listWritableMounts,
   type DataLocation,
 } from '../directories/write-records.js';
+import { readStackLabel } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { isAtLeast, isDesiredToRun, isTerminal } from '../task/state.js';
@@ -174,8 +175,9 @@ export class DatasetObserver {
         if (mount.path !== '/' || mounts.isReproducible(mount) || isRecorded) continue;
         for (const volume of this.#view.volumes.byName(mount.volume)) {
           const node = this.#view.nodes.get(volume.node_id);
-          if (!node || !hasLocalData(volume) || (volume.services.length > 0 && !isServiceBoundTo(volume, spec.name)))
-            continue;
+          const isOfOtherStack = volume.creator !== '' && volume.creator !== readStackLabel(spec.labels);
+          const isOfOtherService = volume.services.length > 0 && !isServiceBoundTo(volume, spec.name);
+          if (!node || !hasLocalData(volume) || isOfOtherStack || isOfOtherService) continue;
           const use = this.#ensureUse(uses, buildWriteRecord(buildFirstSlotTask(version), mount), node);
           Object.assign(use, { start_epoch: 1, change_epoch: 1, last_write: volume.updated_at });
         }
