@@ -220,7 +220,8 @@ function listUnmounted(comparison: StackComparison, change: ServiceChange): Left
   const isReplaced = (use: DataUse): boolean =>
     mounts.writable.some(({ target }) => target === use.target) ||
     (mounts.holdsData(use) && added.some((mount) => mounts.holdsData(mount)));
-  const unmounted = dropped.filter((use) =>
+  // A new service without any mount may only share the name of a removed one.
+  const unmounted = (stored || mounts.all.length > 0 ? dropped : []).filter((use) =>
     use.owner === spec.name
       ? (mounts.holdsData(use) && isUncovered(use)) ||
         (mayHaveWrites(use) && comparison.isUnused(use) && !isReplaced(use))

@@ -67,7 +67,7 @@ test('empty data: the whole stack is compared, whatever else the change renames'
   assert.equal(listProblems(shop, [renamed]), '');
   await shop.cluster.remove('db');
   assert.match(listProblems(shop, [service('db', ['new:/data'])]), /^empty_data db: its new volume new /);
-  assert.equal(listProblems(shop, [service('db', ['old:/data'])]), '');
+  for (const mounts of [['old:/data'], []]) assert.equal(listProblems(shop, [service('db', mounts)]), '');
 });
 
 test('empty data: a service that gets an earlier name back leaves the present data', async () => {
