@@ -14,6 +14,7 @@ export type ChangeActor = 'user' | 'rollback';
 
 export type DataBinding = Pick<Service, 'data_epoch' | 'gives_up_no_data' | 'data_switch' | 'former_services'>;
 
+/** What a change does to the data of its services. */
 export interface Rebinding {
   /** Those for which `getConsentCode` returns a code refuse the change, unless a user accepts them. */
   findings: LeftData[];
