@@ -35,6 +35,7 @@ import type { SiteCertificate as SiteCertificateMessage } from './gen/swarm/v1/S
 import type { Grant as GrantMessage } from './gen/swarm/v1/Grant.js';
 import type { FollowAttempt as FollowAttemptMessage } from './gen/swarm/v1/FollowAttempt.js';
 import type { Dataset as DatasetMessage } from './gen/swarm/v1/Dataset.js';
+import type { HeldRepository as HeldRepositoryMessage } from './gen/swarm/v1/HeldRepository.js';
 import type { StackFollow as StackFollowMessage } from './gen/swarm/v1/StackFollow.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
@@ -157,6 +158,9 @@ export type { EndpointSpec } from './gen/swarm/v1/EndpointSpec.js';
 export type { HealthConfig } from './gen/swarm/v1/HealthConfig.js';
 export type { HostPath } from './gen/swarm/v1/HostPath.js';
 export type Dataset = WithNonNull<DatasetMessage, 'version' | 'location'>;
+export type HeldRepository = WithNonNull<HeldRepositoryMessage, 'version'>;
+export type { BackupOptOut } from './gen/swarm/v1/BackupOptOut.js';
+export type { BackupSkip } from './gen/swarm/v1/BackupSkip.js';
 export type { DatasetUse } from './gen/swarm/v1/DatasetUse.js';
 export type { DatabaseMount } from './gen/swarm/v1/DatabaseMount.js';
 export type { WriteRecord } from './gen/swarm/v1/WriteRecord.js';

@@ -3,6 +3,8 @@
  * volumes, specifications, secrets and configs. It is stored at a backup target: S3, SFTP or a folder.
  */
 export const backupSetLimits = {
+  /** The interval of default backups, and so what a lost host costs. It divides an hour. */
+  default_backup_minutes: 15,
   /** The most volumes in one backup set. Their records must fit into one raft transaction. */
   set_volumes_max: 100,
   /** Why a set lacks a volume. The stack's record has a reason for each volume of each set in its history. */

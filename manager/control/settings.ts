@@ -56,7 +56,7 @@ export class SettingsApi {
     const root_ca = { ...cluster.root_ca, key: empty, rotation: rotation && { ...rotation, key: empty } };
     const api_ca = cluster.api_ca && { ...cluster.api_ca, key: empty };
     const acme = cluster.spec.acme && { ...cluster.spec.acme, eab_key: '' };
-    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: empty, api_ca };
+    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: empty, backup_key: empty, api_ca };
   }
 
   /** The key is "" while autolock is off. */
@@ -86,6 +86,7 @@ export class SettingsApi {
       const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
       const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
       const down_after = requested.down_after ?? cluster.spec.down_after;
+      const default_backups_off = requested.default_backups_off ?? cluster.spec.default_backups_off;
       const log_retention = requested.log_retention ?? cluster.spec.log_retention;
       const network_encryption = (requested.network_encryption === 'unset' ? cluster.spec : requested)
         .network_encryption;
@@ -94,6 +95,7 @@ export class SettingsApi {
         on_loss,
         alert_delay,
         ...(down_after !== undefined && { down_after }),
+        ...(default_backups_off !== undefined && { default_backups_off }),
         log_retention,
         network_encryption,
         defaults: cluster.spec.defaults,

@@ -18,10 +18,11 @@ export const BACKUP_LABELS = ['volume', 'target'] as const;
  * Returns everything that has scheduled backups: stacks, volumes, and the managers' state. `id` is that of the stack's
  * repository, of the volume, or of the backup target for the managers.
  */
-export function listBackupSubjects({ services, stackBackups, volumes, backupTargets }: StoreView) {
+export function listBackupSubjects(view: StoreView) {
+  const { services, stackBackups, volumes, backupTargets } = view;
   return [
     ...[...stackBackups.values()].flatMap(({ id, status }) => {
-      const policy = findStackBackupPolicy(services.byStack(id));
+      const policy = findStackBackupPolicy(services.byStack(id), view.cluster());
       const volume = formatBackupSetRepositoryId(id);
       return policy ? [{ id: volume, labels: { volume, target: policy.target }, status }] : [];
     }),

@@ -28,6 +28,7 @@ import {
  * - removed object: an object that is kept so that a rollback can recover it
  * - stack definition: the stack files of a deploy
  * - dataset: a directory that tasks have had, and who has written there
+ * - held repository: the default backups of a volume or a stack, on one node
  * - stack follow: the git branch that a stack follows
  */
 const KIND_TABLES = {
@@ -56,6 +57,7 @@ const KIND_TABLES = {
   stack_definition: { table: 'stackDefinitions', Table: StackObjectTable<objects.StackDefinition> },
   stack_follow: { table: 'stackFollows', Table: ObjectTable<objects.StackFollow> },
   dataset: { table: 'datasets', Table: DatasetTable },
+  held_repository: { table: 'heldRepositories', Table: StackObjectTable<objects.HeldRepository> },
 } as const;
 
 type KindTables = typeof KIND_TABLES;

@@ -9,6 +9,7 @@ import { listClaimedHosts } from '../../model/route/hosts.js';
 import { listNodeIndependentVolumeNames } from '../../model/volume/names.js';
 import type {
   Dataset,
+  HeldRepository,
   RemovedObject,
   Service,
   ServiceRevision,
@@ -151,7 +152,7 @@ export class StackRevisionTable extends ObjectTable<StackRevision> {
   }
 }
 
-export class StackObjectTable<T extends RemovedObject | StackDefinition> extends ObjectTable<T> {
+export class StackObjectTable<T extends HeldRepository | RemovedObject | StackDefinition> extends ObjectTable<T> {
   readonly #byStack = this.addIndex((object) => object.stack);
 
   byStack(stack: string): T[] {

@@ -176,6 +176,7 @@ const SERVICE_RULES: FieldRules<ServiceSpec> = {
 
   environment_recipe: allowAny,
   env_file_dialect: allowAny,
+  backup_opt_out: allowAny, // it ends no backup that another stack makes of a volume
   /** A stack backup stops and reads each volume that it covers, and may delete the volume's backups. */
   stack_backup: (policy, spec) =>
     policy

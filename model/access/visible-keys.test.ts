@@ -28,6 +28,7 @@ const HARMLESS = new Set([
   'VolumePolicy.source', 'BackupPolicy.target', 'BackupPolicy.schedule', 'BackupPolicy.service',
   'BackupPolicy.test_schedule', 'TaskSpec.network_owner',
   'StackBackupPolicy.target', 'StackBackupPolicy.schedule', 'StackBackupPolicy.test_schedule', 'StackBackupPolicy.excluded',
+  'BackupOptOut.sources',
   'VariableReference.name', 'VariableReference.secret_name', 'VariableReference.secret_id',
   'ProjectMount.path', 'ProjectMount.target',
   'Route.host', 'Route.path', 'Route.redirect', 'Route.secret_name', 'Route.secret_id',

@@ -29,7 +29,7 @@ const VISIBLE_KEYS = [
   'volumes.*.volume.(nocopy|subpath|driver)', 'volumes.*.x-on-loss.(after|max_age)',
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_freeze|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   'volumes.*.x-backup.(same_dump|load_offline)',
-  'x-backup.(to|schedule|test_schedule|method|max_pause|max_freeze|timeout|excluded)', 'x-backup.keep.*',
+  'x-backup', 'x-backup.(to|schedule|test_schedule|method|max_pause|max_freeze|timeout|excluded)', 'x-backup.keep.*',
   // Deployment settings
   'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-quorum|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',
@@ -38,7 +38,7 @@ const VISIBLE_KEYS = [
   'driver', 'internal', 'attachable', 'ingress', 'enable_ipv6', 'ipam.driver',
   // Settings of nodes, backup targets and the cluster
   'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
-  'defaults', 'down_after',
+  'defaults', 'down_after', 'default_backups_off',
   'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
   'proxy_image', 'proxy_trusted', 'acme_profile', 'keep_logs', 'keep_logs_size', 'keep_logs_off',
 ];

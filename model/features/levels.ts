@@ -19,3 +19,6 @@ export const REQUIRED_ENCRYPTION_LEVEL = 24;
 export const SAFE_DEFAULTS_LEVEL = 24;
 /** From this level on, the store has datasets. Until then, the rules compute them from the nodes' write records. */
 export const DATASETS_LEVEL = 24;
+
+/** From this level on, a cluster makes default backups, and a node writes and holds them. */
+export const DEFAULT_BACKUPS_LEVEL = 24;

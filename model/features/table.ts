@@ -23,6 +23,8 @@ export const FEATURES: readonly Feature[] = [
     level: 24,
     indicators: ['Task.anonymous_volumes', 'Volume.anonymous'],
   },
+  { name: 'default backups', level: 24, indicators: ['Change.held_repository', 'ClusterSpec.default_backups_off'] },
+  { name: 'x-backup: false without a target', level: 24, indicators: ['ServiceSpec.backup_opt_out'] },
   { name: 'x-shared: false', level: 24, indicators: ['VolumePolicy.separate_copies'] },
   { name: 'replicas that share a volume by default', level: 24, indicators: ['Service.shared_volumes'] },
   { name: 'the questions of commits', level: 24, indicators: ['FollowAttempt.missing_consents'] },

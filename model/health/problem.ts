@@ -12,6 +12,7 @@ import type {
   Cluster,
   Config,
   DnsZone,
+  HeldRepository,
   Incident,
   Network,
   Node,
@@ -43,6 +44,7 @@ export interface HealthView extends CertificateView {
   volumes: ObjectTable<Volume> & { byName(name: string): Iterable<Volume> };
   backupTargets: ObjectTable<BackupTarget>;
   stackBackups: ObjectTable<StackBackup>;
+  heldRepositories: ObjectTable<HeldRepository>;
   stackFollows: ObjectTable<StackFollow>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };

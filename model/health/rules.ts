@@ -348,7 +348,7 @@ export function* runHealthRules(context: HealthContext): PausableWork<HealthScan
     of: `stack ${record.id}`,
     problems: [
       ...listUnfinishedRestoreProblems(record, servicesByStack.get(record.id) ?? [], view.tasks),
-      ...listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now),
+      ...listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now, view.cluster()),
     ],
     changedAt: record.updated_at,
   }));

@@ -89,6 +89,7 @@ const SERVICE_EXTENSIONS = [
   'quorum',
   'keep_logs_off',
   'stack_backup',
+  'backup_opt_out',
   'environment_recipe',
   'env_file_dialect',
   'canary',

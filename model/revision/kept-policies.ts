@@ -25,6 +25,7 @@ export function withCurrentPolicies(current: ServiceSpec, earlier: ServiceSpec):
     ...earlier,
     volumes: [...current.volumes.filter(isSameVolume), ...returning],
     stack_backup: current.stack_backup ?? (needsStackBackup ? earlier.stack_backup : null),
+    backup_opt_out: current.backup_opt_out,
   };
   const volumes = merged.volumes.flatMap((policy) => {
     const possible = withPossibleStandby(merged, withPossibleBackups(merged, policy, earlier));

@@ -6,7 +6,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Service, StackBackup, StackOperation, Task } from '../../proto/types.js';
+import type { Cluster, Service, StackBackup, StackOperation, Task } from '../../proto/types.js';
 import { getBackupActivity } from '../volume/activity.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
 import { truncateToSecond } from '../volume/spans.js';
@@ -22,8 +22,9 @@ export function listStackBackupProblems(
   { id, status, operation, history, partial_set: partial }: StackBackup,
   services: readonly Service[],
   now: Millis,
+  cluster: Cluster | undefined,
 ): BackupProblem[] {
-  const policy = findStackBackupPolicy(services);
+  const policy = findStackBackupPolicy(services, cluster);
   if (!policy) return [];
   const stack = shellQuote(id);
   const activity = getBackupActivity({ operation });

@@ -1,18 +1,24 @@
 /**
- * Decides which volumes the stack file's top-level option `x-backup` covers, and with which settings. That option
- * schedules "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
+ * Decides how a stack is backed up: by the top-level `x-backup` of its file, or else by default. Either schedules
+ * "backup sets": backups of the whole stack as of one point in time. The backup tool restic stores them in
  * repositories at a backup target. A policy is the stored form of backup settings. Pure.
  */
+import { limits } from '../../lib/limits.js';
 import { REHEARSAL_SUFFIX } from '../../lib/stack-patterns.js';
 import { makeBackupPolicy, makeVolumePolicy } from '../../proto/blank.js';
 import type {
   BackupPolicy,
   BackupRetention,
+  Cluster,
   Service,
   ServiceSpec,
   StackBackupPolicy,
   VolumePolicy,
 } from '../../proto/types.js';
+import { DEFAULT_BACKUPS_LEVEL } from '../features/levels.js';
+import { COPY_LABEL, STACK_LABEL } from '../labels.js';
+import { isCacheVolume } from '../volume/anonymous.js';
+import { BUILT_IN_TARGET } from '../volume/built-in.js';
 import type { BackupMethodName } from '../volume/methods/method.js';
 import { buildDefaultRetention } from '../volume/retention.js';
 
@@ -31,15 +37,57 @@ export const getBackupSetRetention = ({
   keep ?? buildDefaultRetention(DEFAULT_RETENTION, schedule);
 
 /**
- * Returns the backup policy of a stack, given its services. Each service's spec stores a copy of the policy. These
- * copies differ if a deploy has left out a service, so the most recently changed service wins.
+ * Returns the top-level `x-backup` of a stack, given its services. Each service's spec stores a copy of the policy.
+ * These copies differ if a deploy has left out a service, so the most recently changed service wins.
  */
-export const findStackBackupPolicy = (services: Iterable<Service>): StackBackupPolicy | undefined =>
-  [...services]
-    .sort((a, b) => b.spec_version.index - a.spec_version.index)
-    .flatMap(({ spec }) => spec.stack_backup ?? [])[0];
+export const findWrittenBackupPolicy = (services: Iterable<Service>): StackBackupPolicy | undefined =>
+  [...services].filter(({ spec }) => spec.stack_backup).sort((a, b) => b.spec_version.index - a.spec_version.index)[0]
+    ?.spec.stack_backup ?? undefined;
 
-/** Whether the stack's backup sets include the local volume with this mount source. */
+/** Returns the effective policy of a stack: its `x-backup`, or else the default one, unless it has opted out. */
+export function findStackBackupPolicy(
+  services: Iterable<Service>,
+  cluster: Cluster | undefined,
+): StackBackupPolicy | undefined {
+  const all = [...services];
+  const hasDefault = all.every(({ spec }) => wantsDefaultBackups(spec, cluster));
+  return findWrittenBackupPolicy(all) ?? (all[0] && hasDefault ? buildDefaultPolicy(all[0].spec, []) : undefined);
+}
+
+/**
+ * Like `findStackBackupPolicy`, as far as one service can tell, and with its excluded mounts. Default backups leave out
+ * what has opted out, what has its own target, and what is labeled as a cache.
+ */
+export function resolveStackBackup(spec: ServiceSpec, cluster: Cluster | undefined): StackBackupPolicy | undefined {
+  if (spec.stack_backup || !wantsDefaultBackups(spec, cluster)) return spec.stack_backup ?? undefined;
+  const caches = spec.task_template.container_spec.mounts.filter(({ target }) => isCacheVolume(spec, target));
+  const own = spec.volumes.filter(({ backup }) => backup);
+  return buildDefaultPolicy(spec, [
+    ...(spec.backup_opt_out?.sources ?? []),
+    ...[...caches, ...own].map(({ source }) => source),
+  ]);
+}
+
+export const makesDefaultBackups = (cluster: Cluster | undefined): boolean =>
+  cluster !== undefined && cluster.feature_level > DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
+
+/** A copy of a stack has nothing that its original lacks. */
+const wantsDefaultBackups = ({ labels, backup_opt_out }: ServiceSpec, cluster: Cluster | undefined): boolean =>
+  makesDefaultBackups(cluster) && Boolean(labels[STACK_LABEL]) && !(COPY_LABEL in labels) && !backup_opt_out?.stack;
+
+/** The stack's name chooses its minutes, so that the stacks of a swarm do not all begin at once. */
+function buildDefaultPolicy({ labels }: ServiceSpec, excluded: string[]): StackBackupPolicy {
+  const { default_backup_minutes: step } = limits;
+  const first =
+    new TextEncoder().encode(labels[STACK_LABEL]).reduce((hash, byte) => (hash * 31 + byte) % 65_521, 0) % step;
+  return {
+    ...{ target: BUILT_IN_TARGET, method: 'freeze', schedule: `${first}-59/${step} * * * *`, excluded },
+    keep: { last: 2, hourly: 0, daily: 7, weekly: 0, monthly: 0, yearly: 0 },
+    ...{ max_pause: 0, max_freeze: 0, timeout: 0, test_schedule: '' },
+  };
+}
+
+/** Whether the top-level `x-backup` includes the local volume with this mount source. */
 export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
   policy !== null && !policy.excluded.includes(source);
 

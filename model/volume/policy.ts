@@ -55,7 +55,11 @@ export const differsOnlyInPolicies = (before: ServiceSpec, after: ServiceSpec): 
   !isSameMessage(pickPolicies(before), pickPolicies(after)) &&
   isSameMessage({ ...before, ...pickPolicies(after) }, after);
 
-const pickPolicies = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
+const pickPolicies = ({ volumes, stack_backup, backup_opt_out }: ServiceSpec) => ({
+  volumes,
+  stack_backup,
+  backup_opt_out,
+});
 
 /** Returns a stand-in for the task in a slot, with the fields that volume names depend on. The task need not exist. */
 export const buildSlotTask = ({ name, labels, task_template }: ServiceSpec, slot: number, id = name): MountingTask => ({

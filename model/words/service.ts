@@ -212,6 +212,10 @@ export const serviceFormat = message<ServiceSpec>({
   sticky: at('deploy.x-sticky'),
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? toSetting('false') : [])),
   stack_backup: at('x-backup', stackBackupFormat),
+  backup_opt_out: message({
+    stack: at('x-backup', (isOff) => (isOff ? toSetting('false') : [])),
+    sources: at('x-backup.excluded'),
+  }),
   environment_recipe: hidden, // it would repeat each change of `environment`
   env_file_dialect: hidden, // no key of a stack file sets it
   routes: at('deploy.x-route', named(getRouteKey, routeFormat)),

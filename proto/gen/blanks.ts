@@ -1,6 +1,6 @@
 // The values of an empty message.
 export const blanks: Readonly<Record<string, () => object>> = {
-  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, quorum: null, environment_recipe: null, env_file_dialect: "docker_stack" }),
+  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, quorum: null, backup_opt_out: null, environment_recipe: null, env_file_dialect: "docker_stack" }),
   "EndpointSpec": () => ({ ports: [], mode: "vip" }),
   "PortConfig": () => ({ name: "", protocol: "tcp", target_port: 0, published_port: 0, publish_mode: "ingress", host_ip: "" }),
   "Endpoint": () => ({ ports: [], virtual_ips: [] }),
@@ -46,7 +46,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "LogRetention": () => ({ max_age: 0, max_bytes: 0, off: false }),
   "RaftConfig": () => ({ snapshot_interval: 0, keep_old_snapshots: 0, log_entries_for_slow_followers: 0, heartbeat_tick: 0, election_tick: 0 }),
   "EncryptionConfig": () => ({ auto_lock_managers: false }),
-  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], private_copy_nodes: [], id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", migrations: 0, last_outage: null, tests_paths: false }),
+  "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], maintenance: [], lost_images: [], system_images: [], private_copy_nodes: [], id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", migrations: 0, last_outage: null, tests_paths: false, backup_key: Buffer.alloc(0) }),
   "LogPurge": () => ({ service_name: "", until: "" }),
   "Downtime": () => ({ from: "", to: "", is_told: false }),
   "Encryption": () => ({  }),
@@ -107,6 +107,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "VolumePolicy": () => ({ source: "", on_loss: "inherit", backup: null, shared_by_tasks: false, standby: false, restore_after: 0, restore_max_age: 0, separate_copies: false }),
   "BackupPolicy": () => ({ dump: [], load: [], ready: [], before: [], after: [], target: "", schedule: "", keep: null, method: "unset", service: "", max_pause: 0, timeout: 0, max_log_size: 0, test_schedule: "", test_query: "", same_dump: false, load_offline: false, max_freeze: 0 }),
   "StackBackupPolicy": () => ({ excluded: [], target: "", schedule: "", keep: null, max_pause: 0, timeout: 0, test_schedule: "", method: "unset", max_freeze: 0 }),
+  "BackupOptOut": () => ({ sources: [], stack: false }),
   "BackupRetention": () => ({ last: 0, hourly: 0, daily: 0, weekly: 0, monthly: 0, yearly: 0 }),
   "VolumeCopy": () => ({ node_id: "", state: "stale", since: "", name: "", cause: "forked", mark: "", settled_at: "", former_id: "", undated: false, successor: null }),
   "CopySuccessor": () => ({ node: "", mark: "", since: "", settled_at: "" }),
@@ -114,7 +115,8 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "VolumeOperation": () => ({ volumes: [], warnings: [], id: "", kind: "move", state: "running", requested_at: "", ended_at: "", automatic: false, attempts: 0, node_id: "", backup: null, progress: null, message: "", paused: 0, max_pause: 0, accept: false, replace: false, suspect: false, stack: "", moment: "", bytes: 0, promotion: "none", forced: false, round: "stored", previous_set: "", base_set: "" }),
   "BackupChoice": () => ({ target: "", cluster_id: "", snapshot: "", volume_id: "", at: "", allow_partial: false }),
   "VolumeProgress": () => ({ step: "", bytes: 0, total_bytes: 0, expected_pause: 0, phase: "working" }),
-  "BackupStatus": () => ({ last_turn: "", last_good_at: "", last_snapshot: "", last_bytes: 0, failure: "", checked_at: "", damage: "", tested_at: "", repository: "", restored: null, restore_failure: "", suspect: null, empty_accepted: false, archive: null, test_turn: "", untested_since: "", test_failure: "", is_too_old: false, upload_since: "", upload_bytes: 0, unpruned_bytes: 0, content_id: "", given_up: "", last_freeze: 0, has_other_data: false, is_backup_due: false, write_gap: null, lost_at: "", automatic_restore: null }),
+  "BackupStatus": () => ({ holder_ids: [], last_turn: "", last_good_at: "", last_snapshot: "", last_bytes: 0, failure: "", checked_at: "", damage: "", tested_at: "", repository: "", restored: null, restore_failure: "", suspect: null, empty_accepted: false, archive: null, test_turn: "", untested_since: "", test_failure: "", is_too_old: false, upload_since: "", upload_bytes: 0, unpruned_bytes: 0, content_id: "", given_up: "", last_freeze: 0, has_other_data: false, is_backup_due: false, write_gap: null, lost_at: "", automatic_restore: null, skip: null }),
+  "BackupSkip": () => ({ cause: "no_room", message: "", since: "", retry_at: "" }),
   "WriteGap": () => ({ cause: "memory", ended_at: "" }),
   "AutomaticRestore": () => ({ ended_at: "", backup_at: "", lost_at: "", has_skipped: false, is_node_removed: false }),
   "ArchiveStatus": () => ({ left_nodes: [], facts: {}, method: "unset", service: "", target: "", task_id: "", node_id: "", chain: "", began_at: "", generation: 0, repository: "", identity: "", next_segment: "", has_base: false, restorable_from: "", received_until: "", stored_until: "", failure: "", gap_since: "", fingerprint: "", received_position: "", stored_position: "", began_because: "", replaced_at: "", replaced_system: "", data_path: "" }),
@@ -611,5 +613,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "RaftForwardReply.Answer": () => ({ number: 0, index: 0, code: "", message: "" }),
   "Change": () => ({ action: "create", expected_version: 0 }),
   "Transaction": () => ({ changes: [], notes: [], origin: null, keeps_spec_versions: false }),
-  "StoreSnapshot": () => ({ clusters: [], nodes: [], services: [], tasks: [], secrets: [], configs: [], networks: [], volumes: [], backup_targets: [], service_revisions: [], stack_revisions: [], incidents: [], notices: [], silences: [], alert_channels: [], grants: [], certificates: [], issuers: [], dns_zones: [], stack_backups: [], variable_sets: [], removed_objects: [], stack_definitions: [], stack_follows: [], datasets: [], index: 0 }),
+  "StoreSnapshot": () => ({ clusters: [], nodes: [], services: [], tasks: [], secrets: [], configs: [], networks: [], volumes: [], backup_targets: [], service_revisions: [], stack_revisions: [], incidents: [], notices: [], silences: [], alert_channels: [], grants: [], certificates: [], issuers: [], dns_zones: [], stack_backups: [], variable_sets: [], removed_objects: [], stack_definitions: [], stack_follows: [], datasets: [], held_repositories: [], index: 0 }),
+  "HeldRepository": () => ({ id: "", version: null, created_at: "", updated_at: "", volume_id: "", stack: "", node_id: "", bytes: 0, is_created: false, last_good: null, is_full: false, retired_at: "" }),
+  "HeldBackup": () => ({ time: "", snapshot: "", bytes: 0 }),
 };

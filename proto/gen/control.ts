@@ -38,11 +38,13 @@ import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1
 import type { AutoscaleStatusInput as _swarm_v1_AutoscaleStatusInput, AutoscaleStatus as _swarm_v1_AutoscaleStatus } from './swarm/v1/AutoscaleStatus.js';
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from './swarm/v1/BackupChoice.js';
 import type { BackupCredentialsInput as _swarm_v1_BackupCredentialsInput, BackupCredentials as _swarm_v1_BackupCredentials } from './swarm/v1/BackupCredentials.js';
+import type { BackupOptOutInput as _swarm_v1_BackupOptOutInput, BackupOptOut as _swarm_v1_BackupOptOut } from './swarm/v1/BackupOptOut.js';
 import type { BackupPolicyInput as _swarm_v1_BackupPolicyInput, BackupPolicy as _swarm_v1_BackupPolicy } from './swarm/v1/BackupPolicy.js';
 import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview as _swarm_v1_BackupPreview } from './swarm/v1/BackupPreview.js';
 import type { BackupRepositoryInput as _swarm_v1_BackupRepositoryInput, BackupRepository as _swarm_v1_BackupRepository } from './swarm/v1/BackupRepository.js';
 import type { BackupRetentionInput as _swarm_v1_BackupRetentionInput, BackupRetention as _swarm_v1_BackupRetention } from './swarm/v1/BackupRetention.js';
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from './swarm/v1/BackupSet.js';
+import type { BackupSkipInput as _swarm_v1_BackupSkipInput, BackupSkip as _swarm_v1_BackupSkip } from './swarm/v1/BackupSkip.js';
 import type { BackupSnapshotInput as _swarm_v1_BackupSnapshotInput, BackupSnapshot as _swarm_v1_BackupSnapshot } from './swarm/v1/BackupSnapshot.js';
 import type { BackupStackRequestInput as _swarm_v1_BackupStackRequestInput, BackupStackRequest as _swarm_v1_BackupStackRequest } from './swarm/v1/BackupStackRequest.js';
 import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from './swarm/v1/BackupStatus.js';
@@ -591,11 +593,13 @@ export interface ProtoGrpcType {
       AutoscaleStatus: MessageTypeDefinition<_swarm_v1_AutoscaleStatusInput, _swarm_v1_AutoscaleStatus>
       BackupChoice: MessageTypeDefinition<_swarm_v1_BackupChoiceInput, _swarm_v1_BackupChoice>
       BackupCredentials: MessageTypeDefinition<_swarm_v1_BackupCredentialsInput, _swarm_v1_BackupCredentials>
+      BackupOptOut: MessageTypeDefinition<_swarm_v1_BackupOptOutInput, _swarm_v1_BackupOptOut>
       BackupPolicy: MessageTypeDefinition<_swarm_v1_BackupPolicyInput, _swarm_v1_BackupPolicy>
       BackupPreview: MessageTypeDefinition<_swarm_v1_BackupPreviewInput, _swarm_v1_BackupPreview>
       BackupRepository: MessageTypeDefinition<_swarm_v1_BackupRepositoryInput, _swarm_v1_BackupRepository>
       BackupRetention: MessageTypeDefinition<_swarm_v1_BackupRetentionInput, _swarm_v1_BackupRetention>
       BackupSet: MessageTypeDefinition<_swarm_v1_BackupSetInput, _swarm_v1_BackupSet>
+      BackupSkip: MessageTypeDefinition<_swarm_v1_BackupSkipInput, _swarm_v1_BackupSkip>
       BackupSnapshot: MessageTypeDefinition<_swarm_v1_BackupSnapshotInput, _swarm_v1_BackupSnapshot>
       BackupStackRequest: MessageTypeDefinition<_swarm_v1_BackupStackRequestInput, _swarm_v1_BackupStackRequest>
       BackupStatus: MessageTypeDefinition<_swarm_v1_BackupStatusInput, _swarm_v1_BackupStatus>

@@ -14,7 +14,7 @@ import { getBackupSetRetention, getInheritedMethod, findStackBackupPolicy } from
 import { isPartialSet } from '../../model/stack/partial-set.js';
 import { formatRetention } from '../../model/volume/policy.js';
 import { computeStackDailyUpload } from '../../model/volume/uploads.js';
-import type { Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
+import type { Cluster, Service, StackBackup, StackOperation, Volume } from '../../proto/types.js';
 import type { BackupSetCalls, ProtectedStack, BackupSetOperation, BackupSetsStatus } from '../protocol/backup-sets.js';
 import { createUserCall, type WebUiCallContext } from './context.js';
 import { defineLiveQuery, nameSchema, defineQuery, type CallHandlerMap } from './call-handler.js';
@@ -53,9 +53,10 @@ export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
 
 async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallContext): Promise<BackupSetsStatus> {
   const { cluster, call, clock, mirror } = context;
-  const [{ stacks: records }, { volumes }] = await Promise.all([
+  const [{ stacks: records }, { volumes }, settings] = await Promise.all([
     cluster.listStackBackups({}, call),
     cluster.listVolumes({}, call),
+    cluster.getCluster({}, call),
   ]);
   const matchesFilter = (...names: string[]): boolean => stackFilter === '' || names.includes(stackFilter);
   const filterAndSort = (operations: BackupSetOperation[]): BackupSetOperation[] =>
@@ -67,7 +68,13 @@ async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallCont
       .filter(({ id }) => matchesFilter(id))
       .flatMap(
         (record) =>
-          toProtectedStack(record, listMirroredStackServices(record.id, mirror.state), volumes, clock.now()) ?? [],
+          toProtectedStack(
+            record,
+            listMirroredStackServices(record.id, mirror.state),
+            volumes,
+            clock.now(),
+            settings,
+          ) ?? [],
       )
       .sort((a, b) => compareNaturally(a.name, b.name)),
     underWay: filterAndSort(
@@ -85,8 +92,9 @@ function toProtectedStack(
   services: readonly Service[],
   volumes: readonly Volume[],
   now: Millis,
+  cluster: Cluster,
 ): ProtectedStack | undefined {
-  const policy = findStackBackupPolicy(services);
+  const policy = findStackBackupPolicy(services, cluster);
   if (!policy) return undefined;
   const { id, status, partial_set: partial } = record;
   const isScheduled = policy.schedule !== '' && !services.every(({ stopped }) => stopped);
@@ -111,7 +119,7 @@ function toProtectedStack(
     partial: partial && { time: partial.time, missing: partial.missing_volumes.map((volume) => volume.id) },
     testedAt: status.tested_at,
     hasFailedTest: status.test_failure !== '',
-    problemCount: listStackBackupProblems(record, services, now).length,
+    problemCount: listStackBackupProblems(record, services, now, cluster).length,
   };
 }
 

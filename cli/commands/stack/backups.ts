@@ -110,10 +110,11 @@ function checkOptions(stack: string, options: Options): void {
  */
 async function describeBackupStatus(app: App, stack: string): Promise<string[]> {
   const { cluster, io } = app;
-  const [{ stacks }, { services }, volumes] = await Promise.all([
+  const [{ stacks }, { services }, volumes, settings] = await Promise.all([
     cluster.listStackBackups({}),
     cluster.listServices({}),
     listVolumes(app),
+    cluster.getCluster({}),
   ]);
   return stacks
     .filter(({ id, operation }) => ['', id, operation?.set.stack].includes(stack))
@@ -138,7 +139,7 @@ async function describeBackupStatus(app: App, stack: string): Promise<string[]> 
         ...listRetainedUpgradeSets(record, io.clock.now()).map(
           (set) => `${id}: the set ${set.id} is from before an app upgrade, and outlives "keep"`,
         ),
-        ...listStackBackupProblems(record, stackServices, io.clock.now()).map((problem) =>
+        ...listStackBackupProblems(record, stackServices, io.clock.now(), settings).map((problem) =>
           formatWarning(createWarning('set_problem', `${id}: ${formatBackupProblem(problem)}`)),
         ),
       ];

@@ -16,7 +16,7 @@ import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 
 export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
   run: async (run) => {
-    const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack));
+    const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack), run.view.cluster());
     if (!policy) throw swarmError('CANCELLED', { why: 'the stack no longer has x-backup' });
     return runWithTimeout(run.clock, createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal), (signal) =>
       withResticPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>

@@ -5,7 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
-import { findStackBackupPolicy, specUsesBackupTarget } from '../../../model/stack/backup.js';
+import { findWrittenBackupPolicy, specUsesBackupTarget } from '../../../model/stack/backup.js';
 import { validateTargetSpec, MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
 import { isOrBecomesManager, holdsManagersBackups } from '../../../model/volume/target-passwords.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
@@ -147,7 +147,7 @@ export class BackupTargetApi {
     for (const { id: stack } of [...view.stackBackups.values()]) {
       await this.#store.update(({ stackBackups, services }) => {
         const record = stackBackups.get(stack);
-        if (!record || findStackBackupPolicy(services.byStack(stack))?.target !== name) return [];
+        if (!record || findWrittenBackupPolicy(services.byStack(stack))?.target !== name) return [];
         const object = { ...record, status: { ...record.status, repository: '' } };
         return [{ action: 'update', kind: 'stack_backup', object }];
       });

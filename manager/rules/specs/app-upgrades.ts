@@ -16,7 +16,7 @@ import {
 } from '../../../model/app-upgrade/state.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { ADD_STACK_BACKUP_ADVICE, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { ADD_STACK_BACKUP_ADVICE, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
@@ -110,7 +110,7 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
 
 /** Whether the stack's sets have data that the upgrade may convert. An `x-backup` that only comes with it is too late. */
 export const canBackUpFirst = (view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): boolean =>
-  findStackBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? '')) !== undefined &&
+  findWrittenBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? '')) !== undefined &&
   computeUpgradeCoverage(spec, listNeighbors(view, spec, proposed)).covered.length > 0;
 
 /** Returns the gate at which a change must wait for a backup, or null if it needs none. */
@@ -139,7 +139,7 @@ export function needsRehearsal(view: StoreView, proposed: readonly ServiceSpec[]
     const why = `the stack ${stack} was removed, but its data has stayed. First deploy it with the old images`;
     throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
   }
-  if (findStackBackupPolicy(services)) return true;
+  if (findWrittenBackupPolicy(services)) return true;
   const why = `the stack ${stack} has no backups. First ${ADD_STACK_BACKUP_ADVICE}, and deploy it with the old images`;
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }

@@ -110,8 +110,9 @@ export function computeUpdate(moment: StoreMoment, stored: Service, requested: S
       labels: withSpecRouteLabel(previous, unversioned.labels ?? previous.labels),
       volumes: previous.volumes,
       stack_backup: previous.stack_backup,
+      backup_opt_out: previous.backup_opt_out,
     };
-    const changesPolicies = 'volumes' in unversioned || 'stack_backup' in unversioned;
+    const changesPolicies = ['volumes', 'stack_backup', 'backup_opt_out'].some((field) => field in unversioned);
     const previous_spec = earlier && changesPolicies ? withCurrentPolicies(spec, earlier) : earlier;
     return { spec, previous_spec, update_status: stored.update_status };
   }
@@ -173,6 +174,7 @@ const UNVERSIONED_FIELDS = [
   'canary',
   'volumes',
   'stack_backup',
+  'backup_opt_out',
   'environment_recipe',
   'env_file_dialect',
 ] as const;

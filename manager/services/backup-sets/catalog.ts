@@ -133,7 +133,7 @@ export async function listBackupSets(
  * key. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
-  const targetName = target || findStackBackupPolicy(view.services.byStack(stack))?.target;
+  const targetName = target || findStackBackupPolicy(view.services.byStack(stack), view.cluster())?.target;
   if (targetName) return [resolveBackupTarget(view, targetName)];
   const allTargets = [...view.backupTargets.values()];
   if (allTargets.length === 0)

@@ -32,7 +32,7 @@ const createBackupError = (stack: string, why: string): Error => swarmError('STA
 export function requireStackPolicy(view: StoreView, stack: string): StackBackupPolicy {
   const services = listStackServices(view, stack);
   if (services.length === 0) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
-  const policy = findStackBackupPolicy(services);
+  const policy = findStackBackupPolicy(services, view.cluster());
   if (policy) return policy;
   throw createBackupError(stack, 'add "x-backup: {to: TARGET}" at the top of its stack file, and deploy');
 }

@@ -12,7 +12,12 @@ const FREQUENT = { target: 'vault', method: 'freeze', schedule: '*/5 * * * *' } 
 
 const countSets = ({ nodes }: SetWorld) => nodes.good('c/_stack.shop').length;
 const listProblems = (world: SetWorld) =>
-  listStackBackupProblems(world.record(), [...world.cluster.view.services.byStack('shop')], world.cluster.clock.now());
+  listStackBackupProblems(
+    world.record(),
+    [...world.cluster.view.services.byStack('shop')],
+    world.cluster.clock.now(),
+    undefined,
+  );
 
 test('the volumes of a set are frozen on all nodes before any is thawed, and the set restores', async () => {
   const world = await SetWorld.open({ method: 'freeze' });

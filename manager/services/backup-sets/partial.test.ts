@@ -16,7 +16,12 @@ before(() => prepareVirtualTime());
 const PARTIAL = /^succeeded: stored the backup set \w+ in vault, with \w+ in 1 volume, but it lacks shop_b$/;
 
 const listProblems = (world: SetWorld) =>
-  listStackBackupProblems(world.record(), [...world.cluster.view.services.byStack('shop')], world.cluster.clock.now());
+  listStackBackupProblems(
+    world.record(),
+    [...world.cluster.view.services.byStack('shop')],
+    world.cluster.clock.now(),
+    undefined,
+  );
 const listMissing = async (world: SetWorld): Promise<string[]> =>
   (await world.answer(world.api.list({ stack: 'shop', target: '' }, NEVER))).sets.map(({ missing_volumes }) =>
     missing_volumes.map(({ id }) => id).join(),

@@ -37,7 +37,7 @@ export interface BackupScheduleDecision {
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
   const { view, now } = context;
   const services = [...view.services.byStack(stack)];
-  const policy = findStackBackupPolicy(services);
+  const policy = findStackBackupPolicy(services, view.cluster());
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [writeStackRecord(view, getStackRecord(view, stack))] } : {};
   if (!stackAllows(record, 'scheduled backup')) return {};

@@ -23,6 +23,7 @@ const problems = (world: SetWorld) =>
     world.record(),
     [...world.cluster.view.services.byStack('shop')],
     world.cluster.clock.now(),
+    world.cluster.view.cluster(),
   ).map(({ kind }) => kind);
 
 async function afterRelease(): Promise<SetWorld> {

@@ -9,7 +9,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
-import { findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { isRollForward, listNeighbors, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
@@ -68,7 +68,7 @@ function askAboutCanaries(view: StoreView, spec: ServiceSpec, specs: readonly Se
 }
 
 function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
-  if (!findStackBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? ''))) return [];
+  if (!findWrittenBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? ''))) return [];
   const last = findSpecAtLastUpgrade(view, spec);
   const accepted = last ? listUnbackedPlaces(last, listNeighbors(view, last)) : [];
   const places = listUnbackedPlaces(spec, listNeighbors(view, spec, specs)).filter((each) => !accepted.includes(each));

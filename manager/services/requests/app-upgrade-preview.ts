@@ -1,7 +1,7 @@
 /** Says for a plan what comes before an app upgrade. Pure. */
 import { describeUpgrades, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { ADD_STACK_BACKUP_ADVICE, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { ADD_STACK_BACKUP_ADVICE, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import { createWarning, type Warning } from '../../../model/warnings/warning.js';
 import type { AppUpgradePreview } from '../../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { PreviewRequest } from '../../../proto/gen/swarm/v1/PreviewRequest.js';
@@ -20,7 +20,7 @@ export function previewAppUpgrades({ view }: StoreMoment, request: ValidatedRequ
   const [first] = rehearses ? specs : upgraded;
   if (!first) return null;
   const stack = first.labels[STACK_LABEL] ?? '';
-  const policy = findStackBackupPolicy(view.services.byStack(stack));
+  const policy = findWrittenBackupPolicy(view.services.byStack(stack));
   const backsUp = rehearses || (!skip_backup && upgraded.some((spec) => canBackUpFirst(view, spec, specs)));
   const volumes = [...view.volumes.values()].filter(
     ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,

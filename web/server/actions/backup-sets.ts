@@ -33,7 +33,10 @@ export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' 
     schema: v.object({ kind: v.literal('back-up-stack'), stack: nameSchema, accept: v.boolean() }),
     async prepare({ stack, accept }, { cluster, call, mirror }) {
       await mirror.waitUntilLoaded(call.signal);
-      const policy = findStackBackupPolicy(listMirroredStackServices(stack, mirror.state));
+      const policy = findStackBackupPolicy(
+        listMirroredStackServices(stack, mirror.state),
+        await cluster.getCluster({}, call),
+      );
       if (!policy)
         throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed with a top-level x-backup' });
       const downtimes = await awaitDowntimes(cluster.previewStackBackup({ stack, accept }, call));

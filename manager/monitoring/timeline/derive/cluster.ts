@@ -32,6 +32,7 @@ const settingsDiffRules = message<ClusterSpec & Pick<Cluster, 'feature_level'>>(
   heartbeat_period: at('dispatcher_heartbeat', duration),
   alert_delay: at('alert_delay', duration),
   down_after: at('down_after', duration),
+  default_backups_off: at('default_backups_off'),
   log_retention: message({
     max_age: at('keep_logs', duration),
     max_bytes: at('keep_logs_size', size),

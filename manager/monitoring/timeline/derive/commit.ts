@@ -117,6 +117,7 @@ function deriveEventEntries(event: StoreEvent, context: DerivationContext): Time
     case 'stack_backup':
       return deriveStackBackupEntries(event, context);
     case 'dataset':
+    case 'held_repository':
       return [];
     case 'stack_follow':
       return deriveFollowEntries(event);

@@ -5,6 +5,7 @@ import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup 
 import type { ArchiveStatusInput as _swarm_v1_ArchiveStatusInput, ArchiveStatus as _swarm_v1_ArchiveStatus } from '../../swarm/v1/ArchiveStatus.js';
 import type { WriteGapInput as _swarm_v1_WriteGapInput, WriteGap as _swarm_v1_WriteGap } from '../../swarm/v1/WriteGap.js';
 import type { AutomaticRestoreInput as _swarm_v1_AutomaticRestoreInput, AutomaticRestore as _swarm_v1_AutomaticRestore } from '../../swarm/v1/AutomaticRestore.js';
+import type { BackupSkipInput as _swarm_v1_BackupSkipInput, BackupSkip as _swarm_v1_BackupSkip } from '../../swarm/v1/BackupSkip.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface BackupStatusInput {
@@ -37,6 +38,8 @@ export interface BackupStatusInput {
   'write_gap'?: (_swarm_v1_WriteGapInput | null);
   'lost_at'?: (string);
   'automatic_restore'?: (_swarm_v1_AutomaticRestoreInput | null);
+  'holder_ids'?: (string)[];
+  'skip'?: (_swarm_v1_BackupSkipInput | null);
 }
 
 export interface BackupStatus {
@@ -69,4 +72,6 @@ export interface BackupStatus {
   'write_gap': (_swarm_v1_WriteGap | null);
   'lost_at': (string);
   'automatic_restore': (_swarm_v1_AutomaticRestore | null);
+  'holder_ids': (string)[];
+  'skip': (_swarm_v1_BackupSkip | null);
 }

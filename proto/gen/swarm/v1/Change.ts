@@ -25,6 +25,7 @@ import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject 
 import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { StackFollowInput as _swarm_v1_StackFollowInput, StackFollow as _swarm_v1_StackFollow } from '../../swarm/v1/StackFollow.js';
 import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from '../../swarm/v1/Dataset.js';
+import type { HeldRepositoryInput as _swarm_v1_HeldRepositoryInput, HeldRepository as _swarm_v1_HeldRepository } from '../../swarm/v1/HeldRepository.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -74,7 +75,8 @@ export interface ChangeInput {
   'stack_definition'?: (_swarm_v1_StackDefinitionInput | null);
   'stack_follow'?: (_swarm_v1_StackFollowInput | null);
   'dataset'?: (_swarm_v1_DatasetInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object"|"stack_definition"|"stack_follow"|"dataset";
+  'held_repository'?: (_swarm_v1_HeldRepositoryInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object"|"stack_definition"|"stack_follow"|"dataset"|"held_repository";
 }
 
 export interface Change {
@@ -106,4 +108,5 @@ export interface Change {
   'stack_definition'?: (_swarm_v1_StackDefinition | null);
   'stack_follow'?: (_swarm_v1_StackFollow | null);
   'dataset'?: (_swarm_v1_Dataset | null);
+  'held_repository'?: (_swarm_v1_HeldRepository | null);
 }

@@ -33,6 +33,7 @@ export interface ClusterInput {
   'lost_images'?: (string)[];
   'system_images'?: (_swarm_v1_SystemImageInput)[];
   'private_copy_nodes'?: (string)[];
+  'backup_key'?: (Buffer | Uint8Array | string);
 }
 
 export interface Cluster {
@@ -59,4 +60,5 @@ export interface Cluster {
   'lost_images': (string)[];
   'system_images': (_swarm_v1_SystemImage)[];
   'private_copy_nodes': (string)[];
+  'backup_key': (Buffer);
 }

@@ -29,8 +29,10 @@ export interface ClusterSpecInput {
   'network_encryption'?: (_swarm_v1_Encryption_ModeInput);
   'defaults'?: (string);
   'down_after'?: (number | string | Long);
+  'default_backups_off'?: (boolean);
   '_task_history_retention_limit'?: "task_history_retention_limit";
   '_down_after'?: "down_after";
+  '_default_backups_off'?: "default_backups_off";
 }
 
 export interface ClusterSpec {
@@ -52,4 +54,5 @@ export interface ClusterSpec {
   'network_encryption': (_swarm_v1_Encryption_Mode);
   'defaults': (string);
   'down_after'?: (number);
+  'default_backups_off'?: (boolean);
 }

@@ -12,6 +12,7 @@ import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary }
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from '../../swarm/v1/StackBackupPolicy.js';
 import type { QuorumInput as _swarm_v1_QuorumInput, Quorum as _swarm_v1_Quorum } from '../../swarm/v1/Quorum.js';
+import type { BackupOptOutInput as _swarm_v1_BackupOptOutInput, BackupOptOut as _swarm_v1_BackupOptOut } from '../../swarm/v1/BackupOptOut.js';
 import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from '../../swarm/v1/EnvironmentRecipe.js';
 
 // Original file: proto/objects.proto
@@ -53,6 +54,7 @@ export interface ServiceSpecInput {
   'keep_logs_off'?: (boolean);
   'stack_backup'?: (_swarm_v1_StackBackupPolicyInput | null);
   'quorum'?: (_swarm_v1_QuorumInput | null);
+  'backup_opt_out'?: (_swarm_v1_BackupOptOutInput | null);
   'environment_recipe'?: (_swarm_v1_EnvironmentRecipeInput | null);
   'env_file_dialect'?: (_swarm_v1_ServiceSpec_EnvFileDialectInput);
 }
@@ -78,6 +80,7 @@ export interface ServiceSpec {
   'keep_logs_off': (boolean);
   'stack_backup': (_swarm_v1_StackBackupPolicy | null);
   'quorum': (_swarm_v1_Quorum | null);
+  'backup_opt_out': (_swarm_v1_BackupOptOut | null);
   'environment_recipe': (_swarm_v1_EnvironmentRecipe | null);
   'env_file_dialect': (_swarm_v1_ServiceSpec_EnvFileDialect);
 }

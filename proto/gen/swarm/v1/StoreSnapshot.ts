@@ -25,6 +25,7 @@ import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject 
 import type { StackDefinitionInput as _swarm_v1_StackDefinitionInput, StackDefinition as _swarm_v1_StackDefinition } from '../../swarm/v1/StackDefinition.js';
 import type { StackFollowInput as _swarm_v1_StackFollowInput, StackFollow as _swarm_v1_StackFollow } from '../../swarm/v1/StackFollow.js';
 import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from '../../swarm/v1/Dataset.js';
+import type { HeldRepositoryInput as _swarm_v1_HeldRepositoryInput, HeldRepository as _swarm_v1_HeldRepository } from '../../swarm/v1/HeldRepository.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -54,6 +55,7 @@ export interface StoreSnapshotInput {
   'stack_definitions'?: (_swarm_v1_StackDefinitionInput)[];
   'stack_follows'?: (_swarm_v1_StackFollowInput)[];
   'datasets'?: (_swarm_v1_DatasetInput)[];
+  'held_repositories'?: (_swarm_v1_HeldRepositoryInput)[];
 }
 
 export interface StoreSnapshot {
@@ -83,4 +85,5 @@ export interface StoreSnapshot {
   'stack_definitions': (_swarm_v1_StackDefinition)[];
   'stack_follows': (_swarm_v1_StackFollow)[];
   'datasets': (_swarm_v1_Dataset)[];
+  'held_repositories': (_swarm_v1_HeldRepository)[];
 }

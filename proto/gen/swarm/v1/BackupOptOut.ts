@@ -1,0 +1,12 @@
+// Original file: proto/volume.proto
+
+
+export interface BackupOptOutInput {
+  'stack'?: (boolean);
+  'sources'?: (string)[];
+}
+
+export interface BackupOptOut {
+  'stack': (boolean);
+  'sources': (string)[];
+}
