@@ -51,6 +51,7 @@ export class BackupService {
       'backup-close-pool': async (...call) => (await loadHandlers())['backup-close-pool'](...call),
       'backup-clock': async (...call) => (await loadHandlers())['backup-clock'](...call),
       'backup-check': async (...call) => (await loadHandlers())['backup-check'](...call),
+      'backup-prune': async (...call) => (await loadHandlers())['backup-prune'](...call),
       'backup-restore': async (...call) => (await loadHandlers())['backup-restore'](...call),
       'archive-command': async (...call) => (await loadHandlers())['archive-command'](...call),
       'archive-fingerprint': async (...call) => (await loadHandlers())['archive-fingerprint'](...call),

@@ -26,7 +26,7 @@ import { restoreBackup } from './restore.js';
 import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
 import { storeBackup } from './store.js';
 import { checkTarget, listRepositories } from './target.js';
-import { checkRepository, confirmBackup } from './maintenance.js';
+import { checkRepository, confirmBackup, pruneRepository } from './maintenance.js';
 
 type Handler<Request, Result> = (request: Request, context: NodeCallContext) => Promise<Result>;
 
@@ -86,6 +86,9 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     ),
     'backup-check': withPooledFlag((request, { signal }) =>
       withRepository(request, signal, (restic) => checkRepository(restic, request.whole ?? false)),
+    ),
+    'backup-prune': withPooledFlag((request, { signal }) =>
+      withRepository(request, signal, (restic) => pruneRepository(restic, request.forget)),
     ),
     'backup-restore': withPooledFlag((request, context) => restoreBackup({ ...deps, pools }, request, context)),
     'backup-save-memory': (request, { signal }) => saveRedis(deps, request, signal),

@@ -116,6 +116,16 @@ export async function checkRepository(restic: Restic, readsAllData: boolean): Pr
   return { damage: '' };
 }
 
+/** Removes the snapshots, and then the data that no other snapshot needs. */
+export async function pruneRepository(restic: Restic, snapshots: readonly string[]): Promise<object> {
+  for (let start = 0; start < snapshots.length; start += FORGET_BATCH_MAX) {
+    const args = ['forget', '--json', '--', ...snapshots.slice(start, start + FORGET_BATCH_MAX)];
+    await withLockRecovery(restic, EXCLUSIVE, () => restic.run(args));
+  }
+  await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['prune']));
+  return {};
+}
+
 /** Returns how much data a partial check reads: a tenth of the newest backup's size, but at least a fixed minimum. */
 async function computeBytesToCheck(restic: Restic): Promise<number> {
   const snapshots =

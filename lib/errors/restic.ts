@@ -44,6 +44,15 @@ export const resticErrors = {
     '{address} does not accept writes: {detail}. Check whether it is full, and read the log of its server',
     'UNAVAILABLE',
   ),
+  HOLDER_FULL: defineError(
+    'the backup does not fit on {node}: {detail}. Make room there, add a node, or give the stack a backup target',
+    'RESOURCE_EXHAUSTED',
+  ),
+  HOLDER_AWAY: defineError('cannot reach the backups on {node}: {detail}', 'UNAVAILABLE'),
+  FREEZE_OVER_BUDGET: defineError(
+    'the private copy of {name} needs {needed}, but backups may take only {room} more of its disk. Make room there, or give the stack a backup target',
+    'RESOURCE_EXHAUSTED',
+  ),
   REPOSITORY_MISSING: defineError(
     'there is no repository at {address}. Check the address, and that its disk is mounted',
     'NOT_FOUND',

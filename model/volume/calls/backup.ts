@@ -8,6 +8,7 @@
  * restore first fills a staging volume, which no task sees.
  */
 import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
+import type { HeldLocation, RepositoryGrant } from './holder.js';
 
 /** One restic repository. Its address is derived from these fields. */
 export interface ResticRepository {
@@ -16,6 +17,12 @@ export interface ResticRepository {
   clusterId: string;
   /** `Volume.id`, or MANAGERS_VOLUME_ID for the backups of the managers' own state. */
   volumeId: string;
+  /**
+   * Set for a repository of the built-in target. Of `target`, only the password and the image then count. Calls may
+   * throw HOLDER_FULL and HOLDER_AWAY.
+   */
+  held?: HeldLocation | undefined;
+  grant?: RepositoryGrant | undefined;
 }
 
 /**
@@ -260,6 +267,11 @@ export interface BackupCalls {
     request: PooledRequest & { repository: ResticRepository; whole?: boolean };
     result: { damage: string };
   };
+  /**
+   * Removes these snapshots of a held repository, and then all data that no snapshot needs. It also works while the
+   * holder is over its budget. Snapshots that are missing are no error.
+   */
+  'backup-prune': { request: PooledRequest & { repository: ResticRepository; forget: string[] }; result: object };
   /**
    * Fills a new staging volume with a backup, verifies it, and syncs it to disk. After a failure, nothing is left. All
    * kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it finished.

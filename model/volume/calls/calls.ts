@@ -15,6 +15,7 @@ import type { BackupCalls } from './backup.js';
 import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
 import type { FreezeCalls } from './freeze.js';
+import type { HolderCalls } from './holder.js';
 import type { HostFolderCalls } from './host-folders.js';
 import type { StagingCalls } from './staging.js';
 import type { StandbyCalls } from './standby.js';
@@ -36,6 +37,7 @@ export type NodeCallSchema = DiskCalls &
   TransferCalls &
   BackupCalls &
   FreezeCalls &
+  HolderCalls &
   ArchiveCalls &
   HostPathCalls &
   HostFolderCalls &

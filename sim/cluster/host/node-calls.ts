@@ -70,6 +70,9 @@ export class NodeCalls {
       ...folderCalls,
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
+      'backup-prune': refuseDeletion,
+      'holder-measure': refuseDeletion,
+      'holder-remove': refuseDeletion,
       ...routeCalls,
       ...freezer.calls,
     };

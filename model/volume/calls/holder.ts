@@ -1,0 +1,52 @@
+/**
+ * The calls to a "holder": a node that keeps repositories of the built-in backup target in folders. It has none of
+ * their passwords, and runs no restic for these calls.
+ */
+
+/** Names a repository of the built-in target. */
+export interface HeldLocation {
+  /** The name of its folder: letters and digits. */
+  id: string;
+  /** Its holder. */
+  nodeId: string;
+}
+
+/**
+ * What a call may do with a repository. `store` adds data within the holder's budget. `clean` removes data, and may
+ * pass the budget by a little, since restic must rewrite files in order to free space.
+ */
+export type RepositoryAccess = 'read' | 'store' | 'clean';
+
+/** Lets one call reach one repository. The manager that makes the call adds it (manager/access/tunnels/relay.ts). */
+export interface RepositoryGrant {
+  access: RepositoryAccess;
+  /** For messages. */
+  holderName: string;
+  /** The tunnels that lead to the repository while the call runs. Undefined if the called node is the holder. */
+  relay?: { id: string; managerAddr: string };
+}
+
+/** The share of a node's disk for repositories, and for the private copies from which they are filled. */
+export interface BackupBudget {
+  /** The most that they may take now. It shrinks when the disk fills for other reasons. */
+  limitBytes: number;
+  repositoryBytes: number;
+  privateCopyBytes: number;
+  /** What backups may still add. */
+  roomBytes: number;
+  /** What the repositories must give up. The node has then already removed its private copies. */
+  excessBytes: number;
+}
+
+export interface HolderCalls {
+  /** Lists the node's repositories, including those whose creation or removal was interrupted. */
+  'holder-measure': {
+    request: Record<string, never>;
+    result: { repositories: { id: string; bytes: number }[]; budget: BackupBudget };
+  };
+  /** Removes a repository if it exists. That needs no free space. */
+  'holder-remove': { request: { id: string }; result: object };
+}
+
+/** A request to this path, followed by "ID/ACCESS", upgrades its connection to restic's REST protocol. */
+export const REPOSITORIES_PATH = '/repositories/';
