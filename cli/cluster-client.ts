@@ -127,6 +127,7 @@ const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method>
   verifyNetworks: () => ({ timeoutMs: 90_000 }), // every node reads back the state of its kernel
   listBackups: () => EXTERNAL_CALL,
   listBackupSets: () => ({ ...EXTERNAL_CALL, notice: 'Waiting for the backup target.' }),
+  restoreNodes: () => ({ checkCommand: 'swarm status' }),
   restoreStack: () => ({ ...EXTERNAL_CALL, checkCommand: 'swarm stack backups' }),
   addAlertChannel: () => TEST_MESSAGE_CALL,
   testAlertChannel: () => TEST_MESSAGE_CALL,

@@ -18,6 +18,7 @@ export const nodeVerbs: readonly CommandVerb[] = [
     () => import('../commands/node/ps.js'),
   ),
   verb('reboot', 'Do a rolling reboot of hosts', () => import('../commands/node/reboot.js')),
+  verb('restore', 'Restore the data of lost nodes on other nodes', () => import('../commands/node/restore.js')),
   verb('rm', 'Remove one or more nodes from the swarm', () => import('../commands/node/rm.js'), 'remove'),
   verb('update', 'Update a node', () => import('../commands/node/update.js')),
   {

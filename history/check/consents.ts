@@ -50,6 +50,7 @@ const SINCE_USED_DIRECTORY = /has since used the (?:volume|folder) (\S+)/g;
 const NEW_DIRECTORY = /its new (?:volume|folder) (\S+)(?: \([^)]*\))? at \S+ (?:starts empty|hides|has been used by)/g;
 const UNMOUNTED_DIRECTORY = /without its data at \S+ which stays in the (?:volume|folder) (\S+)/g;
 const LEFT_DIRECTORY = /The data stays in the (?:volume|folder) (\S+?)\.?(?: |$)/g;
+const PLANNED_VOLUME = /^~ volume ([^@\s]+)\S* \(on /gm;
 const ONLY_COPY = /[Nn]ode (\S+) has the only copy of (.*?)\. Without/;
 
 const wasAsked = (command: CommandRecord): boolean => getOutput(command).includes('[y/N]');
@@ -95,6 +96,14 @@ function findScope(
     const unmounted = findFlagScope(history, command, servers)?.unmounted ?? [];
     return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack }, unmounted };
   }
+  if (line.startsWith('node restore')) {
+    const planned = [...getOutput(command).matchAll(PLANNED_VOLUME)].map(([, name = '']) => name);
+    if (getOutput(command).includes(`Stack ${stack}: backup set`))
+      return { allows: () => true, isExplicit: hasAgreed(command), fallback: { source: 'backup', stack } };
+    const scope = allowSources(planned, hasAgreed(command));
+    const volume = servers.flatMap(listSources).find((source) => planned.includes(source));
+    return scope && volume ? { ...scope, fallback: { source: 'backup', stack, volume } } : undefined;
+  }
   if (/^stack rm .*--volumes/.test(line) && args.includes(stack))
     return { allows: (server) => listSources(server).some((source) => !source.startsWith('/')), isExplicit: true };
   if (/^volume (restore|use) /.test(line)) {
@@ -110,7 +119,7 @@ function findScope(
       (each) =>
         each.start > (last?.start ?? 0) &&
         each.start < command.start &&
-        /^volume (move|use|restore) |--move-volumes/.test(formatCommand(each)),
+        /^volume (move|use|restore) |^node restore|--move-volumes/.test(formatCommand(each)),
     );
     return last?.host === host || hasMovedSince ? allowSources([volume], true) : undefined;
   }

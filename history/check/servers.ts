@@ -87,7 +87,7 @@ function isGivenUp({ commands }: History, [{ service, start }, second]: Pair): b
   const during: Interval = { start, end: second.start };
   const replacesServices = (command: CommandRecord): boolean =>
     changesSwarm(command) ||
-    (formatCommand(command).startsWith('stack restore ') && !isRefused(command)) ||
+    (/^(stack|node) restore/.test(formatCommand(command)) && !isRefused(command)) ||
     getOutput(command).includes('Rolling back stack');
   const deploy = commands.findLast((each) => each.args[1] === 'deploy' && each.start < during.end && !isRefused(each));
   // A site's own rollback brings back a server that the same deploy has removed.

@@ -58,7 +58,7 @@ const asksForRollback = (command: CommandRecord): boolean =>
 
 /** These change only the data or only the specifications, so the operator has chosen how they fit together. */
 const returnsToEarlierState = (command: CommandRecord): boolean =>
-  foundsSwarm(command) || /^volume (restore|use) /.test(formatCommand(command));
+  foundsSwarm(command) || /^volume (restore|use) |^node restore/.test(formatCommand(command));
 
 const hasWrittenRollback = ({ stackFile }: CommandRecord, service: string): boolean =>
   stackFile !== undefined &&

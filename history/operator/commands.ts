@@ -334,6 +334,11 @@ const NODE_COMMANDS: Record<string, CommandKind> = {
       if (row) await operator.run(`node ${row.isManager ? 'demote' : 'promote'} ${row.id}`);
     },
   },
+  'node restore': {
+    share: 200,
+    applies: hasVolumes,
+    run: (operator, dice) => operator.run(`node restore ${dice.pick(operator.nodes)}`, drawAnswer(dice)),
+  },
   'node rm': {
     share: 100,
     applies: ({ hasSwarm }) => hasSwarm,

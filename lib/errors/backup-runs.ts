@@ -52,6 +52,10 @@ export const backupRunErrors = {
     'the backups of {name} are missing all commits after {moment}: {shortfall}. {advice}',
     'FAILED_PRECONDITION',
   ),
+  NODE_NOT_LOST: defineError(
+    'the node {node} is not down. To move its data, use "swarm volume move", and for older data "swarm stack restore"',
+    'FAILED_PRECONDITION',
+  ),
   RESTORE_REPLACES: defineError(
     'the volume {name} has data on {node}. A restore stops its tasks, and moves that data to another volume',
     'FAILED_PRECONDITION',

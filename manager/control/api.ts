@@ -31,6 +31,7 @@ import type { CallNode } from '../access/tunnels/node-calls.js';
 import { adaptErrorToCaller, createRequestCheck } from '../cluster/features/guards.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { NodeApi } from '../cluster/members/node-requests.js';
+import { restoreNodes } from '../data/backups/node-restore.js';
 import { BackupApi } from '../data/backups/requests.js';
 import { BackupTargetApi } from '../data/backups/target-requests.js';
 import { readMountedFiles } from '../data/filesets/mounted-files.js';
@@ -380,6 +381,7 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     checkBackupTarget: (request, { signal }) => backupTargets.check(request, signal),
     removeBackupTarget: ({ ref }) => backupTargets.remove(ref),
     backupVolume: ({ ref, accept }) => backups.backUp(ref, accept),
+    restoreNodes: (request) => restoreNodes(options, request),
     restoreVolume: (request, { signal }) => backups.restore(request, signal),
     previewVolumeBackup: ({ ref }) => backups.previewBackup(ref),
     previewVolumeRestore: (request, { signal }) => backups.previewRestore(request, signal),

@@ -128,6 +128,7 @@ export const CLUSTER_CALL_ROLES = {
   removeBackupTarget: 'admin',
   backupVolume: 'admin',
   restoreVolume: 'admin',
+  restoreNodes: 'admin',
   previewVolumeBackup: 'admin',
   previewVolumeRestore: 'admin',
   previewVolumeReplacement: 'admin',

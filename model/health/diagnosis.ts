@@ -6,6 +6,7 @@
  */
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
+import type { NodeRestoreOffer } from '../../proto/gen/swarm/v1/NodeRestoreOffer.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import { findUpgradeRestore } from './app-upgrades.js';
 import type { TracedProblem } from './causes.js';
@@ -15,7 +16,7 @@ import type { ExternalCause } from './external-cause.js';
 import { adviseOnNodeLoss } from './nodes.js';
 import { getLastChangeKey, isChangeKey } from './change-keys.js';
 import type { HealthContext } from './problem.js';
-import { describeExternalCause, listCauseRemedies, listNodeLossSteps } from './remedies.js';
+import { describeExternalCause, findNodeRestoreOffer, listCauseRemedies, listNodeLossSteps } from './remedies.js';
 import { appendRollbackIfSuspect, findRollbackSuggestion } from './rollback-advice.js';
 
 export interface ProblemDiagnosis {
@@ -25,6 +26,7 @@ export interface ProblemDiagnosis {
   advice: string;
   /** The rollback to offer, if any. */
   wayBack: WayBack | null;
+  nodeRestore?: NodeRestoreOffer | undefined;
 }
 
 /**
@@ -96,7 +98,26 @@ function diagnoseNodeLoss(
         ? adviseOnNodeLoss(nodes, listNodeLossSteps(ids, context), context)
         : mainProblem.advice,
     wayBack: null,
+    // A host that answers needs a restart of its daemon, which loses nothing.
+    nodeRestore: offerNodeRestore(
+      nodes.flatMap(({ id, status }) => (status.host_reachable ? [] : id)),
+      context,
+    ),
   };
+}
+
+function offerNodeRestore(nodeIds: readonly string[], context: HealthContext): NodeRestoreOffer | undefined {
+  const plan = findNodeRestoreOffer(nodeIds, context);
+  return (
+    plan && {
+      node_ids: [...new Set(plan.volumes.map(({ volume }) => volume.node_id))],
+      stacks: plan.stacks.map(({ stack, set, lostVolumes: [volume] }) => ({
+        ...{ stack, service: '', revision: 0, backup_set: set },
+        backup_target: volume?.policy.backup?.target ?? '',
+        cluster_id: context.view.cluster()?.id ?? '',
+      })),
+    }
+  );
 }
 
 function diagnoseExternalCause(
@@ -110,7 +131,12 @@ function diagnoseExternalCause(
     return external && service && causeChain.length === 0 ? listCauseRemedies(external, service, context) : [];
   });
   const advice = [...new Set(sentences)].join('. ') || mainProblem.advice;
-  return { title: `${describeExternalCause(cause, context)}, and ${mainProblem.title}`, advice, wayBack: null };
+  return {
+    title: `${describeExternalCause(cause, context)}, and ${mainProblem.title}`,
+    advice,
+    wayBack: null,
+    nodeRestore: cause.kind === 'gone' ? offerNodeRestore([cause.nodeId], context) : undefined,
+  };
 }
 
 /**

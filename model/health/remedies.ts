@@ -17,6 +17,7 @@ import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.j
 import { isWalReceiver } from '../volume/archive.js';
 import { listRecoveryOptions } from '../volume/doubts.js';
 import { listFallbacks } from '../volume/fallbacks.js';
+import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
 import { awaitsFolderOfVolumeNode } from '../volume/lost-folders.js';
 import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
@@ -129,6 +130,13 @@ function adviseOnUnmetConstraint(node: Node, constraint: string, service: Servic
 
 type LossContext = Pick<HealthContext, 'view' | 'now' | 'findPendingRestore'>;
 
+/** Returns undefined if no backup helps, or if the leader is about to restore all of them anyway. */
+export function findNodeRestoreOffer(nodeIds: readonly string[], context: LossContext): LostDataPlan | undefined {
+  const plan = planLostData(nodeIds, context.view, context.now);
+  const volumes = [...plan.volumes.map(({ volume }) => volume), ...plan.stacks.flatMap((each) => each.lostVolumes)];
+  return volumes.every((volume) => context.findPendingRestore?.(volume)) ? undefined : plan;
+}
+
 /** What to do before and after the removal of lost nodes. */
 export interface NodeLossSteps {
   before: string[];
@@ -141,10 +149,7 @@ export interface NodeLossSteps {
  */
 export function listNodeLossSteps(nodeIds: readonly string[], context: LossContext): NodeLossSteps {
   const { view } = context;
-  const volumes = [...view.volumes.values()].filter(
-    ({ node_id, in_use, has_data, has_driver, services }) =>
-      nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
-  );
+  const volumes = listNodeVolumes(nodeIds, view);
   const liveNodes = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
   const serviceIds = new Set([
     ...volumes.flatMap(({ services }) => services.flatMap((name) => view.services.byName(name)?.id ?? [])),
@@ -160,10 +165,14 @@ export function listNodeLossSteps(nodeIds: readonly string[], context: LossConte
     [...view.tasks.byNode(id)].some((task) => listKeptDirectories(task, view).some(isUnreachableWriter)),
   );
   const deferred = volumes.filter((volume) => !isBeingRestored(volume) && awaitsFolderOfVolumeNode(volume, view));
+  const offer = findNodeRestoreOffer(nodeIds, context);
   const before = [
     ...(hasSharedWriter ? ['make sure that no container runs there, or a second server starts on shared storage'] : []),
     ...pinnedServices.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
-    ...volumes.flatMap((volume) => (deferred.includes(volume) ? [] : adviseOnVolumeRecovery(volume, context))),
+    ...(offer ? [adviseOnNodeRestore(offer, view) ?? []].flat() : []),
+    ...(offer?.others ?? volumes).flatMap((volume) =>
+      deferred.includes(volume) ? [] : adviseOnVolumeRecovery(volume, context),
+    ),
   ];
   // The removal may begin an automatic restore, so the right step is known only afterwards.
   const after = deferred.map(({ name }) => `use "swarm status" to see how to recover volume ${name}`);

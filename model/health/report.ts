@@ -95,6 +95,7 @@ function toReportEntry(
       (problem) => isSilenced(problem, silences, context) || areAlertsDisabled(problem, context),
     ),
     way_back: wayBack,
+    node_restore: summary.nodeRestore ?? null,
   };
 }
 

@@ -16,4 +16,5 @@ export const buildStandaloneProblem = (rule: string, title: string, advice: stri
   incident_id: '',
   is_muted: false,
   way_back: null,
+  node_restore: null,
 });

@@ -14,8 +14,9 @@ import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
 import {
+  countSurvivingMembers,
+  hasSurvivingMajority,
   listFallbacks,
-  isTrueCopyLost,
   findStandbyFallback,
   wasUsedSinceSplit,
   type VolumeFallback,
@@ -24,11 +25,9 @@ import {
   describeWholeRestore,
   findMembership,
   getDataStoreName,
-  listMemberVolumes,
   type ServiceLookup,
   type DataStoreMembership,
 } from './membership.js';
-import type { MountingTask } from './names.js';
 import { createNodeNameLookup, formatVolumeRef } from './refs.js';
 import { truncateToSecond } from './spans.js';
 import { isClone } from './standby.js';
@@ -324,13 +323,11 @@ class VolumeAdviceFormatter {
   /** Only a majority of the members is sure to have every confirmed write, and can admit a new member. */
   #describeMemberRecovery(membership: DataStoreMembership): string {
     const [volume, view] = [this.#volume, this.#view];
-    const hasData = (member: MountingTask): boolean =>
-      listMemberVolumes(member, view.volumes).every(
-        (candidate) => candidate.id !== volume.id && !isTrueCopyLost(candidate, view),
-      );
-    const { members, service } = membership;
-    const [storeName, survivors] = [getDataStoreName(service.spec), members.filter(hasData).length];
-    if (survivors > members.length / 2)
+    const [storeName, survivors] = [
+      getDataStoreName(membership.service.spec),
+      countSurvivingMembers(membership, volume, view),
+    ];
+    if (hasSurvivingMajority(membership, volume, view))
       return `replace this member of ${storeName} by the procedure of its program, and let it recover from its peers with ${this.#useEmptyCommand}`;
     if (hasBackup(volume, view)) return describeWholeRestore(volume, membership);
     const lastResort =

@@ -10,6 +10,7 @@ import { isForcingFailover } from './activity.js';
 import { findLatestBackupAge, type BackupAge } from './backup-age.js';
 import { isReturnedTrueCopy } from './copies.js';
 import type { VolumeRecordLookup } from './joint-backup.js';
+import { listMemberVolumes, type DataStoreMembership } from './membership.js';
 import { isClone } from './standby.js';
 import { isNamedSuccessor } from './successors.js';
 
@@ -29,12 +30,23 @@ interface NodeView {
   nodes: { get(id: string): Node | undefined };
 }
 
+type MemberView = NodeView & { volumes: { byName(name: string): Iterable<Volume> } };
+
 /**
  * Whether the node of the true copy is down or removed, or no longer has the copy. The field `missing` has the value
  * 'present' as long as the copy exists.
  */
 export const isTrueCopyLost = ({ node_id, missing }: Volume, { nodes }: NodeView): boolean =>
   (nodes.get(node_id)?.status.state ?? 'down') === 'down' || missing !== 'present';
+
+/** Whether most members of a clustered store have their data, if `lost` does not count. They have every confirmed write. */
+export const hasSurvivingMajority = (membership: DataStoreMembership, lost: Volume, view: MemberView): boolean =>
+  countSurvivingMembers(membership, lost, view) > membership.members.length / 2;
+
+export const countSurvivingMembers = ({ members }: DataStoreMembership, lost: Volume, view: MemberView): number =>
+  members.filter((member) =>
+    listMemberVolumes(member, view.volumes).every((each) => each.id !== lost.id && !isTrueCopyLost(each, view)),
+  ).length;
 
 /**
  * Returns the fallbacks that can be used now, the newest data first. `volume.copies` lists the copies other than the

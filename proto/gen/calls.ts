@@ -95,6 +95,7 @@ export interface ControlCalls {
   CheckBackupTarget: { request: import("./swarm/v1/CheckBackupTargetRequest.js").CheckBackupTargetRequest; answer: import("./swarm/v1/BackupTargetResponse.js").BackupTargetResponse; answerName: "BackupTargetResponse"; isStream: false };
   RemoveBackupTarget: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/RemoveBackupTargetResponse.js").RemoveBackupTargetResponse; answerName: "RemoveBackupTargetResponse"; isStream: false };
   BackupVolume: { request: import("./swarm/v1/BackupVolumeRequest.js").BackupVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
+  RestoreNodes: { request: import("./swarm/v1/RestoreNodesRequest.js").RestoreNodesRequest; answer: import("./swarm/v1/RestoreNodesResponse.js").RestoreNodesResponse; answerName: "RestoreNodesResponse"; isStream: false };
   RestoreVolume: { request: import("./swarm/v1/RestoreVolumeRequest.js").RestoreVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   PreviewVolumeBackup: { request: import("./swarm/v1/BackupVolumeRequest.js").BackupVolumeRequest; answer: import("./swarm/v1/BackupPreview.js").BackupPreview; answerName: "BackupPreview"; isStream: false };
   PreviewVolumeRestore: { request: import("./swarm/v1/RestoreVolumeRequest.js").RestoreVolumeRequest; answer: import("./swarm/v1/RestorePreview.js").RestorePreview; answerName: "RestorePreview"; isStream: false };

@@ -301,6 +301,7 @@ import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1
 import type { NodeListenerInput as _swarm_v1_NodeListenerInput, NodeListener as _swarm_v1_NodeListener } from './swarm/v1/NodeListener.js';
 import type { NodeNetworkInput as _swarm_v1_NodeNetworkInput, NodeNetwork as _swarm_v1_NodeNetwork } from './swarm/v1/NodeNetwork.js';
 import type { NodeNetworksInput as _swarm_v1_NodeNetworksInput, NodeNetworks as _swarm_v1_NodeNetworks } from './swarm/v1/NodeNetworks.js';
+import type { NodeRestoreOfferInput as _swarm_v1_NodeRestoreOfferInput, NodeRestoreOffer as _swarm_v1_NodeRestoreOffer } from './swarm/v1/NodeRestoreOffer.js';
 import type { NodeSpecInput as _swarm_v1_NodeSpecInput, NodeSpec as _swarm_v1_NodeSpec } from './swarm/v1/NodeSpec.js';
 import type { NodeStatusInput as _swarm_v1_NodeStatusInput, NodeStatus as _swarm_v1_NodeStatus } from './swarm/v1/NodeStatus.js';
 import type { NodeVerdictInput as _swarm_v1_NodeVerdictInput, NodeVerdict as _swarm_v1_NodeVerdict } from './swarm/v1/NodeVerdict.js';
@@ -397,6 +398,8 @@ import type { ResourceRequirementsInput as _swarm_v1_ResourceRequirementsInput, 
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from './swarm/v1/Resources.js';
 import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy as _swarm_v1_RestartPolicy } from './swarm/v1/RestartPolicy.js';
 import type { RestorableSpanInput as _swarm_v1_RestorableSpanInput, RestorableSpan as _swarm_v1_RestorableSpan } from './swarm/v1/RestorableSpan.js';
+import type { RestoreNodesRequestInput as _swarm_v1_RestoreNodesRequestInput, RestoreNodesRequest as _swarm_v1_RestoreNodesRequest } from './swarm/v1/RestoreNodesRequest.js';
+import type { RestoreNodesResponseInput as _swarm_v1_RestoreNodesResponseInput, RestoreNodesResponse as _swarm_v1_RestoreNodesResponse } from './swarm/v1/RestoreNodesResponse.js';
 import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from './swarm/v1/RestorePreview.js';
 import type { RestoreStackRequestInput as _swarm_v1_RestoreStackRequestInput, RestoreStackRequest as _swarm_v1_RestoreStackRequest } from './swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponseInput as _swarm_v1_RestoreStackResponseInput, RestoreStackResponse as _swarm_v1_RestoreStackResponse } from './swarm/v1/RestoreStackResponse.js';
@@ -856,6 +859,7 @@ export interface ProtoGrpcType {
       NodeListener: MessageTypeDefinition<_swarm_v1_NodeListenerInput, _swarm_v1_NodeListener>
       NodeNetwork: MessageTypeDefinition<_swarm_v1_NodeNetworkInput, _swarm_v1_NodeNetwork>
       NodeNetworks: MessageTypeDefinition<_swarm_v1_NodeNetworksInput, _swarm_v1_NodeNetworks>
+      NodeRestoreOffer: MessageTypeDefinition<_swarm_v1_NodeRestoreOfferInput, _swarm_v1_NodeRestoreOffer>
       NodeSpec: MessageTypeDefinition<_swarm_v1_NodeSpecInput, _swarm_v1_NodeSpec>
       NodeStatus: MessageTypeDefinition<_swarm_v1_NodeStatusInput, _swarm_v1_NodeStatus>
       NodeVerdict: MessageTypeDefinition<_swarm_v1_NodeVerdictInput, _swarm_v1_NodeVerdict>
@@ -953,6 +957,8 @@ export interface ProtoGrpcType {
       Resources: MessageTypeDefinition<_swarm_v1_ResourcesInput, _swarm_v1_Resources>
       RestartPolicy: MessageTypeDefinition<_swarm_v1_RestartPolicyInput, _swarm_v1_RestartPolicy>
       RestorableSpan: MessageTypeDefinition<_swarm_v1_RestorableSpanInput, _swarm_v1_RestorableSpan>
+      RestoreNodesRequest: MessageTypeDefinition<_swarm_v1_RestoreNodesRequestInput, _swarm_v1_RestoreNodesRequest>
+      RestoreNodesResponse: MessageTypeDefinition<_swarm_v1_RestoreNodesResponseInput, _swarm_v1_RestoreNodesResponse>
       RestorePreview: MessageTypeDefinition<_swarm_v1_RestorePreviewInput, _swarm_v1_RestorePreview>
       RestoreStackRequest: MessageTypeDefinition<_swarm_v1_RestoreStackRequestInput, _swarm_v1_RestoreStackRequest>
       RestoreStackResponse: MessageTypeDefinition<_swarm_v1_RestoreStackResponseInput, _swarm_v1_RestoreStackResponse>

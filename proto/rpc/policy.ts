@@ -160,6 +160,7 @@ const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
     PreviewStackBackup: reads(USERS),
     ListBackups: reads(USERS),
     ExtractBackup: reads(USERS),
+    RestoreNodes: acts(USERS),
     BackupStack: acts(USERS),
     RestoreStack: acts(USERS),
     CancelStackOperation: acts(USERS),

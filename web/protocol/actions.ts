@@ -46,6 +46,8 @@ export type WebUiAction =
   | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain'; moveVolumes?: boolean }
   /** `volume` and `force` are as for `swarm volume move`. If `node` is "", the managers choose the node. */
   | { kind: 'move-volume'; volume: string; node: string; force?: boolean }
+  /** Restores the volumes of lost nodes, which `nodes` has the ids of. */
+  | { kind: 'restore-nodes'; nodes: string[] }
   /** Restores the last good backup of a volume whose data is lost. */
   | { kind: 'restore-volume'; volume: string; node: string }
   /**

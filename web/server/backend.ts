@@ -40,6 +40,7 @@ export type WebUiMethod =
   | 'listGrants'
   | 'revokeGrants'
   | `${'move' | 'restore'}Volume`
+  | 'restoreNodes'
   | 'cancelVolumeOperation'
   | `preview${'Drain' | 'Move' | 'StackBackup'}`
   | 'promote'

@@ -66,15 +66,15 @@ Examples:
   swarm stack restore --at "yesterday 14:05" --dry-run shop
   swarm stack restore --as copy shop`,
     )
-    .action(
-      app.action<Options>(([stack = ''], options) => {
-        const request = buildRestoreRequest(app, stack, options);
-        return runWithConsentPrompts(app, options, (consent) =>
-          restore(app, { ...request, ...encodeConsent(consent) }, options),
-        );
-      }),
-    );
+    .action(app.action<Options>(([stack = ''], options) => restoreStack(app, stack, options)));
 };
+
+export function restoreStack(app: App, stack: string, options: Options): Promise<ExitCode> {
+  const request = buildRestoreRequest(app, stack, options);
+  return runWithConsentPrompts(app, options, (consent) =>
+    restore(app, { ...request, ...encodeConsent(consent) }, options),
+  );
+}
 
 function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
   const { set: backupSetId = '', cluster = '', target = '', at, as, test = false, yes: replace = false } = options;

@@ -175,7 +175,7 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
     await cluster.until(`${host} is down`, () => cluster.node(host).status.state === 'down');
     const status = (await type('swarm status || true')).replace(/\s+/g, ' ');
     assert.match(status, /recover from its peers with "swarm volume use --empty etcd-3"/);
-    assert.doesNotMatch(status, /swarm volume restore/);
+    assert.doesNotMatch(status, /swarm (volume|node) restore/);
     assert.match(await type('! swarm volume restore --yes etcd-3'), /one member of kv_etcd.*"swarm stack restore kv"/s);
     await type(printedIn('stacks.md', '### Replace a lost member').replace('--empty', '--empty --force'));
     await cluster.until('the new member runs', () => findMember(3) !== undefined && findHost(3) !== host);

@@ -165,7 +165,7 @@ test('guides: the output that they show is what their commands print', async (t)
     assertShownIn('tutorial.md', '## 8. Watch the shop', await untilWell());
     lostHost = (await type(`swarm service ps -f desired-state=running --format '{{.Node}}' shop_db`)).trim();
     await lab.powerOff(lostHost);
-    assertShownIn('monitoring.md', '## Cluster health', await untilPrints('swarm status', /swarm volume restore/));
+    assertShownIn('monitoring.md', '## Cluster health', await untilPrints('swarm status', /swarm node restore/));
     const restore = `${printedIn('recovery.md', '## When a host is lost').trim()} --yes`;
     assertShownIn('recovery.md', '## When a host is lost', await type(restore));
   });

@@ -39,7 +39,7 @@ test('loss: a backup that is too old restores none of the volumes, and the user 
     trouble?.problems.map(({ text }) => text).join('\n') ?? '',
     /files was not restored .*: the last backup of files was 5 hours old at the loss, and "max_age" .* is 1h/,
   );
-  assert.match(trouble?.advice ?? '', /"swarm volume restore files"/);
+  assert.match(trouble?.advice ?? '', /"swarm node restore h1"/);
 
   const service = world.cluster.view.services.get('db')!;
   const volumes = service.spec.volumes.map((policy) => ({ ...policy, restore_max_age: millisToNanos(6 * HOUR) }));
@@ -74,7 +74,7 @@ test('status: says when the automatic restore begins, instead of advising one by
     getAdvice(),
     /wait for the automatic restore of volume data \(it begins in 15 minutes at the earliest\)/,
   );
-  assert.doesNotMatch(getAdvice(), /swarm volume restore/);
+  assert.doesNotMatch(getAdvice(), /swarm (volume|node) restore/);
   await world.changeLeader();
   await world.pass(16 * MINUTE);
   assert.match(getAdvice(), /\(it begins within 20 minutes\)/);
@@ -86,7 +86,7 @@ test('status: promises no automatic restore that will be refused', async () => {
     await setHostReachable(world, false);
     await world.pass(2 * MINUTE);
     const advice = fetchHealth(world).troubles[0]?.advice ?? '';
-    assert.match(advice, /"swarm volume restore data"/);
+    assert.match(advice, /"swarm node restore h1"/);
     assert.doesNotMatch(advice, /automatic/);
   }
 });

@@ -6,7 +6,8 @@ import { DB } from './stack.js';
 import type { User } from './user.js';
 
 /** Other commands only show something, or are for a node that is gone for good. */
-const REMEDY = /"swarm ((?:volume (?:use|cp|restore|rm|move|backup|cancel)|stack (?:backup|restore|cancel)) [^"]+)"/g;
+const REMEDY =
+  /"swarm ((?:volume (?:use|cp|restore|rm|move|backup|cancel)|stack (?:backup|restore|cancel)|node restore) [^"]+)"/g;
 
 /** Mostly takes the first remedy, which should be the best. `screen`: what `status` has printed. */
 export async function followAdvice(site: Site, user: User, screen: string): Promise<void> {

@@ -93,7 +93,7 @@ export class User {
     const { volumes } = this.#site.setup;
     const named = volumes.filter((name) => line.includes(name));
     const concerned = named.length > 0 ? named : volumes;
-    if (/^(volume|stack) restore (?!.*--test)/.test(line)) return this.#restore(line, concerned);
+    if (/^(volume|stack|node) restore (?!.*--test)/.test(line)) return this.#restore(line, concerned);
     if (/^volume use .*--standby/.test(line)) return this.#consenting('promote', concerned, line);
     if (line.startsWith('volume use ') && named[0]) return this.#use(line, named[0]);
     if (line.startsWith('volume rm '))

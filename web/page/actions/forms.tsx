@@ -186,6 +186,11 @@ const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } =
     getResultUrl: ({ volume }) => urls.volume(volume),
     Fields: DestinationFields,
   },
+  'restore-nodes': {
+    getTitle: () => 'Restore the lost data',
+    getButtonLabel: () => 'Restore the backups',
+    getResultUrl: () => '/volumes',
+  },
   'back-up-stack': {
     getTitle: (action) => `Back up stack ${action.stack}`,
     getButtonLabel: ({ accept }) => (accept ? 'Accept and back up' : 'Back up'),

@@ -4,7 +4,7 @@
  * that it is about, and a `tone` is a status colour.
  */
 import './troubles.css';
-import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
+import { ArchiveRestore, BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { splitAdvice, type AdviceSentence } from '../../../lib/advice-list.js';
 import { stripTitlePrefix, describeProblemDuration } from '../../../lib/problem-text.js';
@@ -169,7 +169,7 @@ function ProblemActions({
   kind: ProblemSubjectKind;
   name: string;
 }) {
-  const { since, way_back: rollback, is_muted } = group;
+  const { since, way_back: rollback, node_restore: restore, is_muted } = group;
   const tasks = kind === 'service' ? listServiceTasks(findServiceByName(name)?.id ?? '') : [];
   const unplacedTask = tasks.find(({ nodeId, why }) => nodeId === '' && why !== '');
   return (
@@ -179,6 +179,16 @@ function ProblemActions({
           {getRollbackLabel(rollback)}
         </ActionButton>
       )}
+      {restore && restore.node_ids.length > 0 && (
+        <ActionButton icon={ArchiveRestore} action={{ kind: 'restore-nodes', nodes: restore.node_ids }}>
+          Restore the lost data
+        </ActionButton>
+      )}
+      {restore?.stacks.map((wayBack) => (
+        <ActionButton key={wayBack.stack} icon={ArchiveRestore} action={toRollbackAction(wayBack)}>
+          {`Restore stack ${wayBack.stack}`}
+        </ActionButton>
+      ))}
       {unplacedTask && (
         <LinkButton icon={MapPinOff} href={urls.map({ task: unplacedTask.id })}>
           Why it has no node

@@ -10,6 +10,7 @@ import { checkBasis } from './basis.js';
 import { channelActions } from './channels.js';
 import { followActions } from './follows.js';
 import type { ActionHandler, ActionHandlers, PreparedAction } from './action-handler.js';
+import { nodeRestoreActions } from './node-restore.js';
 import { nodeActions } from './nodes.js';
 import { promotionActions } from './promotions.js';
 import { rollbackActions } from './rollbacks.js';
@@ -34,6 +35,7 @@ const ACTION_HANDLERS: ActionHandlers<WebUiAction['kind']> = {
   ...variableActions,
   ...promotionActions,
   ...nodeActions,
+  ...nodeRestoreActions,
   ...volumeActions,
   ...backupSetActions,
   ...silenceActions,

@@ -154,6 +154,8 @@ import type { RenewSystemImagesResponseInput as _swarm_v1_RenewSystemImagesRespo
 import type { ReplacementPreviewInput as _swarm_v1_ReplacementPreviewInput, ReplacementPreview as _swarm_v1_ReplacementPreview } from '../../swarm/v1/ReplacementPreview.js';
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
+import type { RestoreNodesRequestInput as _swarm_v1_RestoreNodesRequestInput, RestoreNodesRequest as _swarm_v1_RestoreNodesRequest } from '../../swarm/v1/RestoreNodesRequest.js';
+import type { RestoreNodesResponseInput as _swarm_v1_RestoreNodesResponseInput, RestoreNodesResponse as _swarm_v1_RestoreNodesResponse } from '../../swarm/v1/RestoreNodesResponse.js';
 import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from '../../swarm/v1/RestorePreview.js';
 import type { RestoreStackRequestInput as _swarm_v1_RestoreStackRequestInput, RestoreStackRequest as _swarm_v1_RestoreStackRequest } from '../../swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponseInput as _swarm_v1_RestoreStackResponseInput, RestoreStackResponse as _swarm_v1_RestoreStackResponse } from '../../swarm/v1/RestoreStackResponse.js';
@@ -1109,6 +1111,15 @@ export interface ControlClient extends grpc.Client {
   resolveImage(argument: _swarm_v1_ResolveImageRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   resolveImage(argument: _swarm_v1_ResolveImageRequestInput, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   
+  RestoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  RestoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  RestoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  RestoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  restoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  restoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  restoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  restoreNodes(argument: _swarm_v1_RestoreNodesRequestInput, callback: grpc.requestCallback<_swarm_v1_RestoreNodesResponse>): grpc.ClientUnaryCall;
+  
   RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
   RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
   RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
@@ -1553,6 +1564,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ResolveImage: grpc.handleUnaryCall<_swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponseInput>;
   
+  RestoreNodes: grpc.handleUnaryCall<_swarm_v1_RestoreNodesRequest, _swarm_v1_RestoreNodesResponseInput>;
+  
   RestoreStack: grpc.handleUnaryCall<_swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponseInput>;
   
   RestoreVolume: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_VolumeInput>;
@@ -1719,6 +1732,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveVolumeCopy: MethodDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponse>
   RenewSystemImages: MethodDefinition<_swarm_v1_RenewSystemImagesRequestInput, _swarm_v1_RenewSystemImagesResponseInput, _swarm_v1_RenewSystemImagesRequest, _swarm_v1_RenewSystemImagesResponse>
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
+  RestoreNodes: MethodDefinition<_swarm_v1_RestoreNodesRequestInput, _swarm_v1_RestoreNodesResponseInput, _swarm_v1_RestoreNodesRequest, _swarm_v1_RestoreNodesResponse>
   RestoreStack: MethodDefinition<_swarm_v1_RestoreStackRequestInput, _swarm_v1_RestoreStackResponseInput, _swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
   RevokeGrants: MethodDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_RevokeGrantsRequest, _swarm_v1_Grants>

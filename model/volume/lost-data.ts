@@ -1,0 +1,169 @@
+/**
+ * Decides what `swarm node restore` brings back after the loss of nodes, and what that gives up. The command, the
+ * advice of `swarm status` and the web UI all ask here. Pure.
+ */
+import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
+import { formatCount } from '../../lib/format.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Service, ServiceRevision, StackBackup, Task, Volume } from '../../proto/types.js';
+import { listConvertibleData } from '../app-upgrade/definition.js';
+import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
+import { STACK_LABEL } from '../labels.js';
+import { formatNodeArgument } from '../node/name.js';
+import { isMigration } from '../service/migration.js';
+import { mayStillWrite } from '../task/writing.js';
+import { isBeingRestored, isPromoting } from './activity.js';
+import { computeBackupAge, describeLostWrites, type BackupAge } from './backup-age.js';
+import type { DoubtView } from './doubts.js';
+import { hasSurvivingMajority, listFallbacks } from './fallbacks.js';
+import { awaitsFolderOfVolumeNode } from './lost-folders.js';
+import { findMembership, getDataStoreName } from './membership.js';
+
+export interface LostDataView extends DoubtView {
+  volumes: DoubtView['volumes'] & { values(): Iterable<Volume> };
+  tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
+  serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
+  stackBackups: { get(stack: string): StackBackup | undefined };
+}
+
+export interface LostVolume {
+  volume: Volume;
+  age: BackupAge;
+  /** For how long it was written after that backup. Infinity if that is unknown. */
+  lostSpan: Millis;
+}
+
+/** A stack that returns to its last good set as a whole, since its lost volumes alone would not fit the rest. */
+export interface LostStack extends Pick<LostVolume, 'age' | 'lostSpan'> {
+  stack: string;
+  set: string;
+  /** Follows "since". */
+  reason: string;
+  lostVolumes: Volume[];
+}
+
+export interface LostDataPlan {
+  volumes: LostVolume[];
+  stacks: LostStack[];
+  /** The volumes that have something better than a backup, or no backup, or that only a user can judge. */
+  others: Volume[];
+}
+
+/** Returns the volumes of these nodes for which tasks wait. */
+export const listNodeVolumes = (nodeIds: readonly string[], { volumes }: LostDataView): Volume[] =>
+  [...volumes.values()].filter(
+    ({ node_id, in_use, has_data, has_driver, services }) =>
+      nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
+  );
+
+export function planLostData(nodeIds: readonly string[], view: LostDataView, now: Millis): LostDataPlan {
+  const all = listNodeVolumes(nodeIds, view);
+  const candidates = all.flatMap((volume): LostVolume[] => {
+    const [best] = listFallbacks(volume, view);
+    if (best?.kind !== 'backup' || best.age.caveat === 'replaced') return [];
+    if (isBeingRestored(volume) || isPromoting(volume) || awaitsFolderOfVolumeNode(volume, view)) return [];
+    return [{ volume, age: best.age, lostSpan: findLastWriteTime(volume, view, now) - best.age.savedUntil }];
+  });
+  const stacks = [...new Set(candidates.flatMap(({ volume }) => volume.stacks))].flatMap(
+    (stack) => planWholeRestore(stack, candidates, view, now) ?? [],
+  );
+  const withStacks = stacks.flatMap(({ lostVolumes }) => lostVolumes);
+  const volumes = candidates.filter(
+    ({ volume }) => !withStacks.includes(volume) && !findMembership(volume, view.services),
+  );
+  const planned = [...withStacks, ...volumes.map(({ volume }) => volume)];
+  return { volumes, stacks, others: all.filter((volume) => !planned.includes(volume)) };
+}
+
+/** The time after which a lost host has lost nothing more. The store does not know it for a removed node. */
+function findLastWriteTime({ node_id }: Volume, view: LostDataView, now: Millis): Millis {
+  const node = view.nodes.get(node_id);
+  if (node?.status.state !== 'down' || node.status.down_since === '') return now;
+  const isWriting = [...view.tasks.byNode(node_id)].some((task) => mayStillWrite(task, node));
+  return isWriting ? now : parseTime(node.status.down_since);
+}
+
+function planWholeRestore(
+  stack: string,
+  candidates: readonly LostVolume[],
+  view: LostDataView,
+  now: Millis,
+): LostStack | undefined {
+  const status = view.stackBackups.get(stack)?.status;
+  if (!status || status.last_good_at === '') return undefined;
+  const takenAt = parseTime(status.last_good_at);
+  const lost = candidates.filter(({ volume }) => volume.stacks.includes(stack));
+  // An older set would cost more than it mends. A volume's own time is when its part of the set began.
+  const isSetAsNew = lost.every(({ age }) => age.takenAt < takenAt + MINUTE);
+  const [reason] = lost.flatMap(
+    ({ volume, age }) =>
+      explainLostMajority(volume, view) ?? (isSetAsNew ? findLaterConversion(volume, age, view) : undefined) ?? [],
+  );
+  const volumes = [...view.volumes.values()].filter(({ stacks, has_data }) => has_data && stacks.includes(stack));
+  const hasBackup = (volume: Volume): boolean => listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
+  if (reason === undefined || !volumes.every(hasBackup)) return undefined;
+  const age = computeBackupAge(volumes, takenAt);
+  const lostSpan = Math.max(...volumes.map((volume) => findLastWriteTime(volume, view, now))) - age.savedUntil;
+  return { stack, set: status.last_snapshot, reason, age, lostSpan, lostVolumes: lost.map(({ volume }) => volume) };
+}
+
+function explainLostMajority(volume: Volume, view: LostDataView): string | undefined {
+  const membership = findMembership(volume, view.services);
+  return membership && !membership.isGuessed && !hasSurvivingMajority(membership, volume, view)
+    ? `most members of ${getDataStoreName(membership.service.spec)} have lost their data`
+    : undefined;
+}
+
+/** Describes a migration or an app upgrade that the volume's backup lacks, although the services count on it. */
+export function findLaterConversion(volume: Volume, { takenAt }: BackupAge, view: LostDataView): string | undefined {
+  const stacks = volume.services.map((name) => view.services.byName(name)?.spec.labels[STACK_LABEL]);
+  const services = [...view.services.values()].filter(
+    ({ spec: { labels } }) => STACK_LABEL in labels && stacks.includes(labels[STACK_LABEL]),
+  );
+  const specs = services.map(({ spec }) => spec);
+  const hasMigrated = ({ id, spec }: Service): boolean =>
+    spec.schedule === '' &&
+    isMigration(specs, spec.name) &&
+    [...view.tasks.byService(id)].some(
+      ({ status, updated_at }) => status.state === 'complete' && parseTime(updated_at) > takenAt,
+    );
+  const wasUpgraded = (service: Service): boolean => {
+    const upgrade = findCurrentAppUpgrade(service);
+    // An image that has run beside its predecessor is built for the data of that one.
+    if (!upgrade?.has_started || upgrade.concurrent_images.length > 0) return false;
+    const change = view.serviceRevisions.byService(service.id).find(({ number }) => number > upgrade.former_revision);
+    const lastSet = view.stackBackups.get(service.spec.labels[STACK_LABEL] ?? '')?.status;
+    // `service update` stores its change before the set is made.
+    const isSetFromBefore =
+      upgrade.backup_set === lastSet?.last_snapshot && takenAt < parseTime(lastSet.last_good_at) + MINUTE;
+    return isSetFromBefore || (change !== undefined && parseTime(change.created_at) > takenAt);
+  };
+  const usesVolume = ({ spec }: Service): boolean =>
+    listConvertibleData(spec, specs).some(({ mount }) => mount.directory.volume === volume.name);
+  const converter = services.find((service) => (hasMigrated(service) || wasUpgraded(service)) && usesVolume(service));
+  return converter && `${converter.spec.name} may have converted the data in ${volume.name} after its last backup`;
+}
+
+/** Returns what the worst of these restores gives up, as in "12 minutes of writes". */
+export function describeWorstLoss(restores: readonly Pick<LostVolume, 'age' | 'lostSpan'>[]): string {
+  const { age, lostSpan } = restores.reduce((worst, each) => (each.lostSpan > worst.lostSpan ? each : worst));
+  return describeLostWrites({ ...age, savedUntil: 0 }, lostSpan);
+}
+
+/** Returns the step of advice that offers the command, or undefined if that would restore nothing. */
+export function adviseOnNodeRestore({ volumes, stacks }: LostDataPlan, view: LostDataView): string | undefined {
+  const restored = [...volumes.map(({ volume }) => volume), ...stacks.flatMap(({ lostVolumes }) => lostVolumes)];
+  const [first] = restored;
+  if (!first) return undefined;
+  const nodeIds = [...new Set(restored.map(({ node_id }) => node_id))];
+  const refs = nodeIds.map((id) => {
+    const node = view.nodes.get(id);
+    return node ? formatNodeArgument(node, view.nodes) : id;
+  });
+  const command = ['swarm node restore', ...(nodeIds.some((id) => view.nodes.get(id)) ? refs.sort() : [])].join(' ');
+  const subject = restored.length === 1 ? `volume ${first.name}` : formatCount(restored.length, 'volume');
+  const notes = stacks.map(
+    ({ stack, reason }) => ` (stack ${shellQuote(stack)} goes back as a whole, since ${reason})`,
+  );
+  return `restore ${subject} with "${command}", which gives up ${describeWorstLoss([...volumes, ...stacks])}${notes.join('')}`;
+}
