@@ -47,6 +47,10 @@ export interface BackupPart {
   result: Pick<VolumeOperation, 'backup' | 'suspect' | 'bytes' | 'moment' | 'round'> & { base_set?: string };
 }
 
+/** Users are told this time, so each part must have all writes from before it. */
+const formatCompleteTime = (capturedAt: Millis, backups: readonly VolumeBackup[]): string =>
+  formatRfc3339(Math.min(capturedAt, ...backups.map(({ fixedAt }) => fixedAt)));
+
 export class MultiVolumeBackup {
   /** The volumes that were left out. */
   readonly failures: PartFailures;
@@ -85,11 +89,13 @@ export class MultiVolumeBackup {
     );
     const round = await this.#beginFreezeRound(located);
     const frozenBackups = located.filter((backup) => !this.failures.has(backup.run.volume));
-    const moment = formatRfc3339(await this.#captureMoment(firstBackups, round));
-    if (await this.#isUnchanged(frozenBackups)) return this.#keepLastBackups(frozenBackups, moment);
+    const capturedAt = await this.#captureMoment(firstBackups, round);
+    if (await this.#isUnchanged(frozenBackups))
+      return this.#keepLastBackups(frozenBackups, formatCompleteTime(capturedAt, frozenBackups));
     const liveBackups = await this.#beginParts('storing the live files', live, runFirstPass);
     const storedCopies = await this.#storePrivateCopies(frozenBackups);
-    return this.#confirmParts([...firstBackups, ...storedCopies, ...liveBackups], moment);
+    const backups = [...firstBackups, ...storedCopies, ...liveBackups];
+    return this.#confirmParts(backups, formatCompleteTime(capturedAt, backups));
   }
 
   /** Comes first, since it decides which volumes need a stop. */

@@ -70,6 +70,11 @@ export class VolumeBackup {
     if (stopReason !== undefined) this.warnings.push(stopReason);
   }
 
+  /** The backup may lack writes from this time on, however late its files are read. Infinity: it has no such time. */
+  get fixedAt(): Millis {
+    return this.plan.pass.source.kind === 'dump' ? this.#startedAt : this.#savedAt;
+  }
+
   /**
    * Stores the data while the tasks run. If the backup method is `stop` (the tasks stop for a second pass), this also
    * verifies the image, the password and the target before any task is stopped.

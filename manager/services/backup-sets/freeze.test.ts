@@ -172,6 +172,7 @@ test('Redis saves before a freeze, goes on running, and its backup counts from t
   assert.deepEqual(listTaskIds(world), tasks);
   const { last_good_at, write_gap } = world.cluster.volume('shop_a').backup_status;
   assert.deepEqual([parseTime(last_good_at) - began < MINUTE, write_gap], [true, null]);
+  assert.equal(world.record().history.at(-1)?.set.time, last_good_at, 'so does the set');
 });
 
 test('a Redis that cannot save is stopped for its backup, and the others are not', async () => {

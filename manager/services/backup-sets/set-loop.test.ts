@@ -307,6 +307,14 @@ const DUMPED = {
 const dumps = ({ nodes }: SetWorld): number =>
   nodes.requests('backup-store').filter(({ source }) => source.kind === 'dump').length;
 
+test('the time of a set is not later than the start of its dump', async () => {
+  const world = await SetWorld.open();
+  await world.deploy(DUMPED);
+  world.nodes.before = (name) => (name === 'backup-store' ? 20_000 : undefined);
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.equal(world.record().history.at(-1)?.set.time, world.cluster.volume('shop_a').backup_status.last_good_at);
+});
+
 test('a set dumps again if a new version comes during its dump', async () => {
   const world = await SetWorld.open();
   await world.deploy(DUMPED);
