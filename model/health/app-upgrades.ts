@@ -1,8 +1,9 @@
-/** Finds the restore that `swarm status`, alerts and the web UI offer after a failed app upgrade, or a failed rollback of one. */
+/** Finds what `swarm status`, alerts and the web UI offer after a failed app upgrade, or a failed return from one. */
 import { parseTime } from '../../lib/clock.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { getServiceImage, isSameImage } from '../app-upgrade/definition.js';
+import { isEarlierImage } from '../app-upgrade/image-order.js';
 import { findOldestDataTime, findUpgradeSet } from '../app-upgrade/sets.js';
 import { findCurrentAppUpgrade } from '../app-upgrade/state.js';
 import { adviseOnUpgradeSet } from '../app-upgrade/text.js';
@@ -14,9 +15,11 @@ import { isUpdatePaused } from '../service/update-state.js';
 import { computeBackupAge, describeLostWrites } from '../volume/backup-age.js';
 import type { HealthContext, HealthSubject } from './problem.js';
 import { RECENT_CHANGE_MS } from './rollback-advice.js';
+import { assessServiceHealth } from './slots.js';
 
 export interface UpgradeRestoreOffer {
-  wayBack: WayBack;
+  /** Null: there is no set, and the advice restores only the image. */
+  wayBack: WayBack | null;
   advice: string;
 }
 
@@ -30,7 +33,7 @@ export function findUpgradeRestore(
     kind === 'stack'
       ? [...services.values()].filter(({ spec }) => spec.labels[STACK_LABEL] === id)
       : [(kind === 'service' && services.get(id)) || []].flat();
-  return candidates.flatMap((service) => offerRestore(service, context) ?? [])[0];
+  return candidates.flatMap((service) => offerRestore(service, context) ?? offerLaterImage(service, context) ?? [])[0];
 }
 
 function offerRestore(service: Service, context: HealthContext): UpgradeRestoreOffer | undefined {
@@ -56,8 +59,26 @@ function offerRestore(service: Service, context: HealthContext): UpgradeRestoreO
   };
 }
 
+/** For a service that fails with an earlier image than its data has had. This gives up no writes. */
+function offerLaterImage(service: Service, context: HealthContext): UpgradeRestoreOffer | undefined {
+  const { spec, app_upgrade: upgrade } = service;
+  if (!upgrade) return undefined;
+  const image = getServiceImage(spec);
+  // A rollback keeps the record of the upgrade that it undoes. Any other change gets a record of its own.
+  const other = isSameImage(image, upgrade.image) ? upgrade.former_image : upgrade.image;
+  if (upgrade.concurrent_images.length > 0 || !isEarlierImage(context.view, spec, image, other)) return undefined;
+  if (!failsSinceImageChange(service, context)) return undefined;
+  const command = `"swarm service update --image ${other} ${spec.name}"`;
+  const fileHint = STACK_LABEL in spec.labels ? ', and name it in the stack file' : '';
+  return {
+    wayBack: null,
+    advice: `A later image may have converted the data of ${spec.name}. To return to that image, use ${command}${fileHint}`,
+  };
+}
+
 /** Whether the service fails with its present image, and has either never run well with it or got it only lately. */
-function failsSinceImageChange(service: Service, { view, now }: HealthContext): boolean {
+function failsSinceImageChange(service: Service, context: HealthContext): boolean {
+  const { view, now } = context;
   const { id, spec } = service;
   const image = getServiceImage(spec);
   const history = view.serviceRevisions.byService(id);
@@ -76,5 +97,9 @@ function failsSinceImageChange(service: Service, { view, now }: HealthContext): 
       status.state === 'failed' && (!hasRecovered || now < parseTime(updated_at) + FAILURE_FREE_MS),
   );
   const fault = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1)?.fault;
-  return isUpdatePaused(service) || hasFailedTask || fault?.service === spec.name;
+  // With a task history limit of 0, only the successor of a failed task tells of it.
+  const hasFailedSlot = assessServiceHealth(service, context).unhealthySlots.some(
+    ({ state, task }) => state === 'failed' && tasks.includes(task),
+  );
+  return isUpdatePaused(service) || hasFailedTask || hasFailedSlot || fault?.service === spec.name;
 }

@@ -7,6 +7,7 @@ import {
   isSameImage,
   listConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
+import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
 import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
 import {
   createUpgradeGate,
@@ -20,7 +21,7 @@ import { ADD_STACK_BACKUP_ADVICE, findWrittenBackupPolicy } from '../../../model
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
-import { isEarlierImage, listPredecessors } from '../tasks/earlier-images.js';
+import { listPredecessors } from './predecessors.js';
 import { computeFinalOutcome } from './outcome.js';
 
 export interface AppUpgradeOrigin {

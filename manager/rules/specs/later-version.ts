@@ -7,12 +7,13 @@ import {
   readConvertsData,
   sharesConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
+import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
 import { keepsStableVersion } from '../../../model/service/canary.js';
 import type { AppUpgrade, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { hasTaskStarted, listConcurrentImages } from '../tasks/upgrade-start.js';
 import { findInheritedImage, findVersionOnData, listNeighbors } from './app-upgrades.js';
-import { isEarlierImage, listPredecessors } from '../tasks/earlier-images.js';
+import { listPredecessors } from './predecessors.js';
 
 export interface LaterVersion {
   image: string;

@@ -6,6 +6,7 @@ import {
   isStatelessClient,
   sharesConvertibleData,
 } from '../../../model/app-upgrade/definition.js';
+import { isEarlierImage } from '../../../model/app-upgrade/image-order.js';
 import { findCurrentAppUpgrade, isServiceHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { keepsStableVersion } from '../../../model/service/canary.js';
@@ -15,7 +16,6 @@ import { isAtLeast } from '../../../model/task/state.js';
 import { hasUnconfirmedEnd } from '../../../model/task/writing.js';
 import type { AppUpgrade, Service, Task, TaskSpec, TaskState } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isEarlierImage } from './earlier-images.js';
 import { isOnLostNode, isRunningAsDesired } from './task.js';
 
 /** `unknown`: a task was told to start, and its node has not yet reported whether it could. */

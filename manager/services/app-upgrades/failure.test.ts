@@ -32,6 +32,25 @@ function findOffer(world: UpgradeWorld): { set: string; advice: string } | undef
   return trouble && { set: trouble.way_back!.backup_set!, advice: trouble.advice };
 }
 
+test('an earlier image that fails on its data: status names the later image, however the earlier one came', async () => {
+  const [accepted, settings] = [{ values: ['EARLIER_IMAGE'] }, { stack_backup: null }];
+  for (const goBack of [
+    (world: UpgradeWorld) => world.rollBack(1, { accepted }),
+    (world: UpgradeWorld) => world.update(createAppSpec('1', settings), { accepted }),
+    (world: UpgradeWorld) => world.removeStack().then(() => world.deploy([createAppSpec('1', settings)], { accepted })),
+  ]) {
+    const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
+    await world.deploy([createAppSpec('2', settings)], { accepted: { values: ['UPGRADE_WITHOUT_BACKUP'] } });
+    // No failed task is kept then.
+    const cluster = world.cluster.view.cluster()!;
+    const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit: 0 } };
+    await world.cluster.change({ action: 'update', kind: 'cluster', object });
+    await goBack(world);
+    await world.pass();
+    assert.match(world.listTroubles()[0]?.advice ?? '', /"swarm service update --image app:2 shop_app"/);
+  }
+});
+
 test('failed upgrade: pauses, also where a rollback is the default, and starts no old task', async () => {
   for (const settings of [{}, AUTOMATIC, { ...AUTOMATIC, stack_backup: null }]) {
     const world = await UpgradeWorld.open([createAppSpec('1', settings)]);
