@@ -80,7 +80,10 @@ export function formatDeployProgress(progress: DeployProgress): DeployProgressLi
 }
 
 function describeGatePhase(gate: AppUpgradeGate): string {
-  if (gate.phase === 'passed') return `Stored the backup set ${gate.backup_id}`;
+  if (gate.phase === 'passed')
+    return gate.backup_id
+      ? `Stored the backup set ${gate.backup_id}`
+      : 'Going on without a backup set, which has failed';
   if (gate.phase === 'rehearsing') return 'Rehearsing on a copy of the stack';
   return `Backing up the stack before the ${awaitsRehearsal(gate) ? 'rehearsal' : 'upgrade'}`;
 }

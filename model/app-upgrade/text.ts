@@ -4,6 +4,7 @@ import { formatShortList } from '../../lib/short-list.js';
 import { formatDuration } from '../../lib/units.js';
 import type { AppUpgradePreview } from '../../proto/gen/swarm/v1/AppUpgradePreview.js';
 import type { BackupPreview } from '../../proto/gen/swarm/v1/BackupPreview.js';
+import { isBuiltIn } from '../volume/built-in.js';
 import type { UpgradeSet } from './sets.js';
 
 export const EXEMPTION_ADVICE = 'If an image never converts data, give its service "deploy.x-converts-data: false"';
@@ -11,7 +12,7 @@ export const EXEMPTION_ADVICE = 'If an image never converts data, give its servi
 const REHEARSAL_NOTE =
   'The change is first rehearsed on a copy of the stack, with the data of that set. A second set follows, with the same pause';
 
-export const describeUpgrades = (names: readonly string[]): string =>
+const describeUpgrades = (names: readonly string[]): string =>
   names.length === 1
     ? `${names.join()} gets another image, which may convert its data`
     : `${formatShortList(names)} get other images, which may convert their data`;
@@ -20,7 +21,7 @@ export const describeUpgrades = (names: readonly string[]): string =>
 export function describeUpgradeBackup(preview: AppUpgradePreview | null): string[] {
   if (!preview?.backup) return [];
   const { services, backup, rehearses } = preview;
-  const first = `backup set goes to ${backup.target} first, which ${describeBackupPause(backup)}`;
+  const first = `backup set ${isBuiltIn(backup) ? 'comes' : `goes to ${backup.target}`} first, which ${describeBackupPause(backup)}`;
   const backupNote =
     services.length === 0
       ? `A ${first}`

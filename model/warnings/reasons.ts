@@ -111,8 +111,6 @@ export const WARNING_REASONS = {
     configs_not_stored: 'Some files are too large for the web UI. Tasks get them all the same.',
     unfinished_revision: 'A rollback would skip a deploy that has not finished. It returns to one that has served.',
     backup_before_upgrade: 'A backup comes before an app upgrade. Its pause is all that it costs.',
-    upgrade_of_unprotected_stack:
-      'An app without backups is upgraded, as its user has asked. No earlier image starts on its data unasked.',
     deploy_without_revision: 'The command applies the deploy itself. If it is killed, a second run finishes that.',
     rollback_skips_deploy: 'The last deploy before a removal had failed. The stack returns to one that has served.',
     rollback_to_failure: 'The chosen revision has failed before. If it fails again, the command does too.',

@@ -524,7 +524,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NodeVerdict": () => ({ refusals: [], node_id: "", hostname: "" }),
   "PreviewRequest": () => ({ specs: [], remove_services: [], networks: [] }),
   "PreviewResponse": () => ({ services: [], data_problems: [], downtimes: [], questions: [], ingress_addresses_missing: 0, app_upgrade: null }),
-  "AppUpgradePreview": () => ({ services: [], warnings: [], backup: null, rehearses: false }),
+  "AppUpgradePreview": () => ({ services: [], backup: null, rehearses: false }),
   "DataProblem": () => ({ kind: "warning", text: "" }),
   "ServicePreview": () => ({ restarted_task_ids: [], moved_task_ids: [], name: "", created_tasks: 0, stopped_tasks: 0, unplaced_tasks: 0, unplaced_reason: "", stopped_first_tasks: 0 }),
   "PreviewDrainRequest": () => ({ ref: "" }),

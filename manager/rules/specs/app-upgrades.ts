@@ -1,6 +1,5 @@
 /** Maintains the record of a service's app upgrade, whichever way the service gets another image. Pure. */
 import { swarmError } from '../../../lib/errors.js';
-import { computeUpgradeCoverage } from '../../../model/app-upgrade/coverage.js';
 import {
   getServiceImage,
   isAppUpgrade,
@@ -17,12 +16,12 @@ import {
 } from '../../../model/app-upgrade/state.js';
 import { isHostFolder } from '../../../model/directories/directory.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { ADD_STACK_BACKUP_ADVICE, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import type { AppUpgrade, AppUpgradeGate, Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 import { judgeUpgradeStart } from '../tasks/upgrade-start.js';
 import { listPredecessors } from './predecessors.js';
 import { computeFinalOutcome } from './outcome.js';
+import { computeUpgradeCoverage, findUpgradePolicy } from './upgrade-coverage.js';
 
 export interface AppUpgradeOrigin {
   /** Of a deploy: the gate that it has passed, or null if it had none. Any other change gets a gate of its own. */
@@ -109,19 +108,31 @@ export function isRollForward(view: StoreView, spec: ServiceSpec): boolean {
   return isEarlierImage(view, stored.spec, present, image);
 }
 
-/** Whether the stack's sets have data that the upgrade may convert. An `x-backup` that only comes with it is too late. */
-export const canBackUpFirst = (view: StoreView, spec: ServiceSpec, proposed: readonly ServiceSpec[]): boolean =>
-  findWrittenBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? '')) !== undefined &&
-  computeUpgradeCoverage(spec, listNeighbors(view, spec, proposed)).covered.length > 0;
+/**
+ * Whether a set would have data that the upgrade may convert. A user has been asked about an obstacle to default backups.
+ * Nobody is for an automatic update, which therefore tries the set, and waits if that fails.
+ */
+export function canBackUpFirst(
+  view: StoreView,
+  spec: ServiceSpec,
+  proposed: readonly ServiceSpec[],
+  isUnattended = false,
+): boolean {
+  const { covered, obstacle } = computeUpgradeCoverage(view, spec, listNeighbors(view, spec, proposed));
+  return covered.length > 0 && (obstacle === undefined || isUnattended);
+}
 
 /** Returns the gate at which a change must wait for a backup, or null if it needs none. */
 export function planUpgradeGate(
   view: StoreView,
   proposed: readonly ServiceSpec[],
   isRehearsalRequested = false,
+  isUnattended = false,
 ): AppUpgradeGate | null {
   if (needsRehearsal(view, proposed, isRehearsalRequested)) return createUpgradeGate(true);
-  const needsBackup = listProposedUpgrades(view, proposed).some((spec) => canBackUpFirst(view, spec, proposed));
+  const needsBackup = listProposedUpgrades(view, proposed).some((spec) =>
+    canBackUpFirst(view, spec, proposed, isUnattended),
+  );
   return needsBackup ? createUpgradeGate(false) : null;
 }
 
@@ -133,15 +144,16 @@ export function needsRehearsal(view: StoreView, proposed: readonly ServiceSpec[]
   const wanting = proposed.some(wantsRehearsals)
     ? listProposedUpgrades(view, proposed).find(wantsRehearsals)
     : undefined;
-  const stack = (isRequested ? proposed[0] : wanting)?.labels[STACK_LABEL];
+  const subject = isRequested ? proposed[0] : wanting;
+  const stack = subject?.labels[STACK_LABEL];
   const services = stack === undefined ? [] : [...view.services.byStack(stack)];
   if (stack === undefined || (services.length === 0 && listProposedUpgrades(view, proposed).length === 0)) return false;
   if (services.length === 0) {
     const why = `the stack ${stack} was removed, but its data has stayed. First deploy it with the old images`;
     throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
   }
-  if (findWrittenBackupPolicy(services)) return true;
-  const why = `the stack ${stack} has no backups. First ${ADD_STACK_BACKUP_ADVICE}, and deploy it with the old images`;
+  if (subject && findUpgradePolicy(view, subject)) return true;
+  const why = `the backups of the stack ${stack} are off`;
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }
 
@@ -177,7 +189,10 @@ export function withAppUpgrade(
     image,
     former_image: former.image,
     former_revision: former.revision,
-    gate: passedGate === undefined && !skipsBackup ? planUpgradeGate(view, [next.spec]) : (passedGate ?? null),
+    gate:
+      passedGate === undefined && !skipsBackup
+        ? planUpgradeGate(view, [next.spec], false, cause === 'auto_updated')
+        : (passedGate ?? null),
     has_started: false,
     concurrent_images: [],
     backup_set: unfinished?.backup_set || (passedGate?.backup_id ?? ''),

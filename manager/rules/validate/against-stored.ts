@@ -4,7 +4,7 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { wantsRehearsals } from '../../../model/app-upgrade/rehearsal.js';
-import { ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import { resolveStackBackup } from '../../../model/stack/backup.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { findRouteConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
@@ -33,7 +33,7 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   checkVariables(view, spec);
   checkNetworksExist(view, spec);
   checkBackupTargets(view, spec);
-  checkRehearsals(spec);
+  checkRehearsals(view, spec);
   checkPorts(view, service);
   checkPod(view, service);
   const conflict = findRouteConflict(service, view.services.get(service.id), view.services);
@@ -41,8 +41,8 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);
 }
 
-function checkRehearsals(spec: Service['spec']): void {
-  if (!wantsRehearsals(spec) || spec.stack_backup) return;
-  const why = `x-rehearse of ${spec.name} needs backups of its stack: ${ADD_STACK_BACKUP_ADVICE}`;
+function checkRehearsals(view: StoreView, spec: Service['spec']): void {
+  if (!wantsRehearsals(spec) || resolveStackBackup(spec, view.cluster())) return;
+  const why = `x-rehearse of ${spec.name} needs a stack whose backups are on`;
   throw swarmError('REHEARSAL_IMPOSSIBLE', { why });
 }

@@ -13,6 +13,7 @@ import { APP, createAppSpec, UpgradeWorld } from './testing/upgrade-world.js';
 
 await prepareVirtualTime();
 
+const WITHOUT_BACKUPS = { stack_backup: null, backup_opt_out: { stack: true } };
 const createWeb = (version: string) => createAppSpec('1', { mounts: [], args: [version] }, 'shop_web');
 const PATHS = {
   'a deploy': (world: UpgradeWorld, options = {}) => world.submit([createAppSpec('2')], options),
@@ -175,7 +176,6 @@ test('backup first: other changes and exempt services get no set', async () => {
 
 test('plan of an upgrade: names the set, its pause, the flag and the key', async () => {
   const preview = (await UpgradeWorld.open()).preview([createAppSpec('2')]);
-  assert.deepEqual(preview?.warnings, []);
   assert.deepEqual(
     preview.backup?.downtimes.map(({ service, action }) => `${service} ${action}`),
     ['shop_app backup'],
@@ -186,19 +186,27 @@ test('plan of an upgrade: names the set, its pause, the flag and the key', async
   );
 });
 
-test('plan of an upgrade: has one warning if the stack has no backups', async () => {
-  const unprotected = { stack_backup: null };
-  for (const [before, after, reason] of [
-    [unprotected, unprotected, /add "x-backup/],
-    [unprotected, {}, /x-backup is new/],
-  ] as const) {
-    const world = await UpgradeWorld.open([createAppSpec('1', before)]);
-    const preview = world.preview([createAppSpec('2', after)]);
-    assert.equal(preview?.backup, null);
-    assert.equal(preview.warnings.length, 1);
-    assert.match(preview.warnings.join(), /may convert its data\. No backup comes first.*x-converts-data/);
-    assert.match(preview.warnings.join(), reason);
-  }
+for (const [path, upgrade] of Object.entries(PATHS))
+  test(`backup first: ${path} that brings x-backup along with the new image gets its set`, async () => {
+    const world = await UpgradeWorld.open([createAppSpec('1', WITHOUT_BACKUPS)]);
+    assert.match(describeUpgradeBackup(world.preview([createAppSpec('2')])).join(), /vault first, .*use shop_app/);
+    await upgrade(world);
+    await world.pass();
+    assert.deepEqual([world.backups, world.data], [['1:rows'], '2:rows']);
+    await world.sets.beginRestore({ set: world.service.app_upgrade!.backup_set });
+    await world.sets.result();
+    assert.deepEqual([world.listRunning(), world.data], [['app:1'], '1:rows']);
+  });
+
+test('backup first: where no set is possible, the first upgrade of a service with data is a question', async () => {
+  const world = await UpgradeWorld.open([createAppSpec('1', WITHOUT_BACKUPS)]);
+  const next = createAppSpec('2', WITHOUT_BACKUPS);
+  const refusal = { code: 'UPGRADE_WITHOUT_BACKUP', message: /since the backups of its stack are off/ };
+  await assert.rejects(world.submit([next]), refusal);
+  await assert.rejects(world.update(next), refusal);
+  assert.deepEqual(world.listQuestions([createAppSpec('1', { ...WITHOUT_BACKUPS, args: ['--fast'] })]), []);
+  await world.deploy([next], { accepted: { values: ['UPGRADE_WITHOUT_BACKUP'] } });
+  assert.deepEqual([world.data, world.listQuestions([createAppSpec('3', WITHOUT_BACKUPS)])], ['2:rows', []]);
 });
 
 test('backup first: the set outlives keep for 14 days', async () => {

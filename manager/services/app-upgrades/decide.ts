@@ -1,12 +1,17 @@
 /** Decides the next write for the app upgrades of a stack that wait for their backup or rehearsal. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
-import { computeUpgradeCoverage } from '../../../model/app-upgrade/coverage.js';
+import { isStatelessClient } from '../../../model/app-upgrade/definition.js';
 import { awaitsRehearsal } from '../../../model/app-upgrade/rehearsal.js';
 import { addUpgradeSet } from '../../../model/app-upgrade/sets.js';
+import { findStackBackupPolicy, findWrittenBackupPolicy } from '../../../model/stack/backup.js';
 import { isInFirstStart } from '../../../model/task/first-start.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { StackBackup, StackOperation } from '../../../proto/types.js';
 import { listNeighbors } from '../../rules/specs/app-upgrades.js';
+import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
+import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { beginStackOperation, getStackRecord, writeStackRecord } from '../backup-sets/record.js';
@@ -38,6 +43,8 @@ function advanceGate(context: ReconcileContext, record: StackBackup, upgrade: He
   if (record.operation?.id === gate.backup_id) return [];
   const ended = record.history.find(({ id }) => id === gate.backup_id);
   if (ended) return concludeGate(context, record, upgrade, ended);
+  const adoption = adoptBackupSettings(context, record.id, upgrade);
+  if (adoption.length > 0) return adoption;
   // Docker's clients update the services of a stack one by one, and one set serves them all.
   const running = findUpgradeBackup(record);
   if (running) return upgrade.writeGate({ ...gate, backup_id: running.id });
@@ -47,6 +54,26 @@ function advanceGate(context: ReconcileContext, record: StackBackup, upgrade: He
     ...beginStackOperation(context, record, 'scheduled backup', input),
     ...upgrade.writeGate({ ...gate, backup_id: input.id }),
   ];
+}
+
+/**
+ * Gives the running services the `x-backup` that comes with the upgrade, so that its set is made by these settings, and
+ * lies where a restore will look. That restarts no task.
+ */
+function adoptBackupSettings(context: ReconcileContext, stack: string, { specs }: HeldUpgrade): StoreChange[] {
+  const services = listStackServices(context.view, stack);
+  const isWritten = findWrittenBackupPolicy(services) !== undefined;
+  const arriving = specs.find(({ stack_backup }) => stack_backup)?.stack_backup;
+  if (isWritten || (!arriving && findStackBackupPolicy(services, context.view.cluster()))) return [];
+  return services.flatMap((service) => {
+    // A service that the deploy removes has data too.
+    const { stack_backup, backup_opt_out } = specs.find(({ name }) => name === service.spec.name) ?? {
+      stack_backup: arriving ? { ...arriving, excluded: service.spec.backup_opt_out?.sources ?? [] } : null,
+      backup_opt_out: null,
+    };
+    const spec = { ...service.spec, stack_backup, backup_opt_out };
+    return isSameMessage(spec, service.spec) ? [] : buildServiceUpdate(context, service, spec, {});
+  });
 }
 
 /** The pause of the backup could end that conversion halfway. The upgrade ends those of its own services anyway. */
@@ -64,6 +91,8 @@ function concludeGate(
   backup: StackOperation,
 ): StoreChange[] {
   const failure = explainUnusableBackup(view, upgrade, backup);
+  if (failure !== undefined && isRoutineRelease(view, record.id, upgrade) && backup.state !== 'cancelled')
+    return upgrade.writeGate({ ...upgrade.gate, phase: 'passed', backup_id: '' });
   // Without a backup there would be no rehearsal either.
   const advice = upgrade.gate.rehearses ? '' : '. --no-backup skips it';
   if (failure !== undefined) return upgrade.fail(`the backup before the upgrade ${failure}${advice}`);
@@ -77,13 +106,19 @@ function concludeGate(
   ];
 }
 
+/** A default backup, which no user has asked for, must not keep a stateless app from being released. */
+const isRoutineRelease = (view: StoreView, stack: string, upgrade: HeldUpgrade): boolean =>
+  !upgrade.gate.rehearses &&
+  isBuiltIn(findStackBackupPolicy(view.services.byStack(stack), view.cluster())) &&
+  upgrade.listUpgraded().every(isStatelessClient);
+
 /** A suspect set counts: its data has shrunk, but it is the data that the upgrade gets. */
 function explainUnusableBackup(view: StoreView, upgrade: HeldUpgrade, backup: StackOperation): string | undefined {
   if (backup.state !== 'succeeded')
     return `${backup.state === 'cancelled' ? 'was cancelled' : 'has failed'}: ${backup.message}`;
   const owners = upgrade
     .listUpgraded()
-    .flatMap((spec) => computeUpgradeCoverage(spec, listNeighbors(view, spec, upgrade.specs)).covered)
+    .flatMap((spec) => computeUpgradeCoverage(view, spec, listNeighbors(view, spec, upgrade.specs)).covered)
     .map(({ owner }) => owner.name);
   const lacking = backup.set.missing_volumes.flatMap(({ id, reason }) => {
     const volume = view.volumes.get(id);

@@ -32,10 +32,12 @@ export class UpgradeGateLoop extends KeyedLoop {
     });
   }
 
-  /** Only a stack with `x-backup` has gates, and such a stack has a backup record. */
+  /** A stack whose backups begin with its upgrade has no backup record yet. A rehearsal's copy may have nothing else. */
   protected enqueueAll(): void {
-    for (const { id } of this.options.store.view.stackBackups.values())
-      for (const stack of listAffectedStacks(id)) this.enqueueAfter(stack, STARTUP_DELAY);
+    const { services, stackBackups } = this.options.store.view;
+    const deployed = Array.from(services.values(), ({ spec }) => spec.labels[STACK_LABEL] ?? []).flat();
+    const recorded = [...stackBackups.values()].flatMap(({ id }) => listAffectedStacks(id));
+    for (const stack of new Set([...deployed, ...recorded])) this.enqueueAfter(stack, STARTUP_DELAY);
   }
 
   protected readonly watches: StoreEventHandlers = {

@@ -14,7 +14,7 @@ test('a rollback of the restore that has undone an upgrade is an upgrade again',
   await world.pass();
   world.write('orders');
   const preview = world.preview([createAppSpec('2')], { is_rollback: true });
-  assert.deepEqual([preview?.backup?.target, preview?.warnings], ['vault', []]);
+  assert.equal(preview?.backup?.target, 'vault');
 
   await world.rollBack(2);
   assert.deepEqual([world.backups, world.listRunning()], [['1:rows', '1:orders'], ['app:2']]);
@@ -59,16 +59,13 @@ test('a service that gets a new name with its new image is backed up first', asy
   assert.deepEqual([world.listRunning(), world.data, world.service.app_upgrade], [['app:1'], '1:rows', null]);
 });
 
-test('a removed stack that is deployed with a new image gets a warning, and time for its first start', async () => {
+test('a removed stack that is deployed with a new image gets a question, and time for its first start', async () => {
   const world = await UpgradeWorld.open();
   await world.removeStack();
-  assert.equal(world.preview([createAppSpec('1')]), null);
-  assert.equal(world.preview([createAppSpec('2', { mounts: ['shop_fresh'] })]), null);
-  assert.match(
-    world.preview([createAppSpec('2')])!.warnings.join(),
-    /No backup comes first, since the stack was removed/,
-  );
-  await world.deploy([createAppSpec('2')]);
+  assert.deepEqual(world.listQuestions([createAppSpec('1')]), []);
+  assert.deepEqual(world.listQuestions([createAppSpec('2', { mounts: ['shop_fresh'] })]), []);
+  await assert.rejects(world.submit([createAppSpec('2')]), { code: 'UPGRADE_WITHOUT_BACKUP', message: /was removed/ });
+  await world.deploy([createAppSpec('2')], { accepted: { values: ['UPGRADE_WITHOUT_BACKUP'] } });
   assert.deepEqual([world.listRunning(), world.cluster.task(APP).first_start_time > 0], [['app:2'], true]);
 });
 

@@ -215,10 +215,11 @@ test('rehearsal: the plan names it, also for a change that is no upgrade', async
 
 test('rehearsal: it is refused where it would not take place', async () => {
   const refused = (why: RegExp) => ({ code: 'REHEARSAL_IMPOSSIBLE', message: why });
-  const bare = await UpgradeWorld.open([createAppSpec('1', { stack_backup: null })]);
-  await assert.rejects(PATHS['the flag'](bare, '2'), refused(/x-backup/));
-  await assert.rejects(PATHS['the key in a deploy'](bare, '2'), refused(/x-backup/));
-  await assert.rejects(bare.update(createAppSpec('1', { ...REHEARSED, stack_backup: null })), refused(/x-backup/));
+  const off = { stack_backup: null, backup_opt_out: { stack: true } };
+  const bare = await UpgradeWorld.open([createAppSpec('1', off)]);
+  const accepted = { values: ['UPGRADE_WITHOUT_BACKUP'] };
+  await assert.rejects(bare.submit([createAppSpec('2', off)], { rehearse: true, accepted }), refused(/are off/));
+  await assert.rejects(bare.update(createAppSpec('1', { ...REHEARSED, ...off })), refused(/backups are on/));
   const { world } = await open();
   const skipping = world.submit([createAppSpec('2')], { rehearse: true, skip_backup: true });
   await assert.rejects(skipping, refused(/--no-backup/));

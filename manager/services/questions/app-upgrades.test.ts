@@ -110,7 +110,7 @@ test('canaries: the old version beside one that converts data needs consent once
   await assert.rejects(world.submit([createAppSpec('2', settings)]), { ...EARLIER, message: /x-canary/ });
   const automatic = createAppSpec('1', { ...settings, auto_update: '0 3 * * *' });
   assert.deepEqual(listCodes(world, automatic), ['EARLIER_IMAGE']);
-  await world.deploy([createAppSpec('2', settings)], accept('EARLIER_IMAGE'));
+  await world.deploy([createAppSpec('2', settings)], { ...accept('EARLIER_IMAGE'), skip_backup: true });
   assert.deepEqual(world.listRunning(), ['app:1', 'app:2']);
   for (const version of ['3', '1']) assert.deepEqual(listCodes(world, createAppSpec(version, settings)), []);
 });

@@ -1,18 +1,24 @@
 /** Asks before an earlier image meets converted data, and before an upgrade converts data that no backup set has. Pure. */
 import { formatShortList } from '../../../lib/short-list.js';
-import { listUnbackedPlaces } from '../../../model/app-upgrade/coverage.js';
-import { getServiceImage, isStatelessClient, mayConvertData } from '../../../model/app-upgrade/definition.js';
+import {
+  getServiceImage,
+  isStatelessClient,
+  listConvertibleData,
+  mayConvertData,
+} from '../../../model/app-upgrade/definition.js';
 import { findUpgradeSet } from '../../../model/app-upgrade/sets.js';
 import { adviseOnUpgradeSet, EXEMPTION_ADVICE } from '../../../model/app-upgrade/text.js';
+import { formatDirectory } from '../../../model/directories/directory.js';
 import { withoutDigest } from '../../../model/image/reference.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ChangeProposal } from '../../../model/questions/proposal.js';
 import { createQuestion, type Question } from '../../../model/questions/question.js';
 import { canSkipOnRollback } from '../../../model/service/migration.js';
-import { findWrittenBackupPolicy } from '../../../model/stack/backup.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { isRollForward, listNeighbors, listProposedUpgrades } from '../../rules/specs/app-upgrades.js';
 import { findLaterVersion } from '../../rules/specs/later-version.js';
+import { computeUpgradeCoverage } from '../../rules/specs/upgrade-coverage.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
 
 export function findAppUpgradeRisks(proposal: ChangeProposal, moment: StoreMoment): Question[] {
@@ -67,12 +73,38 @@ function askAboutCanaries(view: StoreView, spec: ServiceSpec, specs: readonly Se
   return [createQuestion('EARLIER_IMAGE', [spec.name], `${spec.name}: ${risk}. ${EXEMPTION_ADVICE}`)];
 }
 
+/** A service without known data is upgraded only because it is declared to convert some, as outside the swarm. */
+function listUnbackedPlaces(view: StoreView, spec: ServiceSpec, neighbors: readonly ServiceSpec[]): string[] {
+  if (listConvertibleData(spec, neighbors).length === 0) return ['its data'];
+  const { uncovered } = computeUpgradeCoverage(view, spec, neighbors);
+  return [...new Set(uncovered.map(({ mount }) => `the ${formatDirectory(mount.named)}`))];
+}
+
+/**
+ * Data that no set can have needs consent once. An obstacle such as a full disk needs it each time, since it should
+ * pass. Without its own `x-backup`, a stateless service is taken for an app whose releases are routine.
+ */
 function askAboutUnbackedData(view: StoreView, spec: ServiceSpec, specs: readonly ServiceSpec[]): Question[] {
-  if (!findWrittenBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? ''))) return [];
+  const neighbors = listNeighbors(view, spec, specs);
+  const { policy, obstacle } = computeUpgradeCoverage(view, spec, neighbors);
+  if ((!policy || isBuiltIn(policy)) && isStatelessClient(spec)) return [];
   const last = findSpecAtLastUpgrade(view, spec);
-  const accepted = last ? listUnbackedPlaces(last, listNeighbors(view, last)) : [];
-  const places = listUnbackedPlaces(spec, listNeighbors(view, spec, specs)).filter((each) => !accepted.includes(each));
-  if (places.length === 0) return [];
-  const risk = `its new image may convert data, but the stack's backup sets lack ${formatShortList(places)}`;
-  return [createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], `${spec.name}: ${risk}. Make your own backup first`)];
+  const accepted = last ? listUnbackedPlaces(view, last, listNeighbors(view, last)) : [];
+  const places = listUnbackedPlaces(view, spec, neighbors).filter((each) => !accepted.includes(each));
+  if (places.length === 0 && obstacle === undefined) return [];
+  const lack = policy
+    ? obstacle === undefined
+      ? `the stack's backup sets lack ${formatShortList(places)}`
+      : `no backup set can come first, since ${obstacle}`
+    : `no backup set comes first, since ${explainMissingPolicy(view, spec)}`;
+  const text = `${spec.name}: its new image may convert data, but ${lack}. Make your own backup first`;
+  return [createQuestion('UPGRADE_WITHOUT_BACKUP', [spec.name], policy ? text : `${text}. ${EXEMPTION_ADVICE}`)];
+}
+
+function explainMissingPolicy(view: StoreView, { labels }: ServiceSpec): string {
+  const stack = labels[STACK_LABEL];
+  if (stack === undefined) return 'it belongs to no stack';
+  return [...view.services.byStack(stack)].length === 0
+    ? 'its stack was removed. For a set, deploy the old image once more'
+    : 'the backups of its stack are off';
 }

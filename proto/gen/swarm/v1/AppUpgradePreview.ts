@@ -5,13 +5,11 @@ import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview 
 export interface AppUpgradePreviewInput {
   'services'?: (string)[];
   'backup'?: (_swarm_v1_BackupPreviewInput | null);
-  'warnings'?: (string)[];
   'rehearses'?: (boolean);
 }
 
 export interface AppUpgradePreview {
   'services': (string)[];
   'backup': (_swarm_v1_BackupPreview | null);
-  'warnings': (string)[];
   'rehearses': (boolean);
 }
