@@ -1,5 +1,4 @@
 import { FeatureLevelLoop } from './cluster/features/level-loop.js';
-import { DatabaseRecorder } from './data/volumes/database-recorder.js';
 import { DatasetRecorder } from './data/volumes/dataset-recorder.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
@@ -45,7 +44,6 @@ export const createCoreLoops = (options: CoreLoopOptions): LeaderLoop[] => [
   new TaskReaper(options),
   new VolumeTracker(options),
   new DatasetRecorder(options),
-  new DatabaseRecorder(options),
   new Scheduler(options),
   new RebalanceOnJoin(options),
   new RebootLoop(options),

@@ -10,6 +10,7 @@ import type { BackupRetention, BackupRetentionInput } from './gen/swarm/v1/Backu
 import type { BindOptions, BindOptionsInput } from './gen/swarm/v1/BindOptions.js';
 import type { ConfigReference, ConfigReferenceInput } from './gen/swarm/v1/ConfigReference.js';
 import type { DatasetUse, DatasetUseInput } from './gen/swarm/v1/DatasetUse.js';
+import type { DatasetWriter, DatasetWriterInput } from './gen/swarm/v1/DatasetWriter.js';
 import type { DnsConfig, DnsConfigInput } from './gen/swarm/v1/DnsConfig.js';
 import type { Driver, DriverInput } from './gen/swarm/v1/Driver.js';
 import type { EndpointSpec, EndpointSpecInput } from './gen/swarm/v1/EndpointSpec.js';
@@ -50,6 +51,7 @@ export const makeBackupRetention = createMaker<BackupRetentionInput, BackupReten
 export const makeBindOptions = createMaker<BindOptionsInput, BindOptions>('BindOptions');
 export const makeConfigReference = createMaker<ConfigReferenceInput, ConfigReference>('ConfigReference');
 export const makeDatasetUse = createMaker<DatasetUseInput, DatasetUse>('DatasetUse');
+export const makeDatasetWriter = createMaker<DatasetWriterInput, DatasetWriter>('DatasetWriter');
 export const makeDnsConfig = createMaker<DnsConfigInput, DnsConfig>('DnsConfig');
 export const makeDriver = createMaker<DriverInput, Driver>('Driver');
 export const makeEndpointSpec = createMaker<EndpointSpecInput, EndpointSpec>('EndpointSpec');

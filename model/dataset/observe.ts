@@ -2,9 +2,9 @@
  * Computes the datasets from what happens: the tasks of services, and the write records of nodes. It is the only writer
  * of datasets, and gives the same result however often it runs.
  */
-import { makeDatasetUse } from '../../proto/blank.js';
+import { makeDatasetUse, makeDatasetWriter } from '../../proto/blank.js';
 import { isSameMessage, makeDataset } from '../../proto/objects.js';
-import type { Dataset, DatasetUse, Node, NodeDescription, Service, Task, WriteRecord } from '../../proto/types.js';
+import type { Dataset, DatasetUse, Node, Service, Task, WriteRecord } from '../../proto/types.js';
 import { isHostFolder, resolveDevice } from '../directories/directory.js';
 import {
   buildWriteRecord,
@@ -12,18 +12,21 @@ import {
   getStartEpoch,
   isWritten,
   listWritableMounts,
-  type DataLocation,
 } from '../directories/write-records.js';
 import { readStackLabel } from '../labels.js';
 import { getNodeName } from '../node/name.js';
 import { isReproducibleVolume } from '../project/mounts.js';
+import { hasMounts } from '../service/local-volumes.js';
 import { isAtLeast, isDesiredToRun, isTerminal } from '../task/state.js';
 import { isServiceBoundTo } from '../volume/copies.js';
 import { buildFirstSlotTask } from '../volume/policy.js';
 import { hasLocalData } from '../warnings/volume-context.js';
 import { getDataEpoch, getGivenUpEpoch } from './admit.js';
+import { WriterObserver } from './observe-writers.js';
+import { formatDatasetId, groupWriteRecords, toLocation, type DirectoryWriter } from './reports.js';
 import { getServiceMounts } from './service-mounts.js';
 import { listServiceKeys, listUses, type DataUse, type DataView } from './use.js';
+import { listWriters } from './writers.js';
 
 /** A use while it is computed. */
 interface ObservedUse extends DataUse {
@@ -33,23 +36,7 @@ interface ObservedUse extends DataUse {
   tasks: Task[];
 }
 
-const toLocation = ({ volume, path, device, data_folder }: DataLocation): DataLocation => ({
-  volume,
-  path,
-  device,
-  data_folder,
-});
-
-export const formatDatasetId = (location: DataLocation): string => JSON.stringify(Object.values(toLocation(location)));
-
-const recordsCache = new WeakMap<NodeDescription, ReadonlyMap<string, WriteRecord[]>>();
-
-export const groupWriteRecords = ({ description }: Node): ReadonlyMap<string, WriteRecord[]> =>
-  description
-    ? recordsCache.getOrInsertComputed(description, ({ write_records }) =>
-        Map.groupBy(write_records, ({ service }) => service),
-      )
-    : new Map();
+export const isUnused = ({ uses, writers }: Dataset): boolean => uses.length + writers.length === 0;
 
 /** Collects the changes of datasets that one transaction needs. `view` has its other changes already. */
 export class DatasetObserver {
@@ -61,11 +48,11 @@ export class DatasetObserver {
     this.#view = view;
   }
 
-  /** The datasets that differ from the stored ones. One without uses is to be removed. */
+  /** The datasets that differ from the stored ones. One that `isUnused` is to be removed. */
   get datasets(): Dataset[] {
     return [...this.#changed.values()].filter((dataset) => {
       const stored = this.#view.datasets.get(dataset.id);
-      return stored ? !isSameMessage(stored, dataset) : dataset.uses.length > 0;
+      return stored ? !isSameMessage(stored, dataset) : !isUnused(dataset);
     });
   }
 
@@ -88,8 +75,14 @@ export class DatasetObserver {
       uses.filter((use) => use.service !== name || this.#isKept(use)),
       formatDatasetId,
     );
+    const writers = new WriterObserver(view, name).observe(
+      listWriters(datasets).filter((each) => each.service === name),
+    );
+    const writersById = Map.groupBy(writers, formatDatasetId);
     for (const id of new Set([...datasets.map((dataset) => dataset.id), ...byId.keys()]))
       this.#replaceUses(id, isOwn, byId.get(id) ?? []);
+    for (const id of new Set([...datasets.map((dataset) => dataset.id), ...writersById.keys()]))
+      this.#replaceWriters(id, name, writersById.get(id) ?? []);
   }
 
   #listDatasets(name: string): Dataset[] {
@@ -107,6 +100,19 @@ export class DatasetObserver {
     const base = old ?? makeDataset({ id, location: own[0] ? toLocation(own[0]) : {} });
     if (!isSameMessage(uses, base.uses) || database !== base.database)
       this.#changed.set(id, { ...base, database, uses });
+  }
+
+  #replaceWriters(id: string, name: string, own: readonly DirectoryWriter[]): void {
+    const base =
+      this.#changed.get(id) ??
+      this.#view.datasets.get(id) ??
+      makeDataset({ id, location: own[0] ? toLocation(own[0]) : {} });
+    const writers = [
+      ...base.writers.filter(({ service }) => service !== name),
+      ...own.map((each) => makeDatasetWriter(each)),
+    ];
+    writers.sort((a, b) => (`${a.service} ${a.node_id}` < `${b.service} ${b.node_id}` ? -1 : 1));
+    if (!isSameMessage(writers, base.writers)) this.#changed.set(id, { ...base, writers });
   }
 
   /** A host gets a new id when it joins again, and keeps its files. */
@@ -139,7 +145,7 @@ export class DatasetObserver {
     const { services, nodes } = this.#view;
     if (services.byName(name)) return name;
     this.#renames ??= [...nodes.values()]
-      .flatMap(({ description }) => description?.write_records ?? [])
+      .flatMap((node) => [...groupWriteRecords(node).values()].flat())
       .filter(({ former_name }) => former_name !== '')
       .sort((a, b) => getStartEpoch(a) - getStartEpoch(b));
     const names = new Set([name]);
@@ -221,8 +227,8 @@ export class DatasetObserver {
 }
 
 /** Whether the task has a node, and may write to a directory there. A one-off command works beside its service. */
-export const hasDirectories = ({ run, status, spec }: Task): boolean =>
-  spec.container_spec.mounts.length > 0 && !run && isAtLeast(status.state, 'assigned') && !isTerminal(status.state);
+export const hasDirectories = (task: Task): boolean =>
+  hasMounts(task) && !task.run && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state);
 
 function addReport(use: ObservedUse, record: WriteRecord): void {
   const hasWritten = isWritten(record);

@@ -1,6 +1,7 @@
 /** Reads the stored datasets: which directories a service has had, and what it may have written there. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type {
+  Cluster,
   Dataset,
   DatasetUse,
   Node,
@@ -16,8 +17,9 @@ import type { HostPathState } from '../host-paths/calls.js';
 import { getHostPathState } from '../host-paths/entries.js';
 
 export interface DatasetLookup {
+  readonly size: number;
   get(id: string): Dataset | undefined;
-  /** Those that have a use with this name, as its service or its owner. */
+  /** Those that have a writer with this name, or a use with it as its service or its owner. */
   byService(name: string): Iterable<Dataset>;
   byStack(stack: string): Iterable<Dataset>;
   /** `key` is one of `listDirectoryKeys`. */
@@ -32,6 +34,7 @@ export interface DataView {
   tasks: { byService(serviceId: string): Iterable<Task> };
   volumes: { byName(name: string): Iterable<Volume> };
   stackRevisions: { byStack(stack: string): StackRevision[] };
+  cluster(): Cluster | undefined;
 }
 
 /** A use together with the facts of its dataset. */
@@ -42,8 +45,8 @@ export const listDirectoryKeys = (location: DataLocation): string[] => [
   ...new Set([location, resolveDevice(location)].map(formatDirectory)),
 ];
 
-export const listServiceKeys = ({ uses }: Dataset): string[] => [
-  ...new Set(uses.flatMap(({ service, owner }) => [service, owner])),
+export const listServiceKeys = ({ uses, writers }: Dataset): string[] => [
+  ...new Set([...uses.flatMap(({ service, owner }) => [service, owner]), ...writers.map(({ service }) => service)]),
 ];
 export const listStackKeys = ({ uses }: Dataset): string[] => [...new Set(uses.map(({ stack }) => stack))];
 

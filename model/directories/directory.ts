@@ -72,17 +72,6 @@ export function locateMount(mount: Mount, node?: Node): DataDirectory {
 export const isOnSharedStorage = ({ expanded }: DirectoryMount, nodes: readonly Node[]): boolean =>
   [undefined, ...nodes].some((node) => classifyStorage(expanded, node).kind === 'shared');
 
-/** Returns the name of the database whose files the node has found in the mount's directory, or undefined. */
-export function findDatabaseByFiles(
-  { expanded, directory }: DirectoryMount,
-  node: Node | undefined,
-): string | undefined {
-  const names = [directory, locateMount(expanded, node)];
-  return node?.description?.write_records.find(
-    (record) => record.database !== '' && names.some((name) => isSameDirectory(resolveDevice(record), name)),
-  )?.database;
-}
-
 export const formatDevice = ({ volume, path }: DataDirectory): string => (volume === '' ? path : `${volume}:${path}`);
 
 /** Returns where the files of a write record really are. */

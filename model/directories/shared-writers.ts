@@ -3,6 +3,7 @@
  * nodes reach the same files, so nothing else keeps a second writer away.
  */
 import type { Cluster, Node, OnLoss, Service, ServiceSpec, Task } from '../../proto/types.js';
+import { findDatabase, type WriterView } from '../dataset/writers.js';
 import { ON_LOSS_LABEL } from '../labels.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
 import type { TaskError } from '../reasons.js';
@@ -13,7 +14,6 @@ import { areOverlapping, formatDirectory, isOnSharedStorage, type DirectoryMount
 import {
   expectsNoOtherWriter,
   adviseOnSharing,
-  findDatabase,
   toWorkload,
   type Workload,
   type WorkloadMount,
@@ -23,7 +23,7 @@ import { hasState, mayHaveExclusiveData } from './state.js';
 import { classifyStorage } from './storage.js';
 
 /** The parts of the store that these rules read. */
-export interface SharedWriterView {
+export interface SharedWriterView extends WriterView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   services: { get(id: string): Service | undefined; byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task> };
@@ -52,15 +52,16 @@ export interface SharedWriter {
 export function listExclusiveMounts(
   task: MountingTask,
   service: WorkloadService | undefined,
-  nodes: readonly Node[],
+  view: WriterView,
 ): ExclusiveMount[] {
   const workload = toWorkload(task, service);
   const spec = service?.spec;
   const labels = spec?.labels ?? task.service_labels;
   return workload.mounts.flatMap((mount) => {
     if (!mount.mayConflict || !mayBeShared(mount)) return [];
+    const nodes = [...view.nodes.values()];
     if (!isOnSharedStorage(mount, nodes)) return [];
-    const isDatabase = hasDatabase(workload, mount, nodes);
+    const isDatabase = hasDatabase(workload, mount, nodes, view);
     const onLoss = readOnLoss(mount, labels, spec);
     const isSoleWriter = expectsNoOtherWriter(mount) && mount.isSoleTask && !spec?.mode.global;
     const hasData = isSoleWriter && mayHaveExclusiveData(task, mount.expanded);
@@ -75,9 +76,14 @@ export const mayBeShared = ({ expanded }: DirectoryMount): boolean =>
   ['shared', 'folder'].includes(classifyStorage(expanded).kind);
 
 /** Replicas on one directory are made for that, unless their image or command shows a server. */
-export const hasDatabase = ({ server }: Workload, mount: WorkloadMount, nodes: readonly Node[]): boolean =>
+export const hasDatabase = (
+  { server, service }: Workload,
+  mount: WorkloadMount,
+  nodes: readonly Node[],
+  view: WriterView,
+): boolean =>
   (mount.dataPath !== undefined && !server?.kind.mayBeCache) ||
-  (mount.isSoleTask && findDatabase(mount, nodes) !== undefined);
+  (mount.isSoleTask && findDatabase(view, service, mount, nodes) !== undefined);
 
 function readOnLoss(
   { source }: WorkloadMount,
@@ -103,7 +109,7 @@ export function listKeptDirectories(task: Task, view: SharedWriterView): SharedW
   const node = view.nodes.get(task.node_id);
   if (!node || task.spec.container_spec.mounts.length === 0 || !hasUnconfirmedEnd(task)) return [];
   const service = view.services.byName(task.service_name);
-  const kept = listExclusiveMounts(task, service, [...view.nodes.values()]).filter(
+  const kept = listExclusiveMounts(task, service, view).filter(
     (exclusive) => mayStillWrite(task, node) || waitsForLostHost(exclusive, view.cluster()),
   );
   return kept

@@ -5,6 +5,8 @@
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ContainerSpec, Node, Service, Task } from '../../proto/types.js';
+import type { DirectoryWriter } from '../dataset/reports.js';
+import { findDatabase, listDirectoryWriters, type WriterView } from '../dataset/writers.js';
 import { isWithin } from '../host-paths/binds.js';
 import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
@@ -13,17 +15,13 @@ import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import type { MountingTask } from '../volume/names.js';
 import { isStandby } from '../volume/standby.js';
-import { findMountDatabase } from './database-mounts.js';
 import {
   areOverlapping,
-  findDatabaseByFiles,
   formatDirectory,
   isHostFolder,
   isOnSharedStorage,
-  isSameDirectory,
   listDirectoryMounts,
   locateMount,
-  resolveDevice,
   type DataDirectory,
   type DirectoryMount,
 } from './directory.js';
@@ -67,8 +65,6 @@ export interface WorkloadMount extends DirectoryMount {
    * Undefined if the data is not in this mount.
    */
   dataPath: string | undefined;
-  /** The database whose files the service is known to have there, on whichever node. */
-  database: string | undefined;
 }
 
 export interface MountOverlap {
@@ -88,11 +84,11 @@ export interface MountOverlap {
 type WorkloadTask = MountingTask & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
 /** A stored service, or only the specification of a planned one. */
-export type WorkloadService = Pick<Service, 'spec'> & Partial<Pick<Service, 'database_mounts'>>;
+export type WorkloadService = Pick<Service, 'spec'>;
 
 /** `service` is that of the task, if known. A database's standby never counts as a conflicting writer. */
 export function toWorkload(task: WorkloadTask, service?: WorkloadService): Workload {
-  const { spec, database_mounts: databaseMounts = [] } = service ?? {};
+  const spec = service?.spec;
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
   const directoryMounts = listDirectoryMounts(task);
@@ -111,7 +107,6 @@ export function toWorkload(task: WorkloadTask, service?: WorkloadService): Workl
       isDeclaredShared: spec !== undefined && isSharedBy(spec, source),
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server.dataPaths, target, container),
-      database: findMountDatabase(databaseMounts, mount.named, target),
     };
   });
   return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
@@ -145,14 +140,19 @@ type OverlapSides = readonly [OverlapSide, OverlapSide];
 
 /**
  * Returns the pairs of mounts that lead to the same files. `node`, on which `other` runs, says where symbolic links
- * lead, and which directories have a database's files.
+ * lead, and `view` which directories have a database's files.
  */
-export function findMountOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
+export function findMountOverlaps(
+  own: Workload,
+  other: Workload,
+  node?: Node,
+  view: WriterView = { nodes: node ? [node] : [] },
+): MountOverlap[] {
   const otherSides = listSides(other, node);
   return listSides(own, node).flatMap((a) =>
     otherSides
       .filter((b) => areOverlapping(a.real, b.real))
-      .map((b) => ({ ...classifyOverlap([a, b]), own: a.mount, other: b.mount })),
+      .map((b) => ({ ...classifyOverlap([a, b], view), own: a.mount, other: b.mount })),
   );
 }
 
@@ -164,13 +164,13 @@ const listSides = (workload: Workload, node: Node | undefined): OverlapSide[] =>
     real: node && isHostFolder(mount.directory) ? locateMount(mount.expanded, node) : mount.directory,
   }));
 
-function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other'> {
+function classifyOverlap(sides: OverlapSides, view: WriterView): Omit<MountOverlap, 'own' | 'other'> {
   const [a, b] = sides;
   if (!sides.every(({ mount }) => mount.mayConflict)) return { verdict: 'shared' };
   const isDeclaredShared = sides.some(({ mount }) => mount.isDeclaredShared);
   const kind = a.workload.server?.kind === b.workload.server?.kind ? a.workload.server?.kind : undefined;
   const isRecognized = kind !== undefined && sides.some(({ workload }) => hasDataMount(workload));
-  const database = isRecognized ? kind.name : findServerOfOwnImage(sides);
+  const database = isRecognized ? kind.name : findServerOfOwnImage(sides, view);
   if (database === undefined) return { verdict: isDeclaredShared ? 'shared' : guessOverlap(sides) };
   const [x, y] = sides.map((side) => locateData(side, database));
   if (!x || !y || !areOverlapping(x, y)) return { verdict: 'shared' };
@@ -178,7 +178,7 @@ function classifyOverlap(sides: OverlapSides): Omit<MountOverlap, 'own' | 'other
 }
 
 /** Returns the database if both workloads run its server from an image of any name. */
-function findServerOfOwnImage(sides: OverlapSides): string | undefined {
+function findServerOfOwnImage(sides: OverlapSides, view: WriterView): string | undefined {
   const [{ workload: own }, { workload: other }] = sides;
   if (own.service !== other.service && !haveSameImage(own.container, other.container)) return undefined;
   // The engine reports an image's default command in full, so a foreign container names the server of its image.
@@ -188,30 +188,33 @@ function findServerOfOwnImage(sides: OverlapSides): string | undefined {
     (hasDefaultCommand(container) &&
       (isDatabasePath(mount.target) || findServerDataPath(named?.name ?? '', container) !== undefined));
   if (named && sides.every(runsNamed)) return named.name;
-  const database = sides.map((side) => findDatabase(side.mount, side.node ? [side.node] : [])).find(Boolean);
-  if (database === undefined || !haveSameCommand(own.container, other.container)) return undefined;
-  return sides.some((side) => isSidecar(side, database, [own.service, other.service])) ? undefined : database;
+  if (!haveSameCommand(own.container, other.container)) return undefined;
+  const database = sides
+    .map(({ workload, mount, node }) => findDatabase(view, workload.service, mount, node ? [node] : []))
+    .find(Boolean);
+  if (database === undefined) return undefined;
+  return sides.some((side) => isSidecar(side, database, [own.service, other.service], view)) ? undefined : database;
 }
 
-/** Returns the database whose files are in the mount, as its service or one of the nodes knows. */
-export const findDatabase = (mount: WorkloadMount, nodes: readonly Node[]): string | undefined =>
-  mount.database ?? nodes.map((node) => findDatabaseByFiles(mount, node)).find(Boolean);
-
 /**
- * Whether a third service runs on the directory, and is more likely its server: this workload overrides its image's
- * command, or only the third one has the directory where a database expects it, by default or by a flag or variable.
+ * Whether a third service has the directory, and is more likely its server: only that one has it where a database
+ * expects it, by default or by a flag or variable. Or this workload overrides its image's command, while that one runs
+ * beside it, or is a known server.
  */
-function isSidecar(side: OverlapSide, database: string, compared: readonly string[]): boolean {
+function isSidecar(side: OverlapSide, database: string, compared: readonly string[], view: WriterView): boolean {
   const { workload, mount, node, real } = side;
   const isSelected = findServerDataPath(database, workload.container) !== undefined && locateData(side, database);
   const isExpected = isSelected || isDatabasePath(mount.target);
-  return (node?.description?.write_records ?? []).some(
-    (record) =>
-      record.in_use &&
-      !compared.includes(record.service) &&
-      isSameDirectory(resolveDevice(record), real) &&
-      (!hasDefaultCommand(workload.container) || (isDatabasePath(record.target) && !isExpected)),
-  );
+  const isServer = ({ service, node_id, target, is_open }: DirectoryWriter): boolean => {
+    const container = view.services?.byName(service)?.spec.task_template.container_spec;
+    const runsBeside = is_open && node_id === node?.id;
+    const isAtUsualPath =
+      isDatabasePath(target) && (runsBeside || container?.mounts.some((each) => cleanPath(each.target) === target));
+    if (isAtUsualPath && !isExpected) return true;
+    const isKnownServer = isAtUsualPath && container && recognizeContainerServer(container)?.isGuess === false;
+    return !hasDefaultCommand(workload.container) && Boolean(runsBeside || isKnownServer);
+  };
+  return listDirectoryWriters(view, real).some((writer) => !compared.includes(writer.service) && isServer(writer));
 }
 
 /** An unknown image has its data in the mount itself, unless a flag or variable selects another directory. */
@@ -251,9 +254,10 @@ function isOnlyState({ workload, mount, node }: OverlapSide, other: OverlapSide)
 const hasDataMount = ({ mounts }: Workload): boolean => mounts.some(({ dataPath }) => dataPath !== undefined);
 
 /** Whether the workload may be a database server: by its image or command, or by its files. */
-export const hasServerData = ({ mounts }: Workload, nodes: readonly Node[] = []): boolean =>
+export const hasServerData = ({ service, mounts }: Workload, nodes: readonly Node[], view: WriterView): boolean =>
   mounts.some(
-    (mount) => mount.mayConflict && (mount.dataPath !== undefined || findDatabase(mount, nodes) !== undefined),
+    (mount) =>
+      mount.mayConflict && (mount.dataPath !== undefined || findDatabase(view, service, mount, nodes) !== undefined),
   );
 
 /** Whether the overlap holds a task, which only a fact does. */

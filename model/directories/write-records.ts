@@ -32,13 +32,13 @@ export interface TrackedMount extends DataLocation, Pick<WriteRecord, 'target'> 
   isWritable: boolean;
 }
 
-/**
- * A source with the slot in its name counts as one directory for all slots. Memory has no data to return to, and the
- * cluster's own services follow the data of their database.
- */
-export function listTrackedMounts(task: MountingTask): TrackedMount[] {
+/** A source with the slot in its name counts as one directory for all slots. */
+export const listTrackedMounts = (task: MountingTask): TrackedMount[] => listSlotMounts({ ...task, slot: 1 });
+
+/** Memory has no data to return to, and the cluster's own services follow the data of their database. */
+export function listSlotMounts(task: MountingTask): TrackedMount[] {
   if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
-  return listDirectoryMounts({ ...task, slot: 1 })
+  return listDirectoryMounts(task)
     .filter(({ expanded }) => classifyStorage(expanded).kind !== 'memory')
     .map(({ named, directory, source, target, isWritable }) => ({
       ...named,
@@ -119,8 +119,3 @@ const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
   in_use ? Number.MAX_SAFE_INTEGER : parseTime(last_write);
 
 export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
-
-export const findLatestWrite = <Write extends WriteRecord>(
-  writes: readonly Write[],
-  compare: (a: Write, b: Write) => number,
-): Write | undefined => writes.toSorted(compare).at(-1);

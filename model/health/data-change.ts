@@ -7,6 +7,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Service, ServiceRevision, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
+import { listFolderOwners } from '../dataset/writers.js';
 import { getHostPathState, mayReachSameData } from '../host-paths/entries.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
@@ -196,10 +197,12 @@ const needsVolumeOnOtherNode = (volume: Volume, nodeId: string, view: HealthCont
   );
 
 /** Whether the volume's tasks also write to a host folder that this node does not reach. */
-const needsFolderOnOtherNode = (volume: Volume, node: Node, view: HealthContext['view']): boolean =>
-  node.id !== volume.node_id &&
-  (view.nodes.get(volume.node_id)?.host_paths ?? []).some(
+function needsFolderOnOtherNode(volume: Volume, node: Node, view: HealthContext['view']): boolean {
+  const home = view.nodes.get(volume.node_id);
+  if (!home || home.id === node.id) return false;
+  return home.host_paths.some(
     (entry) =>
-      entry.services.some((name) => volume.services.includes(name)) &&
+      listFolderOwners(view, home, entry.path).some((name) => volume.services.includes(name)) &&
       !mayReachSameData(entry, getHostPathState(node, entry.path)),
   );
+}

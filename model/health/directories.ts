@@ -6,6 +6,7 @@
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Node, Service, Task } from '../../proto/types.js';
+import type { WriterView } from '../dataset/writers.js';
 import { formatDirectory, isOnSharedStorage } from '../directories/directory.js';
 import {
   adviseOnConflict,
@@ -49,9 +50,9 @@ function findWaitingTask(
   return { title, text, since: parseTime(task.updated_at), advice: advice.join('. '), isUnrelatedToChange: true };
 }
 
-export interface RunningTaskView extends Pick<HealthView, 'tasks'> {
+export interface RunningTaskView extends Pick<HealthView, 'tasks'>, WriterView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
-  services: { get(id: string): Service | undefined };
+  services: { get(id: string): Service | undefined; byName(name: string): Service | undefined };
 }
 
 /**
@@ -69,13 +70,13 @@ export function findSecondServer(service: Service, view: RunningTaskView): Healt
   const toTaskWorkload = (task: Task): Workload => toWorkload(task, view.services.get(task.service_id));
   for (const task of [...view.tasks.byService(service.id)].filter(isWriter)) {
     const [own, node] = [toTaskWorkload(task), view.nodes.get(task.node_id)];
-    if (!node || !hasServerData(own, [node]) || isLost(task)) continue;
+    if (!node || !hasServerData(own, [node], view) || isLost(task)) continue;
     const nodes = own.mounts.some((mount) => isOnSharedStorage(mount, [node])) ? view.nodes.values() : [node];
     for (const otherNode of nodes) {
       for (const earlier of view.tasks.byNode(otherNode.id)) {
         if (!isWriter(earlier) || `${earlier.created_at} ${earlier.id}` >= `${task.created_at} ${task.id}`) continue;
         const earlierWorkload = toTaskWorkload(earlier);
-        const overlap = findMountOverlaps(own, earlierWorkload, otherNode).find(
+        const overlap = findMountOverlaps(own, earlierWorkload, otherNode, view).find(
           (each) => isConflict(each) && (otherNode === node || isSharedStorage(each, [node], [otherNode])),
         );
         if (!overlap) continue;

@@ -40,12 +40,6 @@ export function assumeSharedPaths(nodes: Iterable<Node>): (node: Node) => Node {
   };
 }
 
-/** Whether a task has written to the path on the node, perhaps under another name that leads there by a symbolic link. */
-export function isWrittenByAnyName(node: Node, path: string): boolean {
-  const realPath = getHostPathState(node, path).real_path || path;
-  return node.host_paths.some((entry) => entry.written && (entry.real_path || entry.path) === realPath);
-}
-
 /** `files` is a folder that is not empty, and `file` a single file. */
 export const hasContent = ({ content }: HostPathState): boolean => content === 'files' || content === 'file';
 

@@ -51,3 +51,7 @@ export const isSelfTerminated = (state: TaskState): boolean =>
 export function assertForwardTransition(from: TaskState, to: TaskState): void {
   assert(isAtLeast(to, from), `a task went back from ${from} to ${to}`);
 }
+
+/** Whether the task's program may have written to its directories. */
+export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
+  running_since !== '' || state === 'starting' || state === 'running' || state === 'complete';

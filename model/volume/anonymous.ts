@@ -11,6 +11,7 @@ import { classifyStorage } from '../directories/storage.js';
 import { ARCHIVE_LABEL, CACHE_LABEL, STANDBY_LABEL } from '../labels.js';
 import { formatSetting } from '../service/label-settings.js';
 import { isJob } from '../service/mode.js';
+import type { MountingTask } from './names.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -46,6 +47,14 @@ export const wantsAnonymousData = (spec: ServiceSpec, target: string): boolean =
 /** Whether the next task of a slot gets the volume that the slot has at this path. */
 export const keepsAnonymousVolume = (spec: ServiceSpec, target: string): boolean =>
   wantsAnonymousData(spec, target) && allowsAnonymousVolume(spec.task_template, target);
+
+/** Returns the task with the mounts that its container gets. */
+export function withKeptVolumes<Mounting extends MountingTask>(task: Mounting): Mounting {
+  if (!task.anonymous_volumes?.length) return task;
+  const { container_spec } = task.spec;
+  const mounts = withAnonymousVolumes(container_spec.mounts, task.anonymous_volumes);
+  return { ...task, spec: { ...task.spec, container_spec: { ...container_spec, mounts } } };
+}
 
 /** Returns the mounts with a slot's anonymous volumes, which are mounted by their names. */
 export function withAnonymousVolumes(mounts: readonly Mount[], volumes: readonly AnonymousMount[] = []): Mount[] {

@@ -1,10 +1,10 @@
 /** Says whether other data for a lost volume would let its tasks start. Pure. */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
-import { findHostPathEntry } from '../host-paths/entries.js';
+import { isFolderWritten, type WriterView } from '../dataset/writers.js';
 import { isDesiredToRun } from '../task/state.js';
 import { listAwaitedPaths } from '../warnings/host-folders.js';
 
-interface LostFolderView {
+interface LostFolderView extends WriterView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   services: { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task> };
@@ -24,9 +24,8 @@ export function awaitsFolderOfVolumeNode({ node_id, services }: Volume, view: Lo
     .some(({ id, spec }) =>
       [...view.tasks.byService(id)].some(
         (task) =>
-          isDesiredToRun(task) && listAwaitedPaths(task, spec, departure).some((path) => isWrittenOn(from, path)),
+          isDesiredToRun(task) &&
+          listAwaitedPaths(task, spec, departure).some((path) => isFolderWritten(view, from, path)),
       ),
     );
 }
-
-const isWrittenOn = (node: Node, path: string): boolean => findHostPathEntry(node, path)?.written === true;

@@ -89,6 +89,7 @@ import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
 import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
 import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from './swarm/v1/DatasetUse.js';
+import type { DatasetWriterInput as _swarm_v1_DatasetWriterInput, DatasetWriter as _swarm_v1_DatasetWriter } from './swarm/v1/DatasetWriter.js';
 import type { DeleteStackBackupsRequestInput as _swarm_v1_DeleteStackBackupsRequestInput, DeleteStackBackupsRequest as _swarm_v1_DeleteStackBackupsRequest } from './swarm/v1/DeleteStackBackupsRequest.js';
 import type { DeleteStackBackupsResponseInput as _swarm_v1_DeleteStackBackupsResponseInput, DeleteStackBackupsResponse as _swarm_v1_DeleteStackBackupsResponse } from './swarm/v1/DeleteStackBackupsResponse.js';
 import type { DeployFindingsInput as _swarm_v1_DeployFindingsInput, DeployFindings as _swarm_v1_DeployFindings } from './swarm/v1/DeployFindings.js';
@@ -647,6 +648,7 @@ export interface ProtoGrpcType {
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
       Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
       DatasetUse: MessageTypeDefinition<_swarm_v1_DatasetUseInput, _swarm_v1_DatasetUse>
+      DatasetWriter: MessageTypeDefinition<_swarm_v1_DatasetWriterInput, _swarm_v1_DatasetWriter>
       DeleteStackBackupsRequest: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsRequestInput, _swarm_v1_DeleteStackBackupsRequest>
       DeleteStackBackupsResponse: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsResponseInput, _swarm_v1_DeleteStackBackupsResponse>
       DeployFindings: MessageTypeDefinition<_swarm_v1_DeployFindingsInput, _swarm_v1_DeployFindings>

@@ -54,6 +54,7 @@ import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
 import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
 import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from './swarm/v1/DatasetUse.js';
+import type { DatasetWriterInput as _swarm_v1_DatasetWriterInput, DatasetWriter as _swarm_v1_DatasetWriter } from './swarm/v1/DatasetWriter.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DirectoryLocationInput as _swarm_v1_DirectoryLocationInput, DirectoryLocation as _swarm_v1_DirectoryLocation } from './swarm/v1/DirectoryLocation.js';
@@ -370,6 +371,7 @@ export interface ProtoGrpcType {
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
       Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
       DatasetUse: MessageTypeDefinition<_swarm_v1_DatasetUseInput, _swarm_v1_DatasetUse>
+      DatasetWriter: MessageTypeDefinition<_swarm_v1_DatasetWriterInput, _swarm_v1_DatasetWriter>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DirectoryLocation: MessageTypeDefinition<_swarm_v1_DirectoryLocationInput, _swarm_v1_DirectoryLocation>

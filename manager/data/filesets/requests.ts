@@ -16,7 +16,8 @@ import {
   parseManifest,
   type FilesetManifest,
 } from '../../../model/project/manifest.js';
-import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
+import { listUses } from '../../../model/dataset/use.js';
+import { hasStarted, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import type { NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { CommitFilesetsRequest } from '../../../proto/gen/swarm/v1/CommitFilesetsRequest.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
@@ -27,7 +28,8 @@ import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/Preview
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
-import { hasStarted, formatNodeName } from '../../rules/volumes/find.js';
+import { withDatasets } from '../../rules/datasets/view.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { canBeSurveyed } from '../volumes/survey.js';
 import { getFilesetKey } from './fileset-store.js';
@@ -178,10 +180,9 @@ export class FilesetApi {
       if (decidingReports.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: decidingReports.every(({ is_seeded }) => is_seeded) };
     });
-    /** The nodes' records of having run a task of the stack with a writable project folder. */
-    const written = [...view.nodes.values()]
-      .flatMap(({ description }) => description?.write_records ?? [])
-      .filter((record) => record.stack === stack && record.is_project_folder);
+    const written = listUses(withDatasets(view).datasets.byStack(stack)).filter(
+      (use) => use.stack === stack && use.is_project_folder && use.start_epoch > 0,
+    );
     return {
       volumes,
       wanted: listDesiredFolderVersions(view, stack),

@@ -1,10 +1,12 @@
 /** Finds out which nodes have a given path on their host, such as the source of a bind mount. */
 import { posix } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
-import { cleanPath, findHostPathEntry, pathExists } from '../../../model/host-paths/entries.js';
+import { isFolderWritten } from '../../../model/dataset/writers.js';
+import { cleanPath, pathExists } from '../../../model/host-paths/entries.js';
 import type { FindHostPathsRequest } from '../../../proto/gen/swarm/v1/FindHostPathsRequest.js';
 import type { FindHostPathsResponse } from '../../../proto/gen/swarm/v1/FindHostPathsResponse.js';
 import type { Node } from '../../../proto/types.js';
+import { withDatasets } from '../../rules/datasets/view.js';
 import type { Store } from '../../store/types.js';
 import { queryHostPaths, type HostPathQueryOptions } from './query-nodes.js';
 
@@ -27,7 +29,7 @@ export async function findHostPaths(
   signal.throwIfAborted();
   /** A path also counts if the store has recorded that a task has written to it on that node. */
   const hasPath = (node: Node, path: string): boolean =>
-    pathExists(findings.get(node.id)?.get(path)) || (findHostPathEntry(node, path)?.written ?? false);
+    pathExists(findings.get(node.id)?.get(path)) || isFolderWritten(withDatasets(options.store.view), node, path);
   const isUnanswered = ({ id }: Node): boolean =>
     paths.some((path) => findings.get(id)?.get(path)?.content === 'unknown');
   const toSortedIds = (selected: readonly Node[]): string[] => selected.map(({ id }) => id).sort();

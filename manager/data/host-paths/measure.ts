@@ -7,13 +7,15 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { formatMillis } from '../../../lib/units.js';
-import { findHostPathEntry, pathExists, hasContent, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
+import { pathExists, hasContent, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
+import { isFolderWritten, listFolderOwners } from '../../../model/dataset/writers.js';
 import { UNKNOWN_PATH_STATE, type HostPathState } from '../../../model/host-paths/calls.js';
 import { getNodeName } from '../../../model/node/name.js';
 import type { HostFolder } from '../../../proto/gen/swarm/v1/HostFolder.js';
 import type { MeasureHostFolderRequest } from '../../../proto/gen/swarm/v1/MeasureHostFolderRequest.js';
 import type { Node } from '../../../proto/types.js';
-import type { Store } from '../../store/types.js';
+import { withDatasets } from '../../rules/datasets/view.js';
+import type { Store, StoreView } from '../../store/types.js';
 import { queryHostPaths, type HostPathQueryOptions } from './query-nodes.js';
 import { parseHostPath } from './find.js';
 
@@ -61,7 +63,7 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
   const deadline = clock.monotonic() + limits.conversion_answer_ms;
   await query([...store.view.nodes.values()], limits.host_path_answer_ms);
   for (;;) {
-    const dataNodes = selectNodesWithData([...pathStates.values()], path);
+    const dataNodes = selectNodesWithData(withDatasets(store.view), [...pathStates.values()], path);
     const unanswered = dataNodes.filter(({ finding }) => finding.content === 'unknown');
     if (unanswered.length === 0) return dataNodes;
     if (clock.monotonic() >= deadline) {
@@ -81,10 +83,10 @@ async function findNodesWithData(options: MeasureOptions, path: string, signal: 
  * node meets decides: a service has its data there, a task has written there, the path has content, the node has not
  * answered (`unknown`), the path exists.
  */
-function selectNodesWithData(pathStates: readonly NodePathState[], path: string): NodePathState[] {
+function selectNodesWithData(view: StoreView, pathStates: readonly NodePathState[], path: string): NodePathState[] {
   const criteria: ((answer: NodePathState) => boolean)[] = [
-    ({ node }) => Boolean(findHostPathEntry(node, path)?.services.length),
-    ({ node, finding }) => findHostPathEntry(node, path)?.written === true && !isMissingOrEmpty(finding),
+    ({ node }) => listFolderOwners(view, node, path).length > 0,
+    ({ node, finding }) => isFolderWritten(view, node, path) && !isMissingOrEmpty(finding),
     ({ finding }) => hasContent(finding),
     ({ finding }) => finding.content === 'unknown',
     ({ finding }) => pathExists(finding),

@@ -46,7 +46,7 @@ async function fetchHostPaths(
     const draft = createStoreDraft(current);
     for (const node of current.nodes.values()) {
       const fresh = paths.map((path) =>
-        applyAnswer(node, path, findings.get(node.id)?.get(path) ?? UNKNOWN_PATH_STATE, 0),
+        applyAnswer(current, node, path, findings.get(node.id)?.get(path) ?? UNKNOWN_PATH_STATE, 0),
       );
       draft.nodes.put({
         ...node,

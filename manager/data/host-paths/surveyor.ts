@@ -6,6 +6,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { forEachInSteps, runInSlices, mapInSteps } from '../../../lib/slices.js';
+import { isFolderWritten } from '../../../model/dataset/writers.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { isPathEntryOutdated } from '../../../model/host-paths/entries.js';
 import { isTerminal } from '../../../model/task/state.js';
@@ -14,6 +15,7 @@ import type { Node, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { withDatasets } from '../../rules/datasets/view.js';
 import { canReportPaths } from '../../rules/volumes/host-path-placement.js';
 import type { StoreChange } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
@@ -94,7 +96,8 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
 
   /** Returns which paths to ask each node about. A path `isAwaited` if a task cannot be placed until it is found. */
   async #buildQueries(nodes: readonly Node[], usage: HostPathUsage): Promise<HostPathQuery[]> {
-    const { clock } = this.options;
+    const { clock, store } = this.options;
+    const view = withDatasets(store.view);
     const now = clock.monotonic();
     const [isPollDue, isRecheckDue] = [now >= this.#poll.at, now >= this.#recheckAt];
     const { pause } = this.#poll;
@@ -109,8 +112,10 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
           isStale || (isPollDue && isAwaited) || isPathEntryOutdated(node, path, specVersion),
       );
       // A path that the node has never reported may be a symbolic link to one of the needed paths.
-      const recorded = node.host_paths.filter(({ written, content }) =>
-        content === 'unknown' ? isStale || isRecheckDue || needed.length > 0 : written && (isStale || isRecheckDue),
+      const recorded = node.host_paths.filter(({ path, content }) =>
+        content === 'unknown'
+          ? isStale || isRecheckDue || needed.length > 0
+          : (isStale || isRecheckDue) && isFolderWritten(view, node, path),
       );
       return { node, paths: [...new Set([...needed.map(([path]) => path), ...recorded.map(({ path }) => path)])] };
     };

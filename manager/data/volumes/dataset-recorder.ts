@@ -4,7 +4,7 @@
  * - Watches: the cluster's feature level, and the nodes' write records.
  * - Writes: datasets.
  */
-import { groupWriteRecords } from '../../../model/dataset/observe.js';
+import { groupWriteRecords } from '../../../model/dataset/reports.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { listDataServices, observeServices, storesDatasets } from '../../rules/datasets/view.js';
 import { fitTransaction } from '../../store/transaction.js';

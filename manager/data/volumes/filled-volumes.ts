@@ -7,13 +7,15 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { raceWithAbort, runWithTimeout } from '../../../lib/timeout.js';
+import { listUses } from '../../../model/dataset/use.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
-import type { Node, ServiceSpec, Volume, WriteRecord } from '../../../proto/types.js';
+import type { Node, ServiceSpec, Volume } from '../../../proto/types.js';
+import { withDatasets } from '../../rules/datasets/view.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { surveyNode, type SurveyOptions } from './ask-node.js';
@@ -32,10 +34,13 @@ export async function fetchFilledVolumes(
 ): Promise<Volume[]> {
   const names = [...new Set(specs.flatMap(listDataVolumeNames))].filter((name) => !hasRecord(view, name));
   if (names.length === 0) return [];
-  const isRelated = ({ service, stack }: WriteRecord): boolean =>
-    specs.some(({ name, labels }) => name === service || labels[STACK_LABEL] === stack);
+  const { datasets } = withDatasets(view);
+  const uses = specs.flatMap(({ name, labels }) => {
+    const stack = labels[STACK_LABEL];
+    return listUses([...datasets.byService(name), ...(stack === undefined ? [] : datasets.byStack(stack))]);
+  });
   const nodes = [...view.nodes.values()].filter(
-    ({ status, description }) => status.state === 'ready' && description?.write_records.some(isRelated),
+    ({ id, status }) => status.state === 'ready' && uses.some(({ node_id }) => node_id === id),
   );
   const found = await mapConcurrently(nodes, limits.host_path_nodes_at_once_max, (node) =>
     fetchFilledOnNode(options, node, names, signal),

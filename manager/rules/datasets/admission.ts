@@ -5,12 +5,15 @@
 import { swarmError } from '../../../lib/errors.js';
 import { findLackedData } from '../../../model/dataset/admit.js';
 import { changesMounts } from '../../../model/dataset/comparison.js';
-import { groupWriteRecords, hasDirectories } from '../../../model/dataset/observe.js';
+import { hasDirectories } from '../../../model/dataset/observe.js';
+import { groupWriteRecords, locateHostPath } from '../../../model/dataset/reports.js';
 import { describeLackedData } from '../../../model/dataset/text.js';
-import { listUses } from '../../../model/dataset/use.js';
-import { isAtLeast } from '../../../model/task/state.js';
+import { listServiceKeys } from '../../../model/dataset/use.js';
+import { listDirectoryWriters, listWriters } from '../../../model/dataset/writers.js';
+import { hasMounts } from '../../../model/service/local-volumes.js';
+import { hasStarted, isAtLeast } from '../../../model/task/state.js';
 import { isSameMessage } from '../../../proto/objects.js';
-import type { Service, Task } from '../../../proto/types.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { findOlderDataError } from './admit.js';
@@ -44,38 +47,41 @@ function applyToDraft(draft: StoreDraft, { action, kind, object }: StoreChange):
 
 function listAffectedServices(view: StoreView, { action, kind, object }: StoreChange): string[] {
   if (kind === 'task') {
+    if (!hasMounts(object)) return [];
     const [old, next] = [view.tasks.get(object.id), action === 'remove' ? undefined : object];
     return describeStage(old) === describeStage(next) ? [] : [object.service_name];
   }
   if (kind === 'service') {
     const old = view.services.get(object.id);
-    const hasMounts = [old, object].some((each) => each?.spec.task_template.container_spec.mounts.length);
+    const mayHaveData = [old, object].some((each) => each?.spec.task_template.container_spec.mounts.length);
     const isRelevant =
-      action !== 'update' || (hasMounts && old?.spec !== object.spec) || old?.data_epoch !== object.data_epoch;
+      action !== 'update' || (mayHaveData && old?.spec !== object.spec) || old?.data_epoch !== object.data_epoch;
     return isRelevant ? [object.spec.name, ...object.former_services.map(({ name }) => name)] : [];
   }
-  if (kind === 'node') {
-    const old = view.nodes.get(object.id);
-    if (action !== 'remove' && old?.description === object.description) return [];
-    const [before, after] = [old, action === 'remove' ? undefined : object].map(
-      (node) => node && groupWriteRecords(node),
-    );
-    return [...(before?.keys() ?? []), ...(after?.keys() ?? [])].filter(
-      (name) => !isSameMessage(before?.get(name) ?? [], after?.get(name) ?? []),
-    );
-  }
+  if (kind === 'node')
+    return listNodeServices(view, view.nodes.get(object.id), action === 'remove' ? undefined : object);
   if (kind !== 'volume' || (action !== 'remove' && view.volumes.get(object.id)?.has_data === object.has_data))
     return [];
-  return [
-    ...object.services,
-    ...listUses(view.datasets.byDirectory(`volume ${object.name}`)).map((use) => use.service),
-  ];
+  return [...object.services, ...[...view.datasets.byDirectory(`volume ${object.name}`)].flatMap(listServiceKeys)];
+}
+
+function listNodeServices(view: StoreView, old: Node | undefined, next: Node | undefined): string[] {
+  const [before, after] = [old, next].map((node) => node && groupWriteRecords(node));
+  const reported = (
+    old?.description === next?.description ? [] : [...(before?.keys() ?? []), ...(after?.keys() ?? [])]
+  ).filter((name) => !isSameMessage(before?.get(name) ?? [], after?.get(name) ?? []));
+  if (!old || old.host_paths === next?.host_paths) return reported;
+  const kept = new Set(next?.host_paths.map(({ path }) => path));
+  const writers = next
+    ? old.host_paths.flatMap(({ path }) => (kept.has(path) ? [] : listDirectoryWriters(view, locateHostPath(path))))
+    : listWriters(view.datasets.values());
+  return [...reported, ...writers.flatMap(({ service, node_id }) => (node_id === old.id ? service : []))];
 }
 
 /** Returns all that the datasets record of a task. */
 const describeStage = (task: Task | undefined): string =>
   task && hasDirectories(task)
-    ? [task.desired_state, task.status.state === 'running', ...task.status.written_volumes].join()
+    ? [task.desired_state, hasStarted(task), task.status.state === 'running', ...task.status.written_volumes].join()
     : '';
 
 function checkService(view: StoreView, draft: StoreView, next: Service): void {

@@ -96,7 +96,7 @@ export function* findSharingProblems(
   const findingsByService = yield* mapInSteps(proposed.entries(), ([index, own]) =>
     [...unchanged, ...proposed.slice(0, index)]
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
-      .flatMap((other) => findOverlapsBetween(own, other)),
+      .flatMap((other) => findOverlapsBetween(view, own, other)),
   );
   const byDirectory = Map.groupBy(findingsByService.flat(), ({ overlap }) => formatDirectory(overlap.own.named));
   const doubts: OverlapFinding[][] = [];
@@ -124,8 +124,7 @@ const hasReplicas = ({ mode }: ServiceSpec): boolean => mode.replicated?.replica
 
 function predictServiceAfterChange(view: StoreView, spec: ServiceSpec, nodes: readonly Node[]): ServiceAfterChange {
   const stored = view.services.byName(spec.name);
-  const describe = (one: ServiceSpec): Workload =>
-    toWorkload(buildFirstSlotTask(one, stored?.id), { ...stored, spec: one });
+  const describe = (one: ServiceSpec): Workload => toWorkload(buildFirstSlotTask(one, stored?.id), { spec: one });
   const allowed = listAllowedNodes(spec, { nodes });
   const tasks = stored && hasSameDirectories(stored.spec, spec) ? [...view.tasks.byService(stored.id)] : [];
   const currentNodes = allowed.filter(({ id }) => tasks.some((task) => task.node_id === id && occupiesNode(task)));
@@ -138,17 +137,17 @@ function predictServiceAfterChange(view: StoreView, spec: ServiceSpec, nodes: re
   };
 }
 
-function findOverlapsBetween(own: ServiceAfterChange, other: ServiceAfterChange): OverlapFinding[] {
+function findOverlapsBetween(view: StoreView, own: ServiceAfterChange, other: ServiceAfterChange): OverlapFinding[] {
   const ownNodes = new Set(own.nodes);
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
   const typicalNode = other.nodes.find((node) => ownNodes.has(node)) ?? other.nodes[0];
   // Nodes differ only in their symbolic links, and in the databases that they have found.
   const nodes = other.nodes.filter(
-    (node) => node === typicalNode || hasFolders || hasServerData(other.workload, [node]),
+    (node) => node === typicalNode || hasFolders || hasServerData(other.workload, [node], view),
   );
   const compare = (a: Workload, b: Workload): MountOverlap[] =>
     nodes.flatMap((node) =>
-      findMountOverlaps(a, b, node).filter(
+      findMountOverlaps(a, b, node, view).filter(
         (overlap) => ownNodes.has(node) || isSharedStorage(overlap, own.nodes, [node]),
       ),
     );

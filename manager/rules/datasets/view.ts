@@ -1,5 +1,6 @@
 /** Gives the rules their datasets, also while a manager of the last release keeps the store from having any. Pure. */
-import { DatasetObserver, groupWriteRecords } from '../../../model/dataset/observe.js';
+import { DatasetObserver, isUnused } from '../../../model/dataset/observe.js';
+import { groupWriteRecords, listEarlierFolderWriters } from '../../../model/dataset/reports.js';
 import { listServiceKeys } from '../../../model/dataset/use.js';
 import { DATASETS_LEVEL } from '../../../model/features/levels.js';
 import { DatasetTable } from '../../store/tables.js';
@@ -15,6 +16,7 @@ export const listDataServices = (view: StoreView): Set<string> =>
       .filter(({ spec }) => spec.task_template.container_spec.mounts.length > 0)
       .map(({ spec }) => spec.name),
     ...[...view.nodes.values()].flatMap((node) => [...groupWriteRecords(node).keys()]),
+    ...[...view.nodes.values()].flatMap(listEarlierFolderWriters).map(({ service }) => service),
     ...[...view.datasets.values()].flatMap(listServiceKeys),
   ]);
 
@@ -23,7 +25,7 @@ export function observeServices(view: StoreView, names: Iterable<string>): (Stor
   const observer = new DatasetObserver(view);
   for (const name of names) observer.observeService(name);
   return observer.datasets.map((object) => {
-    const action = object.uses.length === 0 ? 'remove' : view.datasets.get(object.id) ? 'update' : 'create';
+    const action = isUnused(object) ? 'remove' : view.datasets.get(object.id) ? 'update' : 'create';
     return { action, kind: 'dataset', object };
   });
 }

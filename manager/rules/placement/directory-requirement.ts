@@ -2,9 +2,9 @@
  * The placement requirement that keeps a task off a directory while another server has it, or while an earlier writer
  * may still write there. Pure.
  */
-import { listDirectoryUses } from '../../../model/dataset/use.js';
-import { isHostFolder, isOnSharedStorage, isSameDirectory } from '../../../model/directories/directory.js';
-import { compareByTime, findLatestWrite } from '../../../model/directories/write-records.js';
+import type { DirectoryWriter } from '../../../model/dataset/reports.js';
+import { findCommonVolume, listMountWriters, listWriters } from '../../../model/dataset/writers.js';
+import { isHostFolder, isOnSharedStorage, resolveDevice } from '../../../model/directories/directory.js';
 import {
   createSharedWriterError,
   describeSharedWriter,
@@ -29,14 +29,16 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { assumeSharedPaths, getHostPathState } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import { hasMounts } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
+import { keepsAnonymousVolume, withKeptVolumes } from '../../../model/volume/anonymous.js';
 import { buildFirstSlotTask } from '../../../model/volume/policy.js';
-import type { Node, Service, Task, Volume, WriteRecord } from '../../../proto/types.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { withDatasets } from '../datasets/view.js';
 import { mayHaveContainer } from '../tasks/task.js';
-import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
+import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
 import type { NodeInfo } from './node-info.js';
 import { findAwaitedWriter } from './shared-writer.js';
@@ -52,19 +54,22 @@ interface DirectoryHolder {
   isLeaving: boolean;
 }
 
+/** A node with the tasks that it has, or would have by then. */
+export type OccupiedNode = Pick<NodeInfo, 'node' | 'listTasksWithMounts'>;
+
 /**
  * Returns undefined if the task writes to no directory, or is a one-off run, which is meant to work beside its service.
  */
 export function findDirectoryRequirement(task: Task, view: StoreView): DirectoryRequirement | undefined {
-  if (task.run || !task.spec.container_spec.mounts.some(({ read_only }) => !read_only)) return undefined;
+  if (task.run || !hasMounts(task)) return undefined;
   const workload = getWorkload(task, view);
   return workload.mounts.some(({ isWritable }) => isWritable)
-    ? new DirectoryRequirement(task, workload, view)
+    ? new DirectoryRequirement(task, workload, withDatasets(view))
     : undefined;
 }
 
 export const runsKnownServer = (task: Task, view: StoreView): boolean =>
-  task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view), [...view.nodes.values()]);
+  hasMounts(task) && hasServerData(getWorkload(task, view), [...view.nodes.values()], view);
 
 /** Cached because each placement compares its task with all other tasks on the node. */
 const workloadCache = new WeakMap<Task, { service: Service | undefined; workload: Workload }>();
@@ -73,7 +78,7 @@ function getWorkload(task: Task, view: StoreView): Workload {
   const service = view.services.get(task.service_id);
   const cached = workloadCache.get(task);
   if (cached && cached.service === service) return cached.workload;
-  const workload = toWorkload(task, service);
+  const workload = toWorkload(withKeptVolumes(task), service);
   workloadCache.set(task, { service, workload });
   return workload;
 }
@@ -88,7 +93,7 @@ export class DirectoryRequirement implements PlacementRequirement {
   #completePaths: ((node: Node) => Node) | undefined;
   #volumeHolders: DirectoryHolder[] | undefined;
   #remoteTasks: Task[] | undefined;
-  #remoteWriters: { holder: DirectoryHolder; other: Node }[] | undefined;
+  #nearbyWriters: DirectoryWriter[] | undefined;
   #awaited: { writer: SharedWriter | undefined } | undefined;
 
   constructor(task: Task, workload: Workload, view: StoreView) {
@@ -100,10 +105,10 @@ export class DirectoryRequirement implements PlacementRequirement {
       workload.mounts.some(({ mayConflict, isSoleTask }) => mayConflict && isSoleTask) || runsKnownServer(task, view);
   }
 
-  fits(info: NodeInfo): boolean {
+  fits(info: OccupiedNode): boolean {
     return !this.#findWriter() && !this.#findHolder(info) && !this.#describeUnresolved(info);
   }
-  listRejections(info: NodeInfo): string[] {
+  listRejections(info: OccupiedNode): string[] {
     const holder = this.#findHolder(info);
     const writer = this.#findWriter();
     const conflict = holder
@@ -119,7 +124,7 @@ export class DirectoryRequirement implements PlacementRequirement {
    * Returns the error for a task that fits on no node, or undefined if its directories are not the cause. `candidates`
    * are the nodes that would otherwise accept the task.
    */
-  getError(candidates: readonly NodeInfo[]): TaskError | undefined {
+  getError(candidates: readonly OccupiedNode[]): TaskError | undefined {
     const writer = this.#findWriter();
     if (writer) return isUnreachableWriter(writer) ? createSharedWriterError(writer, this.#view) : NO_ERROR;
     const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
@@ -139,7 +144,7 @@ export class DirectoryRequirement implements PlacementRequirement {
    * a symlink to the data folder of another service's server. The task waits only if that would be a conflict, and the
    * node has reported on the other folder, which shows that it can report on this one too.
    */
-  #describeUnresolved(info: NodeInfo): string {
+  #describeUnresolved(info: OccupiedNode): string {
     const isUnknown = ({ directory }: WorkloadMount): boolean =>
       getHostPathState(info.node, directory.path).content === 'unknown';
     const sources = listHostBinds(this.#task).map(({ path }) => path);
@@ -149,11 +154,11 @@ export class DirectoryRequirement implements PlacementRequirement {
     for (const own of unresolved) {
       const wouldConflict = (other: Workload, { directory, expanded }: WorkloadMount): boolean => {
         const linked = { ...this.#workload, mounts: [{ ...own, directory, expanded }] };
-        return findMountOverlaps(linked, other, info.node).some(isConflict);
+        return findMountOverlaps(linked, other, info.node, this.#view).some(isConflict);
       };
       const other = [...info.listTasksWithMounts()]
         .map((task) => getWorkload(task, this.#view))
-        .concat(listFolderOwners(this.#view, info.node).map(getServiceWorkload))
+        .concat(this.#listRivals(({ node_id }) => node_id === info.node.id).map(({ workload }) => workload))
         .filter(({ service }) => service !== this.#workload.service)
         .find((one) => listWrittenFolders(one).some((mount) => !isUnknown(mount) && wouldConflict(one, mount)));
       if (other)
@@ -166,11 +171,11 @@ export class DirectoryRequirement implements PlacementRequirement {
     return (this.#awaited ??= { writer: findAwaitedWriter(this.#task, this.#workload, this.#view) }).writer;
   }
 
-  #findHolder(info: NodeInfo): DirectoryHolder | undefined {
+  #findHolder(info: OccupiedNode): DirectoryHolder | undefined {
     if (!this.#mayConflict) return undefined;
     const holders = [
       ...this.#listTasksOnNode(info).flatMap((task) => this.#compareTask(task, info.node)),
-      ...this.#findLastWriters(info.node),
+      ...this.#findLastWriters(this.#withSharedPaths(info.node)),
       ...this.#findOnTrueCopies(),
       ...this.#findOnOtherNodes(this.#withSharedPaths(info.node)),
     ];
@@ -178,9 +183,9 @@ export class DirectoryRequirement implements PlacementRequirement {
   }
 
   /** Callers omit the task that this one follows, to free its resources. It still has its directories. */
-  #listTasksOnNode(info: NodeInfo): Task[] {
+  #listTasksOnNode(info: OccupiedNode): Task[] {
     const followed = this.#view.tasks.get(this.#task.follows);
-    const isOnNode = followed?.node_id === info.id && occupiesNode(followed);
+    const isOnNode = followed?.node_id === info.node.id && occupiesNode(followed);
     return [...info.listTasksWithMounts(), ...(isOnNode ? [followed] : [])];
   }
 
@@ -202,49 +207,55 @@ export class DirectoryRequirement implements PlacementRequirement {
     // Each node has a tmpfs volume of its own, so a task would not wait there, but leave the volume's other users.
     const areSoleWriters = ({ own, other }: MountOverlap): boolean =>
       [own, other].every(expectsNoOtherWriter) && own.isSoleTask && classifyStorage(own.expanded).kind !== 'memory';
-    return findMountOverlaps(this.#workload, workload, node && this.#withSharedPaths(node))
+    return findMountOverlaps(this.#workload, workload, node && this.#withSharedPaths(node), this.#view)
       .filter((overlap) => isConflict(overlap) || (mayBeFormer && areSoleWriters(overlap)))
       .map((overlap) => ({ workload, overlap, isLeaving }));
   }
 
-  /**
-   * Finds services that wrote to the directory last. A service keeps its directories between two of its tasks, and
-   * while it is stopped. `nodes` all reach the directory, so the latest of their records decides.
-   */
-  #findLastWriters(
-    node: Node,
-    nodes: readonly Node[] = [node],
-    services: readonly string[] = listRecords(node).map(({ service }) => service),
-  ): DirectoryHolder[] {
-    const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
-      findLatestWrite(
-        nodes.flatMap(listRecords).filter((record) => record.service === name && isSameDirectory(record, named)),
-        compareByTime,
-      );
-    return [...new Set(services)].flatMap((name) => {
-      const service = name === this.#task.service_name ? undefined : this.#view.services.byName(name);
-      if (!service) return [];
-      return this.#compare(getServiceWorkload(service), node, false).filter(({ overlap }) => {
-        const [otherWrite, ownWrite] = [
-          findLastWrite(name, overlap.other),
-          findLastWrite(this.#task.service_name, overlap.own),
-        ];
-        return (
-          otherWrite !== undefined &&
-          (!ownWrite || compareByTime(otherWrite, ownWrite) > 0) &&
-          this.#mayReturn(service, node)
-        );
+  /** Returns the other services that have started on a directory which may be one of the task's. */
+  #listRivals(matches: (writer: DirectoryWriter) => boolean): { service: Service; workload: Workload }[] {
+    const view = this.#view;
+    const volumes = new Set(this.#workload.mounts.map(({ directory }) => directory.volume));
+    this.#nearbyWriters ??= listWriters(
+      [...view.datasets.values()].filter(({ location }) => volumes.has(resolveDevice(location).volume)),
+    ).filter(({ service }) => service !== this.#task.service_name);
+    return [...new Set(this.#nearbyWriters.filter(matches).map(({ service }) => service))]
+      .flatMap((name) => view.services.byName(name) ?? [])
+      .map((service) => ({ service, workload: getServiceWorkload(service, view) }));
+  }
+
+  /** A service keeps its directories between two of its tasks, and while it is stopped, until another one has had them. */
+  #findLastWriters(node: Node): DirectoryHolder[] {
+    const view = this.#view;
+    const name = this.#task.service_name;
+    const isShared = this.#workload.mounts.some((mount) => isOnSharedStorage(mount, [node]));
+    const isNear = (writer: DirectoryWriter): boolean =>
+      writer.node_id === node.id || findCommonVolume(view, name, writer) !== undefined;
+    const listWritersOfFiles = (service: string, mount: WorkloadMount): DirectoryWriter[] =>
+      listMountWriters(view, mount, [node]).filter((writer) => {
+        const other = this.#withSharedPaths(view.nodes.get(writer.node_id) ?? node);
+        const sharesStorage = [node, other].every((each) => isOnSharedStorage(mount, [each]));
+        return writer.service === service && (isNear(writer) || sharesStorage);
       });
-    });
+    return this.#listRivals((writer) => isShared || isNear(writer)).flatMap(({ service, workload }) =>
+      this.#compare(workload, node, false).filter(({ overlap: { own, other } }) => {
+        const writers = listWritersOfFiles(workload.service, other);
+        if (findLastOrder(writers) <= findLastOrder(listWritersOfFiles(name, own))) return false;
+        const volume = writers.flatMap((writer) => findCommonVolume(view, name, writer) ?? [])[0];
+        if (!volume && !isOnSharedStorage(other, [node])) return this.#mayReturn(service, node);
+        const home = view.nodes.get(volume?.node_id ?? '');
+        return (home ? [home] : [...view.nodes.values()]).some((each) => mayRunOnNode(service, each));
+      }),
+    );
   }
 
   /** Whether the service may get a task on the node again. */
   #mayReturn(service: Service, node: Node): boolean {
-    const { replicas } = service.spec.mode.replicated ?? {};
-    if (replicas === 0 || !fitsPlacement(node, service)) return false;
     const isElsewhere = (task: Task): boolean =>
       task.node_id !== node.id && isDesiredToRun(task) && mayHaveContainer(task, this.#view);
-    return replicas !== 1 || ![...this.#view.tasks.byService(service.id)].some(isElsewhere);
+    const hasLeft =
+      service.spec.mode.replicated?.replicas === 1 && [...this.#view.tasks.byService(service.id)].some(isElsewhere);
+    return mayRunOnNode(service, node) && !hasLeft;
   }
 
   /**
@@ -256,53 +267,9 @@ export class DirectoryRequirement implements PlacementRequirement {
     return (this.#volumeHolders ??= this.#workload.mounts
       .flatMap(({ directory }) => (isHostFolder(directory) ? [] : [...view.volumes.byName(directory.volume)]))
       .filter(({ services, has_driver }) => !has_driver && services.includes(this.#task.service_name))
-      .flatMap((volume) => {
-        const node = view.nodes.get(volume.node_id);
-        const others = listTasksOnTrueCopy(view, volume).filter(
-          (task) => mayHaveContainer(task, view) && task.service_id !== this.#task.service_id,
-        );
-        return [
-          ...others.flatMap((task) => this.#compareTask(task, node)),
-          ...(node ? this.#findLastWritersOfCopy(volume, node) : this.#findLastWritersWithoutCopy(volume)),
-          ...this.#findWritersOnRemovedNodes(volume),
-        ];
-      }));
-  }
-
-  /** After a move, a restore or a switchover, the records of the data's last writer are still on its former node. */
-  #findLastWritersOfCopy(volume: Volume, node: Node): DirectoryHolder[] {
-    const nodes = [...this.#view.nodes.values()];
-    const elsewhere = this.#hasWritten(volume, node) ? [] : this.#findLastWriters(node, nodes, volume.services);
-    return [...this.#findLastWriters(node), ...elsewhere];
-  }
-
-  /** A volume that starts again empty has no node until a task chooses one. That choice belongs to its last writer. */
-  #findLastWritersWithoutCopy({ services }: Volume): DirectoryHolder[] {
-    const nodes = [...this.#view.nodes.values()];
-    return nodes.flatMap((node) => this.#findLastWriters(node, nodes, services));
-  }
-
-  /**
-   * The records of a removed node are gone, but tasks still name the node on which their slot had data. Their service
-   * comes before one that has never had the volume.
-   */
-  #findWritersOnRemovedNodes(volume: Volume): DirectoryHolder[] {
-    const view = this.#view;
-    const nodes = [...view.nodes.values()];
-    const { service_id, data_node_id } = this.#task;
-    const hasHadVolume =
-      data_node_id !== '' ||
-      hasRunOnRemovedNode(service_id, view) ||
-      nodes.some((node) => this.#hasWritten(volume, node));
-    if (hasHadVolume) return [];
-    return listBoundServices(view, volume)
-      .filter(({ id }) => hasRunOnRemovedNode(id, view))
-      .filter((service) => nodes.some((node) => this.#mayReturn(service, node)))
-      .flatMap((service) => this.#compare(getServiceWorkload(service), view.nodes.get(volume.node_id), false));
-  }
-
-  #hasWritten({ name }: Volume, node: Node): boolean {
-    return listRecords(node).some(({ service, volume }) => volume === name && service === this.#task.service_name);
+      .flatMap((volume) => listTasksOnTrueCopy(view, volume))
+      .filter((task) => mayHaveContainer(task, view) && task.service_id !== this.#task.service_id)
+      .flatMap((task) => this.#compareTask(task, view.nodes.get(task.node_id))));
   }
 
   #withSharedPaths(node: Node): Node {
@@ -318,45 +285,32 @@ export class DirectoryRequirement implements PlacementRequirement {
         mayHaveContainer(task, view) &&
         this.#compareTask(task, view.nodes.get(task.node_id)).length > 0,
     );
-    const nodes = [...view.nodes.values()].map((other) => this.#withSharedPaths(other));
-    this.#remoteWriters ??= nodes.flatMap((other) =>
-      this.#findLastWriters(other, nodes).map((holder) => ({ holder, other })),
-    );
-    const lastWriters = this.#remoteWriters.flatMap(({ holder, other }) =>
-      isSharedStorage(holder.overlap, [node], [other]) ? holder : [],
-    );
-    const running = this.#remoteTasks.flatMap((task) => {
-      const otherNodes = nodes.filter(({ id }) => id === task.node_id && id !== node.id);
-      const holders = otherNodes.length > 0 ? this.#compareTask(task, otherNodes[0]) : [];
-      return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], otherNodes));
+    return this.#remoteTasks.flatMap((task) => {
+      const other = task.node_id === node.id ? undefined : view.nodes.get(task.node_id);
+      const nodes = other ? [this.#withSharedPaths(other)] : [];
+      return nodes
+        .flatMap((each) => this.#compareTask(task, each))
+        .filter(({ overlap }) => isSharedStorage(overlap, [node], nodes));
     });
-    return [...running, ...lastWriters];
   }
 }
 
-/** Returns the services that have a host folder on the node, also between two of their tasks. */
-function listFolderOwners(view: StoreView, node: Node): Service[] {
-  const data = withDatasets(view);
-  return node.host_paths
-    .flatMap(({ path }) => listDirectoryUses(data, { volume: '', path, device: '', data_folder: '' }))
-    .flatMap((use) => (use.is_bound && use.node_id === node.id && view.services.byName(use.owner)) || []);
-}
+const findLastOrder = (writers: readonly DirectoryWriter[]): number =>
+  Math.max(0, ...writers.map(({ is_open, order }) => (is_open ? Infinity : order)));
 
-const listRecords = ({ description }: Node): WriteRecord[] => description?.write_records ?? [];
-
-const hasRunOnRemovedNode = (serviceId: string, view: StoreView): boolean =>
-  [...view.tasks.byService(serviceId)].some((task) => {
-    const nodeId = task.running_since === '' ? task.data_node_id : task.node_id;
-    return !task.run && nodeId !== '' && !view.nodes.get(nodeId);
-  });
+const mayRunOnNode = (service: Service, node: Node): boolean =>
+  service.spec.mode.replicated?.replicas !== 0 && fitsPlacement(node, service);
 
 const listWrittenFolders = ({ mounts }: Workload): WorkloadMount[] =>
   mounts.filter(({ mayConflict, directory }) => mayConflict && isHostFolder(directory));
 
 const serviceWorkloadCache = new WeakMap<Service, Workload>();
 
-function getServiceWorkload(service: Service): Workload {
-  return serviceWorkloadCache.getOrInsertComputed(service, () =>
-    toWorkload(buildFirstSlotTask(service.spec, service.id), service),
+function getServiceWorkload(service: Service, view: StoreView): Workload {
+  const anonymous_volumes = [...view.volumes.byOwner(service.spec.name)].flatMap(({ name, anonymous }) =>
+    anonymous && keepsAnonymousVolume(service.spec, anonymous.target) ? { name, target: anonymous.target } : [],
   );
+  const describe = (): Workload =>
+    toWorkload(withKeptVolumes({ ...buildFirstSlotTask(service.spec, service.id), anonymous_volumes }), service);
+  return anonymous_volumes.length > 0 ? describe() : serviceWorkloadCache.getOrInsertComputed(service, describe);
 }

@@ -1,4 +1,5 @@
 import { isWildcardAddress } from '../../../lib/ip.js';
+import { hasMounts } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun } from '../../../model/task/state.js';
 import type { GenericResource, Node, PortConfig, Task } from '../../../proto/types.js';
 import { GenericResourceLedger } from './generic-resources.js';
@@ -84,7 +85,7 @@ export class NodeInfo {
       else this.#portUseCounts.set(key, useCount);
     }
     if (sign < 0) this.#tasksWithMounts.delete(task.id);
-    else if (task.spec.container_spec.mounts.length > 0) this.#tasksWithMounts.set(task.id, task);
+    else if (hasMounts(task)) this.#tasksWithMounts.set(task.id, task);
     if (!isDesiredToRun(task)) return;
     this.activeTasks += sign;
     this.#taskCounter.adjustCount(task.service_id, this, sign);

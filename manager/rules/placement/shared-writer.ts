@@ -39,7 +39,7 @@ function needsExclusiveAccess(task: Task, { mounts }: Workload, view: StoreView)
   const nodes = [...view.nodes.values()];
   return (
     mounts.some((mount) => mount.mayConflict && mount.isSoleTask && isOnSharedStorage(mount, nodes)) ||
-    listExclusiveMounts(task, view.services.get(task.service_id), nodes).length > 0
+    listExclusiveMounts(task, view.services.get(task.service_id), view).length > 0
   );
 }
 
@@ -48,7 +48,7 @@ function findConflictingWriter(other: Task, workload: Workload, view: StoreView)
   const service = view.services.get(other.service_id);
   const stored = view.nodes.get(other.node_id);
   const node = stored && assumeSharedPaths(view.nodes.values())(stored);
-  const conflicts = findMountOverlaps(workload, toWorkload(other, service), node).filter(
+  const conflicts = findMountOverlaps(workload, toWorkload(other, service), node, view).filter(
     (overlap) => isConflict(overlap) || (overlap.verdict === 'copy' && !service),
   );
   if (conflicts.length === 0) return undefined;

@@ -1,5 +1,6 @@
 /** Refuses replicas that would be several servers on the files of one volume. */
 import { swarmError } from '../../../lib/errors.js';
+import { findDatabase } from '../../../model/dataset/writers.js';
 import { isDatabasePath } from '../../../model/directories/servers.js';
 import { hasDefaultCommand } from '../../../model/directories/programs.js';
 import {
@@ -23,11 +24,11 @@ import type { StoreView } from '../../store/types.js';
  */
 export function checkServerReplicas(view: StoreView, spec: ServiceSpec): void {
   const stored = view.services.byName(spec.name);
-  const existing = stored ? listContestedMounts(stored).map(({ source }) => source) : [];
-  const next = withSharedVolumes(view, stored, { spec, database_mounts: stored?.database_mounts ?? [] });
-  const mount = listContestedMounts(next).find(({ source }) => !existing.includes(source));
+  const existing = stored ? listContestedMounts(view, stored).map(({ source }) => source) : [];
+  const next = withSharedVolumes(view, stored, { spec });
+  const mount = listContestedMounts(view, next).find(({ source }) => !existing.includes(source));
   if (!mount) return;
-  const isKnownServer = mount.dataPath !== undefined || mount.database !== undefined;
+  const isKnownServer = mount.dataPath !== undefined || findDatabase(view, spec.name, mount, []) !== undefined;
   const conflict = [
     `the replicas of ${spec.name} would be several servers on the files of the volume ${mount.source}, so use one replica`,
     `For a separate store in each, put {{.Task.Slot}} into the volume's name`,
@@ -40,14 +41,14 @@ export function checkServerReplicas(view: StoreView, spec: ServiceSpec): void {
  * Besides known servers, this guesses by the image and the target. The replicas of a new service start together, before
  * any node has seen a database's files, so nothing else would hold the second one.
  */
-function listContestedMounts(service: Pick<Service, 'spec' | 'shared_volumes' | 'database_mounts'>): WorkloadMount[] {
+function listContestedMounts(view: StoreView, service: Pick<Service, 'spec' | 'shared_volumes'>): WorkloadMount[] {
   const task = buildFirstSlotTask(service.spec);
   const workload = toWorkload(task, service);
   const spec = resolveSharing(service);
   const shared = workload.mounts.filter(({ source, isSoleTask }) => !isSoleTask && isSharedBy(spec, source));
   if (shared.length === 0) return [];
   const { container } = workload;
-  const conflicts = findMountOverlaps(workload, workload).filter(isConflict);
+  const conflicts = findMountOverlaps(workload, workload, undefined, view).filter(isConflict);
   const mayBeServer = (mount: WorkloadMount): boolean =>
     expectsNoOtherWriter(mount) &&
     (isStatefulImage(container.image) || (isDatabasePath(mount.target) && hasDefaultCommand(container)));

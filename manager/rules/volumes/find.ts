@@ -5,7 +5,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { suggestName } from '../../../lib/suggestion.js';
-import { isAtLeast, isTerminal } from '../../../model/task/state.js';
+import { hasStarted, isAtLeast, isTerminal } from '../../../model/task/state.js';
 import { selectIntendedVolumes, createNodeNameLookup, formatVolumeRef } from '../../../model/volume/refs.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -74,10 +74,6 @@ export function listTasksOnTrueCopy(view: StoreView, { name, node_id }: Pick<Vol
     (task) => task.node_id === node_id && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state),
   );
 }
-
-/** Whether the task's program may have written to its volumes. */
-export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
-  running_since !== '' || state === 'starting' || state === 'complete';
 
 /**
  * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark tells

@@ -7,30 +7,28 @@
  * manager/data/host-paths/README.md has the full rules.
  */
 import { formatShortList } from '../../../lib/short-list.js';
+import { locateHostPath } from '../../../model/dataset/reports.js';
+import { hasChanged, listDirectoryUses } from '../../../model/dataset/use.js';
+import { isFolderWritten, listDirectoryWriters } from '../../../model/dataset/writers.js';
 import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
 import {
-  findHostPathEntry,
   getHostPathState,
   hasContent,
   isMissingOrEmpty,
   isPathEntryOutdated,
-  isWrittenByAnyName,
   mayReachSameData,
 } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { listVolumeBindings } from '../../../model/volume/binding.js';
 import type { MountingTask } from '../../../model/volume/names.js';
-import type { Node, Service, Task } from '../../../proto/types.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import type { HostPath, Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import {
-  listPathDataNodes,
-  findCurrentNode,
-  listPathSharers,
-  listLastWriterNodes,
-  type PathSharer,
-} from './host-path-homes.js';
+import { withDatasets } from '../datasets/view.js';
+import { isOnLostNode } from '../tasks/task.js';
 
 export interface PathRequirement extends HostBind {
   /**
@@ -99,7 +97,7 @@ export class HostPathPlacement {
   readonly #dataBinds: readonly HostBind[];
 
   constructor(view: StoreView, task: MountingTask, service: Service | undefined, binds: readonly HostBind[]) {
-    this.#view = view;
+    this.#view = withDatasets(view);
     this.#service = service;
     this.#dataBinds = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
     this.requirements = binds.map((bind) => ({
@@ -172,45 +170,44 @@ export class HostPathPlacement {
    */
   #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'nodesWithPath'> {
     const view = this.#view;
-    const filterFitting = (nodes: readonly Node[]): Node[] => nodes.filter((node) => fitsPlacement(node, service));
-    const listWriterNodes = (includes: (other: Service) => boolean): Node[] => {
-      const writers = listPathSharers(view, service, path).filter((other) => other.writes && includes(other.service));
-      return filterFitting([...new Set(writers.flatMap((other) => listPathDataNodes(view, other.service, path)))]);
+    const homes = listDirectoryWriters(view, locateHostPath(path)).filter(({ home }) => home === 'current');
+    const listHomes = (owner: Service): Node[] => {
+      const stored = homes.flatMap((home) => (home.service === owner.spec.name && view.nodes.get(home.node_id)) || []);
+      return stored.length > 0 ? stored : [findCurrentNode(view, owner, path) ?? []].flat();
     };
-    const toRequirement = (needs: PathRequirement['needs'], nodesWithPath: Node[]) =>
-      nodesWithPath.length > 0 ? { needs, nodesWithPath } : undefined;
-    if (!writes)
-      return (
-        toRequirement(
-          'copy',
-          listWriterNodes(() => true),
-        ) ?? NO_DATA_NEEDED
+    const listSharerHomes = (includesJobs: boolean): Node[] =>
+      listPathSharers(view, service, path).flatMap((other) =>
+        other.writes && (includesJobs || !isJob(other.service.spec)) ? listHomes(other.service) : [],
       );
+    const toTerm = (needs: PathRequirement['needs'], nodes: readonly Node[]) => {
+      const nodesWithPath = [...new Set(nodes)].filter((node) => fitsPlacement(node, service));
+      return nodesWithPath.length > 0 ? { needs, nodesWithPath } : undefined;
+    };
+    if (!writes) return toTerm('copy', listSharerHomes(true)) ?? NO_DATA_NEEDED;
 
     // A job works on the data of a service, even after that data has moved.
-    const jobRequirement = isJob(service.spec)
-      ? toRequirement(
-          'home',
-          listWriterNodes(({ spec }) => !isJob(spec)),
-        )
-      : undefined;
-    const ownDataNodes = listPathDataNodes(view, service, path);
-    const mayHaveData = (node: Node): boolean =>
-      node.status.state !== 'ready' || !isMissingOrEmpty(getHostPathState(node, path));
-    const listNodesWithData = (): Node[] =>
-      filterFitting([...view.nodes.values()].filter((node) => holdsData(node, path)));
-    const isUsedByService = (node: Node): boolean => (findHostPathEntry(node, path)?.services.length ?? 0) > 0;
+    const own = (isJob(service.spec) && toTerm('home', listSharerHomes(false))) || toTerm('home', listHomes(service));
+    if (own) return own;
+    const excluded = listHomes(service).filter(
+      (node) => !canReportPaths(node) || !isMissingOrEmpty(getHostPathState(node, path)),
+    );
+    if (excluded.length > 0) return { needs: 'copy', nodesWithPath: excluded };
+    const filled = [...view.nodes.values()].filter(
+      (node) => holdsData(view, node, path) && fitsPlacement(node, service),
+    );
+    // In a new swarm, only the nodes remember the service.
+    const lastChanged = listDirectoryUses(view, locateHostPath(path))
+      .filter((use) => use.owner === service.spec.name && hasChanged(use))
+      .sort((a, b) => b.change_epoch - a.change_epoch)
+      .flatMap((use) => filled.filter(({ id }) => id === use.node_id));
     return (
-      jobRequirement ??
-      toRequirement('home', filterFitting(ownDataNodes)) ??
-      toRequirement('copy', ownDataNodes.filter(mayHaveData)) ??
-      toRequirement(
+      toTerm('home', listSharerHomes(true)) ??
+      toTerm('home', lastChanged.slice(0, 1)) ??
+      toTerm(
         'home',
-        listWriterNodes(() => true),
+        filled.filter(({ id }) => homes.some(({ node_id }) => node_id === id)),
       ) ??
-      toRequirement('home', listLastWriterNodes(view, listNodesWithData(), service, path)) ??
-      toRequirement('home', listNodesWithData().filter(isUsedByService)) ??
-      toRequirement('home', listNodesWithData()) ??
+      toTerm('home', filled) ??
       NO_DATA_NEEDED
     );
   }
@@ -229,8 +226,10 @@ export class HostPathPlacement {
     // Decide whether the folder on this node counts as a copy. For a task that writes, any content counts: such a task
     // needs a copy only when its constraints exclude the data's nodes, so the user has chosen this node. For a task
     // that only reads, a folder that a task has written to does not count, since it may be an outdated leftover.
-    const isLeftover = !writes && isWrittenByAnyName(node, path);
-    const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && !isLeftover;
+    const isLeftover = (entry: HostPath): boolean =>
+      (entry.real_path || entry.path) === (pathState.real_path || path) &&
+      isFolderWritten(this.#view, node, entry.path);
+    const isCopy = needs === 'copy' && !isMissingOrEmpty(pathState) && (writes || !node.host_paths.some(isLeftover));
     if (!isCopy && !nodesWithPath.some((home) => mayReachSameData(getHostPathState(home, path), pathState)))
       return 'elsewhere';
     return isMissing ? 'missing' : undefined;
@@ -251,12 +250,41 @@ export class HostPathPlacement {
 const NO_DATA_NEEDED = { needs: 'any', nodesWithPath: [] } as const;
 
 /** Whether the node has data at the path. Its last report may be older than what a task wrote there. */
-export function holdsData(node: Node, path: string): boolean {
-  const entry = findHostPathEntry(node, path);
+export function holdsData(view: StoreView, node: Node, path: string): boolean {
+  const state = getHostPathState(node, path);
   return (
-    entry !== undefined && (hasContent(entry) || (entry.written && (!canReportPaths(node) || !isMissingOrEmpty(entry))))
+    hasContent(state) || ((!canReportPaths(node) || !isMissingOrEmpty(state)) && isFolderWritten(view, node, path))
   );
 }
+
+/**
+ * Returns the node of the service's task with the path, which has no home there until it starts. A task does not count
+ * if its node was lost before it accepted the task.
+ */
+function findCurrentNode(view: StoreView, { id }: Service, path: string): Node | undefined {
+  const isPlaced = (task: Task): boolean =>
+    isDesiredToRun(task) &&
+    occupiesNode(task) &&
+    (task.status.state !== 'assigned' || !isOnLostNode(task, view)) &&
+    listHostBinds(task).some((bind) => bind.path === path);
+  return view.nodes.get([...view.tasks.byService(id)].findLast(isPlaced)?.node_id ?? '');
+}
+
+/** Another service that mounts the same host path, and whose tasks must run on the node that has the path's data. */
+interface PathSharer {
+  service: Service;
+  /** The task that the service would create now. */
+  task: MountingTask;
+  writes: boolean;
+}
+
+const listPathSharers = (view: StoreView, own: Service, path: string): PathSharer[] =>
+  [...view.services.values()].flatMap((service) => {
+    if (service.id === own.id || service.spec.task_template.container_spec.mounts.length === 0) return [];
+    const task = buildFirstSlotTask(service.spec, service.id);
+    const bind = listHostBinds(task).find((each) => each.path === path);
+    return bind && mustFollowData(service.spec, bind, task) ? [{ service, task, writes: bind.writes }] : [];
+  });
 
 /** Another service that writes to a folder without data, and the nodes on which it lacks its other folders. */
 export interface SharerConflict {

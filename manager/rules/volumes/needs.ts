@@ -6,7 +6,7 @@
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
-import { isDesiredToRun } from '../../../model/task/state.js';
+import { hasStarted, isDesiredToRun } from '../../../model/task/state.js';
 import { isRelocating } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import {
@@ -24,7 +24,7 @@ import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isOnLostNode } from '../tasks/task.js';
-import { hasStarted, hasUsedTrueCopy, listTasksOnTrueCopy } from './find.js';
+import { hasUsedTrueCopy, listTasksOnTrueCopy } from './find.js';
 
 /** A volume whose true copy a task needs. */
 export interface VolumeNeed extends VolumeBinding {

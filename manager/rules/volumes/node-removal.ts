@@ -2,6 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { capitalize } from '../../../lib/human.js';
 import { formatShortList } from '../../../lib/short-list.js';
+import { listFolderOwners } from '../../../model/dataset/writers.js';
 import { describeSharedWriter, listKeptDirectories } from '../../../model/directories/shared-writers.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
@@ -11,6 +12,7 @@ import { buildSlotTasks } from '../../../model/volume/policy.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
 import type { Node, Service } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { withDatasets } from '../datasets/view.js';
 import { holdsData, HostPathPlacement } from './host-path-placement.js';
 
 /**
@@ -46,8 +48,11 @@ function describeFolders(view: StoreView, node: Node): string[] {
     isLocalFolder(node, path) && !successors.some((other) => hasContent(getHostPathState(other, path)));
   const used = [...view.services.values()].flatMap((service) => listNeededFolders(view, service, node));
   // A removed stack may be deployed again.
-  const unused = node.host_paths.flatMap(({ path, services }) =>
-    services.some((name) => !view.services.byName(name)) && holdsData(node, path) ? path : [],
+  const data = withDatasets(view);
+  const unused = node.host_paths.flatMap(({ path }) =>
+    listFolderOwners(data, node, path).some((name) => !view.services.byName(name)) && holdsData(data, node, path)
+      ? path
+      : [],
   );
   const folders = [...new Set([...used, ...unused])].filter(isOnlyCopy).sort();
   return folders.length === 0

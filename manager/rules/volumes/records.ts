@@ -10,7 +10,7 @@ import { isReproducibleVolume } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
-import { isAtLeast, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
+import { hasStarted, isAtLeast, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
 import {
   listBoundVolumeNames,
@@ -38,7 +38,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { listSlotAnonymousVolumes } from '../tasks/anonymous-volumes.js';
 import { findCreatorStack, mayMount } from './creator.js';
-import { findFreeId, hasStarted, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
+import { findFreeId, hasUsedTrueCopy, formatNodeName, listTasksOnTrueCopy } from './find.js';
 import { mergeVolumePolicies, listBackupSetStacks, type VolumeConsumer } from './policy.js';
 import { isWorthKeeping } from './retention.js';
 import { withWriteGap } from './write-gap.js';

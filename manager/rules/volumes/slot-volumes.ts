@@ -113,6 +113,7 @@ export function findWriteConflict(old: Task, service: Service, view: StoreView):
     toWorkload(next, service),
     toWorkload(old, service),
     view.nodes.get(old.node_id),
+    view,
   ).find(isConflict)?.own.named;
   return directory && { code: directory.volume ? 'volume' : 'folder', subject: directory.volume || directory.path };
 }

@@ -61,7 +61,7 @@ function isUncheckedServer(old: Task, service: Service, view: StoreView): boolea
   if (hasHealthOrReadyCheck(spec.task_template) || spec.routes.some(leadsToTasks)) return false;
   const workload = toWorkload(old, service);
   const node = view.nodes.get(old.node_id);
-  return workload.mounts.some((mount) => mount.mayConflict && hasDatabase(workload, mount, node ? [node] : []));
+  return workload.mounts.some((mount) => mount.mayConflict && hasDatabase(workload, mount, node ? [node] : [], view));
 }
 
 export const movesStartFirst = (old: Task, service: Service, view: StoreView): boolean =>

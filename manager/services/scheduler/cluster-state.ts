@@ -6,6 +6,7 @@ import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
 import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import { listHostBinds } from '../../../model/host-paths/binds.js';
+import { hasMounts } from '../../../model/service/local-volumes.js';
 import { isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -58,11 +59,7 @@ function affectsHostPaths(event: StoreEvent): boolean {
 function mayFreeDirectory(event: StoreEvent): boolean {
   if (event.kind !== 'task') return ['service', 'cluster', 'dataset'].includes(event.kind);
   const task = event.object;
-  return (
-    task.node_id !== '' &&
-    task.spec.container_spec.mounts.length > 0 &&
-    (event.action === 'remove' || !occupiesNode(task))
-  );
+  return task.node_id !== '' && hasMounts(task) && (event.action === 'remove' || !occupiesNode(task));
 }
 
 /**
@@ -357,7 +354,7 @@ export class ClusterState {
       group = new PendingTaskGroup(key, task);
       this.#groups.set(key, group);
       if (task.slot !== 0 && listHostBinds(task).length > 0) this.groupsWithBinds.add(group);
-      if (task.spec.container_spec.mounts.length > 0) this.groupsWithMounts.add(group);
+      if (hasMounts(task)) this.groupsWithMounts.add(group);
       for (const name of group.volumes)
         this.#byVolume.set(name, (this.#byVolume.get(name) ?? new Set<PendingTaskGroup>()).add(group));
     }

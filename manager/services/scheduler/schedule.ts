@@ -12,7 +12,7 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { needsAddresses } from '../../../model/network/needs.js';
 import { findIsolatedNodes } from '../../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
-import { listTaskVolumes } from '../../../model/service/local-volumes.js';
+import { hasMounts, listTaskVolumes } from '../../../model/service/local-volumes.js';
 import { listTmpfsVolumes } from '../../../model/volume/tmpfs.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
@@ -447,7 +447,7 @@ class SchedulingPass {
       status,
     };
     this.#state.reserve(to);
-    if (task.spec.container_spec.mounts.length > 0) this.#draft.tasks.put(to);
+    if (hasMounts(task)) this.#draft.tasks.put(to);
     this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claimVolumes(writes) }) });
   }
 

@@ -15,8 +15,7 @@ import type { StoreEvent } from '../../../store/types.js';
 import { toUserVisibleEvent } from './resources.js';
 
 /** Whether the managers have written one of their own records, which changes nothing that clients can see. */
-const isBookkeeping = (old: Service, next: Service): boolean =>
-  !isSameMessage([old.pulled_images, old.database_mounts], [next.pulled_images, next.database_mounts]);
+const isBookkeeping = (old: Service, next: Service): boolean => !isSameMessage(old.pulled_images, next.pulled_images);
 
 export function toDockerEvent(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;

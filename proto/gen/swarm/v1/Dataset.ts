@@ -3,6 +3,7 @@
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { DirectoryLocationInput as _swarm_v1_DirectoryLocationInput, DirectoryLocation as _swarm_v1_DirectoryLocation } from '../../swarm/v1/DirectoryLocation.js';
 import type { DatasetUseInput as _swarm_v1_DatasetUseInput, DatasetUse as _swarm_v1_DatasetUse } from '../../swarm/v1/DatasetUse.js';
+import type { DatasetWriterInput as _swarm_v1_DatasetWriterInput, DatasetWriter as _swarm_v1_DatasetWriter } from '../../swarm/v1/DatasetWriter.js';
 
 export interface DatasetInput {
   'id'?: (string);
@@ -12,6 +13,7 @@ export interface DatasetInput {
   'location'?: (_swarm_v1_DirectoryLocationInput | null);
   'database'?: (string);
   'uses'?: (_swarm_v1_DatasetUseInput)[];
+  'writers'?: (_swarm_v1_DatasetWriterInput)[];
 }
 
 export interface Dataset {
@@ -22,4 +24,5 @@ export interface Dataset {
   'location': (_swarm_v1_DirectoryLocation | null);
   'database': (string);
   'uses': (_swarm_v1_DatasetUse)[];
+  'writers': (_swarm_v1_DatasetWriter)[];
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { runToCompletion } from '../../../lib/slices.js';
+import { listServiceWriters } from '../../../model/dataset/writers.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import { makeNode } from '../../../proto/objects.js';
-import { findSharingProblems } from '../../rules/datasets/sharing-problems.js';
-import { assertServiceVersion } from '../../rules/objects/versions.js';
-import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
+import { findSharingProblems } from './sharing-problems.js';
+import { buildServiceUpdate } from '../specs/service-writes.js';
 import { Hosts } from '../../testing/host-path-cluster.js';
 import { specOf, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
 
@@ -38,26 +38,26 @@ function listRefusals(c: VolumeCluster, names: string[], spec: SpecOverrides): s
   return problems.flatMap(({ kind, text }) => (kind === 'warning' ? [] : text));
 }
 
-test("database recorder: it writes once, restarts no task, and neither hinders a user's update nor is undone by it", async () => {
+const listDatabases = (c: VolumeCluster, name: string): string[] =>
+  listServiceWriters(c.view, name).flatMap(({ database }) => database || []);
+
+test('databases: the fact changes no service, and outlasts its report and an update', async () => {
   const { cluster: c } = await Hosts.start();
   const read = () => c.view.services.byName('db')!;
   await c.deploy('db', program('app:1', ['data:/data']));
   await c.settle(60_000);
   const [before, task] = [read(), c.task('db')];
   await reportDatabase(c, 'db');
-  const after = read();
-  await reportDatabase(c, 'db');
   await c.settle(60_000);
-  assert.deepEqual([read(), after.spec_version, c.task('db').id], [after, before.spec_version, task.id]);
-  assertServiceVersion(after, before.version.index);
+  assert.deepEqual([read(), c.task('db').id], [before, task.id]);
 
   await reportDatabase(c);
   const moment = { view: c.view, now: c.clock.now() };
   await c.change(...buildServiceUpdate(moment, read(), specOf('db', program('app:2', ['data:/data'])), {}));
-  assert.deepEqual(read().database_mounts, [{ target: '/data', volume: 'data', path: '/', database: 'PostgreSQL' }]);
+  assert.deepEqual(listDatabases(c, 'db'), ['PostgreSQL']);
 });
 
-test("database recorder: a database's sidecars are no servers on a node that lacks the database", async () => {
+test("databases: a database's sidecars are no servers on a node that lacks the database", async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;
   hosts.put('files', ['h1:/srv/db', 'h2:/srv/db']);
@@ -71,7 +71,7 @@ test("database recorder: a database's sidecars are no servers on a node that lac
   assert.equal(c.shown('daily'), c.shown('hourly'));
 });
 
-test('database recorder: nor in a plan that changes their mounts', async () => {
+test('databases: nor in a plan that changes their mounts', async () => {
   for (const [target, more] of [
     ['/data', {}],
     [DATA, { args: ['backup'] }],
@@ -86,10 +86,14 @@ test('database recorder: nor in a plan that changes their mounts', async () => {
   }
 });
 
-test('database recorder: a server with a start script is known beside a sidecar with the same target', async () => {
+test('databases: a server with a start script is known beside a sidecar with the same target', async () => {
   const { cluster: c } = await Hosts.start();
   await c.deploy('db', program('app:1', [`data:${DATA}`], { command: ['/start.sh'] }));
   await c.deploy('dump', program('dump:1', [`data:${DATA}`]));
   await reportDatabase(c, 'db', 'dump');
-  assert.equal(c.view.services.byName('db')?.database_mounts.length, 1);
+  await c.remove('dump');
+  await c.setDown('h1');
+  await c.change({ action: 'remove', kind: 'node', object: c.view.nodes.get('h1')! });
+  const copy = program('app:1', [`data:${DATA}`], { command: ['/start.sh'] });
+  assert.match(listRefusals(c, ['copy'], copy).join(), /second PostgreSQL server/);
 });
