@@ -93,6 +93,25 @@ test('agent: describes the node, runs its assigned tasks and reports them', asyn
   await agent.stop();
 });
 
+test("agent: sends the record of a task's start before the statuses that follow the start", async (t) => {
+  const { clock, begin } = await setUp(t);
+  const { agent, transport } = await begin();
+  const spec = {
+    container_spec: { image: 'app', mounts: [{ type: 'volume' as const, source: 'data', target: '/data' }] },
+  };
+  transport.receive(welcome);
+  transport.receive(full([assignedTask('t1', { spec, data_epoch: 7 })]));
+  await clock.advance(100);
+  const events = transport
+    .sent()
+    .flatMap(({ description, status_report }) => [
+      ...(description?.write_records ?? []).map(({ start_epoch }) => `start in epoch ${String(start_epoch)}`),
+      ...(status_report?.updates ?? []).map(({ status }) => String(status?.state)),
+    ]);
+  assert.deepEqual([...new Set(events)], ['start in epoch 7', 'running']);
+  await agent.stop();
+});
+
 test('agent: sends samples of its running tasks, and all of them again in the next session', async (t) => {
   const { clock, engine, begin } = await setUp(t);
   const { agent, transport } = await begin();

@@ -23,7 +23,7 @@ import { Timeline } from './monitoring/timeline/timeline.js';
 import { UsageHistory } from './monitoring/usage/history/history.js';
 import { connectUsagePeers } from './monitoring/usage/history/peers.js';
 import type { ManagerOptions } from './options.js';
-import { admitTransaction } from './rules/datasets/admission.js';
+import { admitTransaction } from './rules/placement/admission.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { Store } from './store/types.js';
 

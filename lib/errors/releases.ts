@@ -14,6 +14,7 @@ export const releaseErrors = {
   DEPLOY_FAILED: defineError('{what} has failed: {why}', 'FAILED_PRECONDITION'),
   DEPLOY_SUPERSEDED: defineError('{what} was {how}', 'ABORTED'),
   VOLUME_HAS_SERVER: defineError('{conflict}', 'FAILED_PRECONDITION'),
+  ASSIGNMENT_REFUSED: defineError('task {task} cannot start on node {node}: {why}', 'FAILED_PRECONDITION'),
   DIRECTORY_IN_USE: defineError(
     '{directory} is in use by the container {container}, which is not a task of this node. Two servers would corrupt the files. To start this task, stop that container',
     'FAILED_PRECONDITION',

@@ -39,6 +39,7 @@ import { FilesetApi, type FilesetApiOptions } from '../data/filesets/requests.js
 import { findHostPaths } from '../data/host-paths/find.js';
 import { measureHostFolder } from '../data/host-paths/measure.js';
 import { withFreshHostPaths, writeWithFreshHostPaths, type HostPathRefresher } from '../data/host-paths/preview.js';
+import { withFolderWriters } from '../data/host-paths/records.js';
 import { fetchFilledVolumes, withFilledVolumes } from '../data/volumes/filled-volumes.js';
 import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
 import { EngineInventory } from '../data/volumes/engine-inventory.js';
@@ -225,8 +226,8 @@ function createHandlers(options: ClusterApiOptions): Handlers {
     getUnlockKey: () => settings.getUnlockKey(),
     issueApiCertificate: (request, { author }) => issueApiCertificate(options, request, author),
 
-    listNodes: (request) => ({ nodes: nodes.list(request) }),
-    getNode: ({ ref }) => nodes.get(ref),
+    listNodes: (request) => ({ nodes: nodes.list(request).map((node) => withFolderWriters(store.view, node)) }),
+    getNode: ({ ref }) => withFolderWriters(store.view, nodes.get(ref)),
     updateNode: (request, call) => updateNode(nodes, request, options, call),
     removeNode: (request) => nodes.remove(request),
     planReboot: (request, call) => planReboot(request, options, call),

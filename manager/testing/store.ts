@@ -1,5 +1,5 @@
 import type { Clock } from '../../lib/clock.js';
-import { admitTransaction } from '../rules/datasets/admission.js';
+import { admitTransaction } from '../rules/placement/admission.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 

@@ -113,9 +113,10 @@ export class WriterObserver {
   #settle(writer: ObservedWriter): DirectoryWriter | undefined {
     const view = this.#view;
     const directory = resolveDevice(writer);
-    const listOrders = (): number[] => listDirectoryWriters(view, directory).map(({ order }) => order);
+    const listOrders = (): number[] =>
+      listDirectoryWriters(view, directory).flatMap(({ service, order }) => (service === this.#name ? [] : order));
     // The nodes' clocks differ, so a start comes after all that the store knows.
-    if (writer.is_open && !writer.wasOpen) writer.order = Math.max(writer.order, ...listOrders()) + 1;
+    if (writer.is_open && !writer.wasOpen) writer.order = Math.max(writer.order, Math.max(0, ...listOrders()) + 1);
     const node = view.nodes.get(writer.node_id);
     const isFolder = isHostFolder(directory) || writer.home !== 'none';
     const hasFolder = node?.host_paths.some(({ path }) => isSameDirectory(locateHostPath(path), directory)) ?? false;

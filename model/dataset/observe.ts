@@ -2,6 +2,7 @@
  * Computes the datasets from what happens: the tasks of services, and the write records of nodes. It is the only writer
  * of datasets, and gives the same result however often it runs.
  */
+import { parseTime } from '../../lib/clock.js';
 import { makeDatasetUse, makeDatasetWriter } from '../../proto/blank.js';
 import { isSameMessage, makeDataset } from '../../proto/objects.js';
 import type { Dataset, DatasetUse, Node, Service, Task, WriteRecord } from '../../proto/types.js';
@@ -10,6 +11,7 @@ import {
   buildWriteRecord,
   getChangeEpoch,
   getStartEpoch,
+  isSameLocation,
   isWritten,
   listWritableMounts,
 } from '../directories/write-records.js';
@@ -196,11 +198,15 @@ export class DatasetObserver {
     const { services } = this.#view;
     const isSuccessor = ({ former_services }: Service): boolean =>
       former_services.some(({ name, epoch }) => name === use.owner && use.bound_epoch <= epoch);
-    const owner = services.byName(use.owner) ?? [...services.byStack(use.stack)].find(isSuccessor);
-    if (!owner) {
-      if (use.isNew) use.is_bound = use.owner === use.service && !uses.some((other) => follows(other, use));
-      return;
+    if (use.is_owner_guessed && use.given_up_epoch === 0 && this.#hasOwnData(use.owner, use))
+      Object.assign(use, { owner: use.service, is_owner_guessed: false, is_bound: true });
+    let owner = services.byName(use.owner) ?? [...services.byStack(use.stack)].find(isSuccessor);
+    if (!owner && use.isNew) {
+      use.is_bound = use.owner === use.service && !uses.some((other) => follows(other, use));
+      owner = use.is_bound ? this.#findEarlySuccessor(use) : undefined;
+      use.is_owner_guessed = owner !== undefined;
     }
+    if (!owner) return;
     const mounts = getServiceMounts(owner.spec);
     const mount = mounts.reaches(this.#view, use) ? mounts.findWritable(use) : undefined;
     use.owner = owner.spec.name;
@@ -211,6 +217,39 @@ export class DatasetObserver {
     }
     use.bound_epoch = Math.max(use.bound_epoch, getDataEpoch(owner));
     use.is_cache = mounts.isMarkedAsCache(mount);
+  }
+
+  /**
+   * Returns the service that restored managers have created in the place of the use's, before its node reported. Their
+   * plan could not ask about that data, so the new service's tasks wait for the same consent.
+   */
+  #findEarlySuccessor(use: DataUse): Service | undefined {
+    const { services, stackRevisions } = this.#view;
+    const cluster = this.#view.cluster();
+    if (use.stack === '' || !cluster?.unsurveyed_nodes.includes(use.node_id)) return undefined;
+    // A revision applies its steps one by one, so the use's own service may be about to return.
+    const revision = stackRevisions.byStack(use.stack).at(-1);
+    if (revision?.state === 'applying' && revision.services.some(({ name }) => name === use.service)) return undefined;
+    const isNew = ({ created_at }: Service): boolean => parseTime(created_at) >= parseTime(cluster.recovered_at);
+    const peers = [...services.byStack(use.stack)];
+    const successor =
+      peers.find(({ spec }) => getServiceMounts(spec).writable.some((mount) => isSameLocation(mount, use))) ??
+      peers.find(
+        (each) =>
+          isNew(each) &&
+          getServiceMounts(each.spec).findAt(use.target)?.isWritable &&
+          !this.#hasOwnData(each.spec.name, use),
+      );
+    return successor && isNew(successor) ? successor : undefined;
+  }
+
+  /** Whether a node remembers the service itself with another directory at the use's target. */
+  #hasOwnData(name: string, use: DataUse): boolean {
+    return [...this.#view.nodes.values()].some((node) =>
+      groupWriteRecords(node)
+        .get(name)
+        ?.some((record) => record.target === use.target && !isSameLocation(record, use)),
+    );
   }
 
   /** A use ends with its volume. That of a folder ends when both its node and the store have forgotten its service. */

@@ -171,7 +171,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "VariableSetting": () => ({ derived_from: [], name: "", value: "", generate: false, visibility: "as_before" }),
   "Dataset": () => ({ uses: [], writers: [], id: "", version: null, created_at: "", updated_at: "", location: null, database: "" }),
   "DatasetWriter": () => ({ service: "", node_id: "", target: "", home: "none", is_open: false, order: 0, database: "" }),
-  "DatasetUse": () => ({ service: "", owner: "", stack: "", target: "", node_id: "", node_name: "", is_bound: false, is_cache: false, is_project_folder: false, bound_epoch: 0, start_epoch: 0, change_epoch: 0, served_epoch: 0, last_write: "", in_use: false, opened_epoch: 0, ready_epoch: 0, given_up_epoch: 0 }),
+  "DatasetUse": () => ({ service: "", owner: "", stack: "", target: "", node_id: "", node_name: "", is_bound: false, is_cache: false, is_project_folder: false, bound_epoch: 0, start_epoch: 0, change_epoch: 0, served_epoch: 0, last_write: "", in_use: false, opened_epoch: 0, ready_epoch: 0, given_up_epoch: 0, is_owner_guessed: false }),
   "FormerService": () => ({ name: "", epoch: 0 }),
   "HostPath": () => ({ services: [], path: "", content: "unknown", shared: false, written: false, asked_after: 0, real_path: "" }),
   "WriteRecord": () => ({ service: "", target: "", volume: "", path: "", is_project_folder: false, epoch: 0, last_write: "", in_use: false, stack: "", database: "", device: "", data_folder: "", start_epoch: 0, change_epoch: 0, former_name: "" }),

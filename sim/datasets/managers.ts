@@ -1,10 +1,11 @@
 /** The transactions of the managers. The real rules make every decision in them. */
 import { must } from '../../lib/assert.js';
-import { formatRfc3339, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { findAwaitedData, findOlderDataError, getDataFields } from '../../manager/rules/datasets/admit.js';
 import { findDataRisks, withDataBinding, type DataOrigin } from '../../manager/rules/datasets/changes.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { ChangeActor } from '../../model/dataset/rebind.js';
+import { writesToVolume } from '../../model/volume/names.js';
 import { makeNode, makeService, makeTask, makeVolume } from '../../proto/objects.js';
 import type { Service, Task, WriteRecord } from '../../proto/types.js';
 import { Violation } from './ghost.js';
@@ -36,7 +37,7 @@ export class Managers {
       makeNode({ id, description: { hostname: id }, status: { state: 'ready' } }),
     );
     return this.stores.withUnsurveyed(
-      { services: [], tasks: [], nodes, volumes: [], datasets: [], unsurveyed: [] },
+      { services: [], tasks: [], nodes, volumes: [], datasets: [], unsurveyed: [], recoveredAt: '' },
       [],
     );
   }
@@ -120,8 +121,19 @@ export class Managers {
   assign(store: StoreState, service: Service, file: StackFile): StoreState {
     return this.#cacheStore(store, 'assign', () => {
       const task = buildTask(service, file);
-      const object = { ...task, ...getDataFields(task, this.stores.getView(store)) };
-      return this.stores.commit(store, [{ action: 'create', kind: 'task', object }]);
+      // The volume tracker has bound the service to the records of its volumes by now.
+      const bindings = store.volumes.flatMap((volume): StoreChange | [] =>
+        writesToVolume(task, volume.name) && !volume.services.includes(task.service_name)
+          ? {
+              action: 'update',
+              kind: 'volume',
+              object: { ...volume, services: [...volume.services, task.service_name].sort() },
+            }
+          : [],
+      );
+      const bound = this.stores.commit(store, bindings);
+      const object = { ...task, ...getDataFields(task, this.stores.getView(bound)) };
+      return this.stores.commit(bound, [{ action: 'create', kind: 'task', object }]);
     });
   }
 
@@ -188,9 +200,10 @@ export class Managers {
   }
 
   restore(backup: StoreState): StoreState {
+    const time = Math.max(0, ...backup.services.map(({ created_at }) => parseTime(created_at))) + 1;
     return this.#cacheStore(backup, 'restore', () =>
       this.stores.withUnsurveyed(
-        backup,
+        { ...backup, recoveredAt: formatRfc3339(time) },
         backup.nodes.map(({ id }) => id),
       ),
     );

@@ -1,7 +1,7 @@
 /** The managers' state as a value. Each transaction passes the real admission control, which observes the datasets. */
 import { SimClock } from '../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { admitTransaction } from '../../manager/rules/datasets/admission.js';
+import { admitTransaction } from '../../manager/rules/placement/admission.js';
 import { listDataServices, observeServices } from '../../manager/rules/datasets/view.js';
 import { createStoreDraft } from '../../manager/store/draft.js';
 import { MemoryStore } from '../../manager/store/memory-store.js';
@@ -19,6 +19,8 @@ export interface StoreState {
   volumes: readonly Volume[];
   datasets: readonly Dataset[];
   unsurveyed: readonly string[];
+  /** When the managers were restored, or "". */
+  recoveredAt: string;
 }
 
 const EMPTY_VIEW = new MemoryStore({ clock: new SimClock() }).view;
@@ -32,11 +34,13 @@ export class Stores {
     const numbers = [spec, previous_spec].map((each) => each && this.#specs.getNumber(each));
     return JSON.stringify({ ...object, spec: numbers, previous_spec: null });
   });
-  readonly #states = new Interner<StoreState>(({ services, tasks, nodes, volumes, datasets, unsurveyed }) =>
-    [
-      ...[services, tasks, nodes, volumes, datasets].flat().map((each) => this.getObjectNumber(each)),
-      unsurveyed,
-    ].join(),
+  readonly #states = new Interner<StoreState>(
+    ({ services, tasks, nodes, volumes, datasets, unsurveyed, recoveredAt }) =>
+      [
+        ...[services, tasks, nodes, volumes, datasets].flat().map((each) => this.getObjectNumber(each)),
+        unsurveyed,
+        recoveredAt,
+      ].join(),
   );
   #last: { state: StoreState; view: StoreView } | undefined;
 
@@ -65,7 +69,7 @@ export class Stores {
     for (const node of state.nodes) draft.nodes.put(node);
     for (const volume of state.volumes) draft.volumes.put(volume);
     for (const dataset of state.datasets) datasets.put(dataset);
-    const cluster = { ...CLUSTER, unsurveyed_nodes: [...state.unsurveyed] };
+    const cluster = { ...CLUSTER, unsurveyed_nodes: [...state.unsurveyed], recovered_at: state.recoveredAt };
     this.#last = { state, view: { ...draft, datasets, cluster: () => cluster } };
     return this.#last.view;
   }

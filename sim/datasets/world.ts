@@ -107,11 +107,7 @@ export class World {
         const result = must(managers.deploy(store, file, 'user', now), 'a deploy');
         const mayRollBack = changes < this.#bounds.changes && file.spec && current?.spec;
         const next = { ...state, store: result.store, previous: mayRollBack ? current : undefined, changes };
-        if (result.questions.length > 0) return withConsent(next, ~file.directories);
-        // Only the data connects two names, and restored managers may not have heard of it yet.
-        const isRename = file.spec !== undefined && file.spec.name !== current?.spec?.name;
-        const unconnected = isRename ? state.ghost.forgotten & ~file.directories : 0;
-        return { ...next, ghost: { ...next.ghost, owed: next.ghost.owed & ~unconnected } };
+        return result.questions.length > 0 ? withConsent(next, ~file.directories) : next;
       });
     }
     if (previous)

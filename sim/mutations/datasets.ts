@@ -80,7 +80,7 @@ export const datasetMutations: readonly DatasetMutation[] = [
   },
   {
     title: 'do not observe a task that becomes ready',
-    file: 'manager/rules/datasets/admission.ts',
+    file: 'manager/rules/placement/admission.ts',
     find: 'describeStage(old) === describeStage(next)',
     replace: 'old?.desired_state === next?.desired_state',
     rule: 'idempotent',

@@ -131,6 +131,8 @@ export class StatusWriter {
     }
     // Agents may repeat reports. So one that is older than what is stored is not an error.
     if (!isAtLeast(update.status.state, task.status.state)) return undefined;
+    // Only the scheduler assigns a task, since the store may refuse that, and with it the reports of all nodes.
+    if (update.status.state === 'assigned' && task.status.state !== 'assigned') return undefined;
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
     const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;

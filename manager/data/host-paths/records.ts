@@ -139,3 +139,15 @@ export function applyAnswer(
     : Math.max(last.asked_after, computeMinQueryVersion(node, specVersion));
   return { ...entry, asked_after };
 }
+
+/** Returns the node as responses have it. Clients have no datasets, and warn about the folders that tasks would leave. */
+export function withFolderWriters(stored: StoreView, node: Node): Node {
+  if (node.host_paths.length === 0) return node;
+  const view = withDatasets(stored);
+  const host_paths = node.host_paths.map((entry) => ({
+    ...entry,
+    written: isFolderWritten(view, node, entry.path),
+    services: listFolderOwners(view, node, entry.path),
+  }));
+  return { ...node, host_paths };
+}

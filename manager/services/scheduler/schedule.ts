@@ -21,6 +21,7 @@ import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { findOlderDataError, getDataFields } from '../../rules/datasets/admit.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
+import { findStartObstacle } from '../../rules/placement/start-obstacle.js';
 import { listTmpfsPreferences } from '../../rules/placement/tmpfs-group.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
 import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
@@ -131,6 +132,8 @@ class SchedulingPass {
   readonly #waiting: { group: PendingTaskGroup; demands: TaskRequirements; key: string }[] = [];
   /** Groups whose tasks keep waiting, possibly because of their volumes. */
   readonly #waitingOnVolumes: { group: PendingTaskGroup; demands: TaskRequirements }[] = [];
+  /** By task id. */
+  readonly #obstacles = new Map<string, TaskError>();
   readonly #predecessors: PredecessorTracker;
   /** Keeps room on their nodes for tasks whose volume is paused (on "hold") for a move, backup or restore. */
   readonly #holdReservations: HoldReservations;
@@ -259,7 +262,8 @@ class SchedulingPass {
     }
   }
 
-  #setWaitReason(task: Task, error: TaskError): void {
+  #setWaitReason(task: Task, groupError: TaskError): void {
+    const error = this.#obstacles.get(task.id) ?? groupError;
     if (task.status.err === error.err) return;
     const status = { ...task.status, timestamp: this.#timestamp, ...error };
     this.decisions.push({ from: task, to: { ...task, status } });
@@ -426,7 +430,10 @@ class SchedulingPass {
     return this.#predecessors.withoutPredecessor(task, node, () => requirements.fits(node));
   }
 
+  /** The filters have run on a sample of the task's group. The store refuses what `findStartObstacle` refuses. */
   #assign(task: Task, info: NodeInfo, message: string): void {
+    const obstacle = hasMounts(task) ? findStartObstacle(this.#draft, task, info) : undefined;
+    if (obstacle) return void this.#obstacles.set(task.id, obstacle);
     const status: TaskStatus = { ...task.status, timestamp: this.#timestamp, state: 'assigned', message, ...NO_ERROR };
     const assigned_generic_resources = this.#predecessors.withoutPredecessor(task, info, () =>
       info.chooseGenericResources(task),

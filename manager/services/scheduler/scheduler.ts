@@ -15,7 +15,7 @@
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { pause, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
-import { SwarmError } from '../../../lib/errors.js';
+import { hasCode, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { forEachInSteps, runInSlices, type PausableWork } from '../../../lib/slices.js';
@@ -147,7 +147,19 @@ export class Scheduler implements LeaderLoop {
       return [...changes, ...[...volumes.values()].map(buildVolumeUpdate)];
     };
     const volumesMax = decisions.reduce((max, { volumes = [] }) => Math.max(max, volumes.length), 0);
-    await commitBatches(this.#store, decisions, decide, 1 + volumesMax);
+    // The store judges by a later state than the pass has. What it refuses must not keep other tasks waiting.
+    const commit = async (batch: readonly SchedulingDecision[]): Promise<SwarmError[]> => {
+      try {
+        await commitBatches(this.#store, batch, decide, 1 + volumesMax);
+        return [];
+      } catch (error) {
+        if (!(error instanceof SwarmError) || !hasCode(error, 'ASSIGNMENT_REFUSED')) throw error;
+        const half = batch.length >> 1;
+        return half === 0 ? [error] : [...(await commit(batch.slice(0, half))), ...(await commit(batch.slice(half)))];
+      }
+    };
+    const [refusal] = await commit(decisions);
+    if (refusal) throw refusal;
     return obsolete;
   }
 

@@ -21,6 +21,7 @@ export interface DatasetUseInput {
   'opened_epoch'?: (number | string | Long);
   'ready_epoch'?: (number | string | Long);
   'given_up_epoch'?: (number | string | Long);
+  'is_owner_guessed'?: (boolean);
 }
 
 export interface DatasetUse {
@@ -42,4 +43,5 @@ export interface DatasetUse {
   'opened_epoch': (number);
   'ready_epoch': (number);
   'given_up_epoch': (number);
+  'is_owner_guessed': (boolean);
 }

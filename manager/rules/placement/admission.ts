@@ -10,29 +10,32 @@ import { groupWriteRecords, locateHostPath } from '../../../model/dataset/report
 import { describeLackedData } from '../../../model/dataset/text.js';
 import { listServiceKeys } from '../../../model/dataset/use.js';
 import { listDirectoryWriters, listWriters } from '../../../model/dataset/writers.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { hasMounts } from '../../../model/service/local-volumes.js';
-import { hasStarted, isAtLeast } from '../../../model/task/state.js';
+import { formatTaskName } from '../../../model/task/name.js';
+import { hasStarted, isAtLeast, occupiesNode } from '../../../model/task/state.js';
+import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { findOlderDataError } from './admit.js';
-import { observeServices, storesDatasets } from './view.js';
+import { observeServices, storesDatasets } from '../datasets/view.js';
+import { findStartObstacle } from './start-obstacle.js';
 
 /**
  * Returns the writes that record what the changes mean for datasets. They are committed together, so a fact is stored
- * before its task starts or gets traffic. Throws OLDER_DATA if a service or a task would lack served data.
+ * before its task starts or gets traffic. Throws OLDER_DATA if a service would lack served data, and
+ * ASSIGNMENT_REFUSED if a task must not start on its node.
  */
 export function admitTransaction(view: StoreView, changes: readonly StoreChange[]): StoreChange[] {
   if (!storesDatasets(view)) return [];
+  checkAssignments(view, changes);
   const names = new Set(changes.flatMap((change) => listAffectedServices(view, change)));
   if (names.size === 0) return [];
   const draft = createStoreDraft(view);
   for (const change of changes) applyToDraft(draft, change);
-  for (const { action, kind, object } of changes) {
+  for (const { action, kind, object } of changes)
     if (kind === 'service' && action === 'update') checkService(view, draft, object);
-    if (kind === 'task' && action !== 'remove') checkAssignment(view, object);
-  }
   return observeServices(draft, names);
 }
 
@@ -94,9 +97,43 @@ function checkService(view: StoreView, draft: StoreView, next: Service): void {
     throw swarmError('OLDER_DATA', { changes: describeLackedData({ view }, lacked, next.spec) });
 }
 
-function checkAssignment(view: StoreView, task: Task): void {
+/**
+ * Judges each assignment by the store with the transaction's other changes, and its earlier assignments. The records of
+ * a task's volumes change only after that, since an assignment takes them along to whichever node it has chosen.
+ */
+function checkAssignments(view: StoreView, changes: readonly StoreChange[]): void {
+  const assignments = new Set(
+    changes.filter(
+      (change) => change.kind === 'task' && change.action !== 'remove' && isAssignment(view, change.object),
+    ),
+  );
+  if (assignments.size === 0) return;
+  const draft = createStoreDraft(view);
+  for (const change of changes) if (change.kind !== 'volume' && !assignments.has(change)) applyToDraft(draft, change);
+  const volumes = Map.groupBy(changes, ({ kind, object }) => (kind === 'volume' ? object.name : undefined));
+  for (const { kind, object: task } of assignments) {
+    const node = kind === 'task' && draft.nodes.get(task.node_id);
+    if (!node) continue;
+    const listTasksWithMounts = (): Task[] =>
+      draft.tasks.byNode(node.id).filter((other) => other.id !== task.id && hasMounts(other) && occupiesNode(other));
+    const unassigned = { ...task, node_id: view.tasks.get(task.id)?.node_id ?? '' };
+    const obstacle = findStartObstacle(draft, unassigned, { node, listTasksWithMounts });
+    if (obstacle)
+      throw swarmError('ASSIGNMENT_REFUSED', {
+        task: formatTaskName(task),
+        node: getNodeName(node),
+        why: obstacle.err,
+      });
+    draft.tasks.put(task);
+    for (const name of listNodeIndependentVolumeNames(task))
+      for (const change of volumes.get(name) ?? []) applyToDraft(draft, change);
+  }
+}
+
+/** Only tasks with data count. No report of a node gives a task another node, or the state `assigned`. */
+function isAssignment(view: StoreView, task: Task): boolean {
+  if (!hasMounts(task) && view.datasets.byService(task.service_name)[Symbol.iterator]().next().done) return false;
   const old = view.tasks.get(task.id);
-  const isAssigned = task.status.state === 'assigned' && !(old && isAtLeast(old.status.state, 'assigned'));
-  const error = isAssigned ? findOlderDataError(task, view) : undefined;
-  if (error) throw swarmError('OLDER_DATA', { changes: error.err });
+  if (task.status.state === 'assigned' && !(old && isAtLeast(old.status.state, 'assigned'))) return true;
+  return old !== undefined && old.node_id !== task.node_id && occupiesNode(task);
 }
