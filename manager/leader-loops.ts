@@ -11,6 +11,7 @@ import type { ManagerFoundation } from './foundation.js';
 import type { LoopOptions } from './loops/keyed-loop.js';
 import type { LeaderTerm } from './loops/leadership.js';
 import type { LeaderContactTracker } from './monitoring/alerts/leader-contact.js';
+import { createTrialRunner } from './services/advice/trial.js';
 import { IncidentLoop } from './monitoring/alerts/incident-loop.js';
 import { OutageLoop } from './monitoring/alerts/outage-loop.js';
 import type { ProblemTracker } from './monitoring/alerts/problem-tracker.js';
@@ -130,7 +131,12 @@ export function createLeaderLoops(options: ManagerOptions, dependencies: LeaderL
     }),
     new DnsRecordLoop({ ...asLeader, connect: createDnsConnector(clock), confirmLead: () => raft.readBarrier() }),
     new AlertDeliveryLoop({ ...asLeader, send: createChannelSender(clock), confirmLead: () => raft.readBarrier() }),
-    new IncidentLoop({ ...asLeader, samples: recentUse, problemTracker }),
+    new IncidentLoop({
+      ...asLeader,
+      samples: recentUse,
+      problemTracker,
+      runTrial: createTrialRunner({ store, clock, group: raft }),
+    }),
     new OutageLoop({ ...asLeader, leaderContact }),
     new NewLeaderLoop({ ...asLeader, nodeId }),
     new LastLinesLoop({ ...asLeader, logReader }),

@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formatRfc3339 } from '../../lib/clock.js';
+import { runToCompletion } from '../../lib/slices.js';
 import type { ClusterCall } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isTaskUp } from '../../model/service/canary.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeNode, makeVolume } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
-import { explainUnmovable } from '../rules/placement/move-obstacles.js';
 import type { StoreChange } from '../store/types.js';
 import { AlertWorld } from '../testing/alerts.js';
 import { apiWith } from '../testing/api.js';
 import { shop } from '../testing/deploys.js';
+import { createTestTrialRunner } from '../testing/health.js';
 import { VolumeCluster, type SpecOverrides } from '../testing/volume-cluster.js';
 
 const MINUTE = 60_000;
@@ -130,7 +131,7 @@ test('advice: an update that waits for a failed member is a problem, and no move
     c.deploy(name, { mounts: [name], labels: { [STACK_LABEL]: 's' }, quorum: { group: 'store' }, ...more });
   for (const name of ['a', 'b', 'c']) await member(name);
   await c.settle(MINUTE);
-  const explain = () => explainUnmovable({ view: c.view, now: c.clock.now() }, c.volume('a'));
+  const explain = () => runToCompletion(createTestTrialRunner(c)([{ kind: 'volume move', volumeId: 'a' }])).refusal;
   assert.equal(explain(), undefined);
   await member('c', { constraints: ['node.hostname==nowhere'] });
   await c.change(...c.tasks('c').filter(isTaskUp).map(failTask));
@@ -172,4 +173,33 @@ test('advice: replicas on one node get a hint while a rebalance would spread the
     'all replicas of web run on one node. To spread them, use "swarm service rebalance web"',
   ]);
   assert.deepEqual((await askCluster(c)).troubles, []);
+});
+
+test('advice: no rollback is offered to a version that no node can run any more', async () => {
+  const world = await AlertWorld.start();
+  const app = (image: string, constraints: string[]) =>
+    shop('app', image, { task_template: { placement: { constraints } } });
+  await world.deploy([app('app:1', ['node.id==n1'])]);
+  await world.deploy([app('app:2', [])]);
+  await world.fail(world.wanted(world.named('app').id)[0]!, { err: 'panic' });
+  const findTrouble = async () => (await getHealth(world)).troubles[0]!;
+  assert.match((await findTrouble()).advice, /"swarm stack rollback shop 1"$/);
+  const object = makeNode({ ...world.store.view.nodes.get('n1'), spec: { availability: 'pause' } });
+  await world.write({ action: 'update', kind: 'node', object });
+  const { advice, way_back } = await findTrouble();
+  assert.match(advice, /A rollback would not help: app would still wait: no suitable node[^"]*$/);
+  assert.equal(way_back, null);
+});
+
+test('advice: status names the bind mount whose file system hangs, without waiting for a timeout', async () => {
+  const c = await VolumeCluster.start();
+  c.starts = () => false;
+  await c.deploy('app', { mounts: [] });
+  const task = c.task('app');
+  const err = 'the file system of /mnt/nas does not respond on its node';
+  const status = { ...task.status, err, reason_code: 'path_unresponsive' };
+  await c.change({ action: 'update', kind: 'task', object: { ...task, status } });
+  const [trouble] = (await askCluster(c)).troubles;
+  assert.equal(trouble?.problems[0]?.text, `app runs 0 of 1 task: ${err}`);
+  assert.match(trouble.advice, /^Bring that file system back/);
 });

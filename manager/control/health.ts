@@ -2,6 +2,7 @@
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { runInSlices, type PausableWork } from '../../lib/slices.js';
+import { withTrials, type TrialRunner } from '../../model/advice/trials.js';
 import type { ClusterCall } from '../../model/cluster-api.js';
 import type { HealthContext } from '../../model/health/problem.js';
 import { buildHealthReport } from '../../model/health/report.js';
@@ -12,8 +13,7 @@ import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { findCallerRejection } from '../rules/objects/callers.js';
 import { findPendingRestore } from '../data/backups/loss.js';
-import { listRollbackQuestions } from '../rules/datasets/rollback-questions.js';
-import { explainUnmovable } from '../rules/placement/move-obstacles.js';
+import { createTrialRunner } from '../services/advice/trial.js';
 import { findSpreadHints } from '../services/rebalance/hint.js';
 import type { Store, StoreView } from '../store/types.js';
 import type { LeaderForwardingOptions } from './leader-forwarding.js';
@@ -49,14 +49,13 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
   const leaderHealth =
     quorumLossReason === undefined && caller.kind !== 'node' ? await fetchLeaderHealth(options) : undefined;
   const { view } = store;
-  /** The input of the health rules. `explainUnmovable` returns why a volume cannot be moved to another node. */
   const input: HealthContext = {
     ...{ view, now: clock.now(), times: computeAlertTimes(view.cluster()), samples, findSince, wasExplained },
-    explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
-    listRollbackQuestions: (rollback) => listRollbackQuestions({ view, now: clock.now() }, rollback),
     findPendingRestore: (volume) => findPendingRestore({ view, now: clock.now() }, volume),
   };
-  const health = leaderHealth ?? (await runInSlices(assessHealth(view, input, quorumLossReason), clock, signal));
+  const health =
+    leaderHealth ??
+    (await runInSlices(assessHealth(view, input, createTrialRunner(options), quorumLossReason), clock, signal));
   return { ...health, leader_id: quorumLossReason === undefined ? (group.status().leader ?? '') : '' };
 }
 
@@ -67,9 +66,12 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Clus
 function* assessHealth(
   view: StoreView,
   input: HealthContext,
+  runTrial: TrialRunner,
   quorumLossReason: string | undefined,
 ): PausableWork<Omit<Health, 'leader_id'>> {
-  const health = yield* buildHealthReport(input, quorumLossReason);
+  const health = yield* withTrials(runTrial, (tryCommands) =>
+    buildHealthReport({ ...input, tryCommands }, quorumLossReason),
+  );
   if (quorumLossReason !== undefined) return health;
   const hints = (yield* findSpreadHints(view)).map((text) => createWarning('tasks_uneven', text));
   return { ...health, notes: [...hints, ...health.notes] };

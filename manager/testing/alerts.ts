@@ -4,6 +4,7 @@ import { silentLog } from '../../lib/log.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { Notice, Task } from '../../proto/types.js';
+import { createTestTrialRunner } from './health.js';
 import { IncidentLoop } from '../monitoring/alerts/incident-loop.js';
 import { ProblemTracker } from '../monitoring/alerts/problem-tracker.js';
 import { apiWith } from './api.js';
@@ -85,6 +86,7 @@ export class AlertWorld extends DeployWorld {
       log,
       samples,
       problemTracker: this.#problemTracker,
+      runTrial: createTestTrialRunner(this),
       onFatal: (error) => assert.ifError(error),
     });
     this.#loop.start();

@@ -4,6 +4,7 @@ import type { ClusterApi } from '../../model/cluster-api.js';
 import { NO_SAMPLES } from '../../model/health/problem.js';
 import { withHiddenTargetAddresses } from '../access/roles/hidden-targets.js';
 import { createClusterApi } from '../control/api.js';
+import { createTestGroup } from './health.js';
 
 type Options = Parameters<typeof createClusterApi>[0];
 
@@ -16,7 +17,7 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     samples: NO_SAMPLES,
     callNode: (node: string) => Promise.reject(swarmError('NODE_CALL_BROKEN', { node, detail: 'it has no agent' })),
     networkDiagnostics: { findListeners: () => Promise.resolve({ listeners: [] }) },
-    group: { status: () => ({ leader: undefined }) },
+    group: createTestGroup(given.store),
   };
   return withHiddenTargetAddresses(given.store, createClusterApi({ ...usual, ...given } as unknown as Options));
 }

@@ -10,12 +10,19 @@ import { isOneOffJob } from '../service/mode.js';
 import { isUpdateDeferred } from '../service/update-state.js';
 import { isDesiredToRun } from '../task/state.js';
 
-/**
- * Returns the command that rolls back a failed version, and what it does. Returns undefined if no rollback can be
- * recommended. `toRevision`: the revision before the failed version, if that is not simply the previous version.
- */
-export function adviseOnRollback(service: Service, toRevision?: number): string | undefined {
-  const rollback = formatRollback(service, toRevision);
+export interface RollbackChoice {
+  /** The revision before the failed version, if that is not simply the previous version. */
+  toRevision?: number | undefined;
+  /** False if the caller knows that no rollback would work. */
+  mayRollBack?: boolean;
+}
+
+/** Returns the command that rolls back a failed version, and what it does, if one can be recommended. */
+export function adviseOnRollback(
+  service: Service,
+  { toRevision, mayRollBack = true }: RollbackChoice = {},
+): string | undefined {
+  const rollback = mayRollBack ? formatRollback(service, toRevision) : undefined;
   if (!wouldRollBackUpgrade(service)) return rollback;
   return (
     adviseOnUpgradeRestore(service) ?? (rollback && `${rollback}, which may not read what the new image has converted`)
@@ -52,8 +59,8 @@ export function findRollbackScope(service: Service): { stack: string; service: s
   return !previousSpec || isOneOffJob(spec) ? undefined : { stack: '', service: spec.name };
 }
 
-/** Returns what to do next, or undefined if no update is paused. `toRevision`: as for `adviseOnRollback`. */
-export function describeNextSteps(service: Service, toRevision?: number): string | undefined {
+/** Returns what to do next, or undefined if no update is paused. */
+export function describeNextSteps(service: Service, choice?: RollbackChoice): string | undefined {
   const { spec, update_status: status } = service;
   const { name, labels } = spec;
   if (status?.state !== 'paused' && status?.state !== 'rollback_paused') return undefined;
@@ -61,7 +68,7 @@ export function describeNextSteps(service: Service, toRevision?: number): string
   const diagnosis = `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
   const canRollbackHelp = status.state === 'paused' && getUpdateReason(status) !== 'previous_failed_too';
   const restore = findCurrentAppUpgrade(service) ? undefined : adviseOnUpgradeRestore(service);
-  const rollback = canRollbackHelp ? adviseOnRollback(service, toRevision) : restore;
+  const rollback = canRollbackHelp ? adviseOnRollback(service, choice) : restore;
   const stack = labels[STACK_LABEL];
   if (stack !== undefined) {
     // For a stack's service, this does not suggest "service update", since the next deploy would undo that change.
@@ -78,9 +85,9 @@ export function describeNextSteps(service: Service, toRevision?: number): string
 export function adviseOnPausedUpdate(
   service: Service,
   tasks: readonly Task[],
-  toRevision?: number,
+  choice?: RollbackChoice,
 ): string | undefined {
-  const steps = adviseOnFailedPull(service, tasks) ?? describeNextSteps(service, toRevision);
+  const steps = adviseOnFailedPull(service, tasks, choice) ?? describeNextSteps(service, choice);
   const overlap = adviseOnOverlap(service, tasks);
   return steps && overlap ? `${steps}. ${overlap}` : steps;
 }
@@ -88,11 +95,11 @@ export function adviseOnPausedUpdate(
 /**
  * Returns the remedy if a failed image pull has paused the update. In that case the specification needs no correction.
  */
-function adviseOnFailedPull(service: Service, tasks: Iterable<Task>): string | undefined {
+function adviseOnFailedPull(service: Service, tasks: Iterable<Task>, choice?: RollbackChoice): string | undefined {
   const since = service.update_status?.started_at ?? '';
   const [remedy] = [...tasks].flatMap((task) => (task.created_at >= since && adviseOnPullFailure(task)) || []);
   if (remedy === undefined) return undefined;
-  const rollback = service.update_status?.state === 'paused' ? adviseOnRollback(service) : undefined;
+  const rollback = service.update_status?.state === 'paused' ? adviseOnRollback(service, choice) : undefined;
   return `${remedy}. Then try again${rollback ? `, or use ${rollback}` : ''}`;
 }
 

@@ -8,6 +8,7 @@ import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { NodeRestoreOffer } from '../../proto/gen/swarm/v1/NodeRestoreOffer.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
+import { describeObstacle } from '../advice/trials.js';
 import { findUpgradeRestore } from './app-upgrades.js';
 import type { TracedProblem } from './causes.js';
 import { describePrecedingChange } from './preceding-change.js';
@@ -17,7 +18,7 @@ import { adviseOnNodeLoss } from './nodes.js';
 import { getLastChangeKey, isChangeKey } from './change-keys.js';
 import type { HealthContext } from './problem.js';
 import { describeExternalCause, findNodeRestoreOffer, listCauseRemedies, listNodeLossSteps } from './remedies.js';
-import { appendRollbackIfSuspect, findRollbackSuggestion } from './rollback-advice.js';
+import { appendRollbackIfSuspect, findRollbackSuggestion, tryRollback } from './rollback-advice.js';
 
 export interface ProblemDiagnosis {
   title: string;
@@ -63,21 +64,13 @@ export function diagnoseProblems(
   const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
   const before = describePrecedingChange(mainProblem, context);
   const isChangeSuspected = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
-  const withRollback = service ? appendRollbackIfSuspect(advice, service, since, context) : advice;
-  const rollback = isChangeSuspected || withRollback !== advice ? findRollbackSuggestion(mainProblem, context) : null;
+  const rollback = isChangeSuspected ? findRollbackSuggestion(mainProblem, context) : null;
   return {
     title,
     before,
-    advice: [withRollback, ...describeRollbackLoss(rollback, context)].join('. '),
-    wayBack: isChangeSuspected ? rollback : null,
+    advice: service ? appendRollbackIfSuspect(advice, service, since, context) : advice,
+    wayBack: rollback && !describeObstacle(tryRollback(rollback, context)) ? rollback : null,
   };
-}
-
-/** Only the first sentence of a question names the data. The others advise on the stack file. */
-function describeRollbackLoss(rollback: WayBack | null, context: HealthContext): string[] {
-  const questions = (rollback && context.listRollbackQuestions?.(rollback)) ?? [];
-  const findings = questions.map(({ text }) => text.split(/\. (?=[A-Z])/)[0]);
-  return findings.length > 0 ? [`A rollback asks first: ${findings.join('; ')}`] : [];
 }
 
 function diagnoseNodeLoss(

@@ -1,6 +1,8 @@
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Node } from '../../proto/types.js';
+import { runTrial } from '../advice/trials.js';
 import { adviseOnBlockedDrain, isReplacedByDrain, findDrainObstacle } from '../convergence/drain-obstacles.js';
 import { listRemainingTasks } from '../convergence/drain.js';
 import { getNodeName } from '../node/name.js';
@@ -15,7 +17,8 @@ import type { HealthContext, HealthFinding } from './problem.js';
  * but a user may assume that the node is empty, and a task that exits there is not restarted. A task whose volume is
  * being moved to another node does not count, since that drain is making progress.
  */
-export function findBlockedDrain(node: Node, { view }: HealthContext): HealthFinding | undefined {
+export function findBlockedDrain(node: Node, context: HealthContext): HealthFinding | undefined {
+  const { view } = context;
   if (node.spec.availability !== 'drain' || node.status.state === 'down') return undefined;
   const [name, nodes] = [getNodeName(node), [...view.nodes.values()]];
   for (const task of listRemainingTasks(node.id, [...view.tasks.byNode(node.id)])) {
@@ -29,8 +32,18 @@ export function findBlockedDrain(node: Node, { view }: HealthContext): HealthFin
       title,
       text: `${title}: ${formatTaskName(task)} stays there${until}, since ${obstacle.text}`,
       since: parseTime(obstacle.task.updated_at),
-      advice: adviseOnBlockedDrain(shellQuote(name)),
+      advice: adviseOnBlockedDrain(shellQuote(name)) + describeForcedDrainLoss(node, context),
     };
   }
   return undefined;
+}
+
+/** That command is meant to stop tasks, so a task that would wait is its price, and no obstacle. */
+function describeForcedDrainLoss({ id: nodeId }: Node, context: HealthContext): string {
+  const tasks = [...context.view.tasks.byNode(nodeId)].filter(
+    (task) => isDesiredToRun(task) && isReplacedByDrain(task),
+  );
+  const services = [...new Set(tasks.map(({ service_name }) => service_name))].sort();
+  const { waits } = runTrial(context, [{ kind: 'node update', nodeId, availability: 'drain' }], { services });
+  return waits.length > 0 ? `, which leaves no task of ${formatShortList(waits.map(({ service }) => service))}` : '';
 }

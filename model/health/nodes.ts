@@ -8,6 +8,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Node, Task } from '../../proto/types.js';
+import { adviseOnNodeRemoval } from '../advice/node-removal.js';
 import { indexAddressOwners, runsFormerContainers } from '../node/address-owner.js';
 import { resolveDownAfter } from '../node/down-after.js';
 import { formatNodeArgument, getNodeName } from '../node/name.js';
@@ -18,7 +19,6 @@ import { getNodeReason } from '../reasons.js';
 import { NEARLY_FULL_RATIO } from '../usage/disks.js';
 import { adviseOnStaleDnsRecords } from './stale-dns-records.js';
 import type { HealthContext, HealthFinding } from './problem.js';
-import type { NodeLossSteps } from './remedies.js';
 import { wasLostWithNode } from './slots.js';
 
 /**
@@ -60,19 +60,35 @@ export function findNodeDown(node: Node, context: HealthContext): HealthFinding 
 /** Raft's connections are authenticated, so they prove that the node's own host runs, also while its agent is down. */
 const isReachableManager = ({ manager_status }: Node): boolean => manager_status?.reachability === 'reachable';
 
+/** What to do before and after the removal of lost nodes. */
+export interface NodeLossSteps {
+  before: string[];
+  after: string[];
+}
+
+/** Returns the step that removes nodes that are down. A manager needs `--force`, which gives up no data. */
+export function adviseOnLostNodeRemoval(nodes: readonly Node[], context: HealthContext): string {
+  const force = nodes.some(({ manager_status }) => manager_status) ? '--force ' : '';
+  const names = nodes.map((node) => formatNodeArgument(node, context.view.nodes)).join(' ');
+  return adviseOnNodeRemoval(
+    context,
+    nodes.map(({ id }) => id),
+    `"swarm node rm ${force}${names}"`,
+  );
+}
+
 /** Returns advice about nodes that are down. `steps` is what the user must do before removing them. */
-export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, { view }: HealthContext): string {
+export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, context: HealthContext): string {
+  const { view } = context;
   const listed = nodes.slice(0, LISTED_NODES_MAX);
-  const names = listed.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
   const newOwners = nodes.map(indexAddressOwners(view.nodes.values())).filter((node) => node !== undefined);
   if (newOwners.length > 0 && newOwners.length === nodes.length)
-    return adviseOnReplacedNodes(listed, newOwners, steps, names);
-  const takeover = adviseOnForeignAnswers(listed, view);
+    return adviseOnReplacedNodes(listed, newOwners, steps, context);
+  const takeover = adviseOnForeignAnswers(listed, context);
   if (nodes.length > 0 && nodes.every((node) => node.status.host_reachable || isReachableManager(node)))
     return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped${takeover}`;
-  const removal = listed.some(({ manager_status }) => manager_status)
-    ? `use "swarm node rm --force ${names}", and then add or promote a manager`
-    : `use "swarm node rm ${names}"`;
+  const hasManager = listed.some(({ manager_status }) => manager_status);
+  const removal = `${adviseOnLostNodeRemoval(listed, context)}${hasManager ? ', and then add or promote a manager' : ''}`;
   const check =
     nodes.length > 1
       ? 'Check their hosts, their swarmd and their network. If they are'
@@ -85,8 +101,8 @@ export function adviseOnNodeLoss(nodes: readonly Node[], steps: NodeLossSteps, {
  * Returns further sentences if automatic restores wait because an address answers. A host with a dead daemon refuses a
  * probe exactly as a stranger's machine at its address does, so only the user can tell them apart.
  */
-function adviseOnForeignAnswers(nodes: readonly Node[], view: HealthContext['view']): string {
-  const restorable = [...view.volumes.values()].filter(
+function adviseOnForeignAnswers(nodes: readonly Node[], context: HealthContext): string {
+  const restorable = [...context.view.volumes.values()].filter(
     ({ in_use, has_data, policy }) => in_use && has_data && policy.on_loss === 'restore',
   );
   const blocking = nodes.filter(
@@ -97,23 +113,20 @@ function adviseOnForeignAnswers(nodes: readonly Node[], view: HealthContext['vie
   const note = `. No backup is restored automatically while ${addresses} answers`;
   const doubtful = blocking.filter((node) => !isReachableManager(node));
   if (doubtful.length === 0) return note;
-  const force = doubtful.some(({ manager_status }) => manager_status) ? '--force ' : '';
-  const names = doubtful.map((node) => formatNodeArgument(node, view.nodes)).join(' ');
-  return `${note}. If the host is gone, and another machine has its address, use "swarm node rm ${force}${names}"`;
+  return `${note}. If the host is gone, and another machine has its address, ${adviseOnLostNodeRemoval(doubtful, context)}`;
 }
 
-/** `names` are the arguments of `node rm`. The old tasks may still run, so they must stop before others replace them. */
+/** The old tasks may still run, so they must stop before others replace them. */
 function adviseOnReplacedNodes(
   nodes: readonly Node[],
   newOwners: readonly Node[],
   steps: NodeLossSteps,
-  names: string,
+  context: HealthContext,
 ): string {
   const subject = nodes.length > 1 ? 'Their addresses now belong to the nodes' : 'Its address now belongs to node';
   const owners = formatShortList(newOwners.map((node) => `${getNodeName(node)} (${node.id})`));
-  const force = nodes.some(({ manager_status }) => manager_status) ? '--force ' : '';
   const cleanup = newOwners.some(runsFormerContainers) ? ['remove the old containers that still run there'] : [];
-  const allSteps = [...cleanup, ...steps.before, `use "swarm node rm ${force}${names}"`, ...steps.after];
+  const allSteps = [...cleanup, ...steps.before, adviseOnLostNodeRemoval(nodes, context), ...steps.after];
   return `${subject} ${owners}. Unless a host has only changed its address, ${allSteps.join(', then ')}`;
 }
 

@@ -4,8 +4,6 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
-import type { Question } from '../../proto/gen/swarm/v1/Question.js';
-import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -25,6 +23,7 @@ import type {
   Task,
   Volume,
 } from '../../proto/types.js';
+import type { TrialContext } from '../advice/trials.js';
 import type { CertificateView } from '../route/certificate-report.js';
 import type { RequestPeriod, RequestTimeSpan } from '../usage/requests.js';
 import type { AlertTimes } from './times.js';
@@ -80,18 +79,14 @@ export interface PendingRestore {
   notBefore: Millis;
 }
 
-export interface HealthContext {
+export interface HealthContext extends TrialContext {
   view: HealthView;
   now: Millis;
   times: AlertTimes;
   /** The nodes' latest measurements. */
   samples: HealthSamples;
-  /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
-  explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
-  /** Returns the automatic restore that awaits a lost volume, if any. Only managers can tell, for the same reason. */
+  /** Returns the automatic restore that awaits a lost volume, if any. Only managers can tell. */
   findPendingRestore?: ((volume: Volume) => PendingRestore | undefined) | undefined;
-  /** Returns what a rollback would ask about data. Only managers have the datasets. */
-  listRollbackQuestions?: ((rollback: WayBack) => Question[]) | undefined;
   /**
    * Returns when a problem began, as the leader has recorded it. Only counts a problem that the leader has seen without
    * interruption since then.

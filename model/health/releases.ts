@@ -9,8 +9,9 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
+import { describeObstacle } from '../advice/trials.js';
 import { isRevisionHeldAtGate } from '../app-upgrade/state.js';
-import { adviseOnPausedUpdate } from '../convergence/paused.js';
+import { adviseOnPausedUpdate, findRollbackScope } from '../convergence/paused.js';
 import { getTaskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
 import { STACK_LABEL } from '../labels.js';
@@ -34,7 +35,9 @@ import {
   findExplicitRollbackRevision,
   isLastRevisionLive,
   findStackRollback,
-  appendRollbackAdvice,
+  appendRollbackTrial,
+  offerRollback,
+  tryRollback,
 } from './rollback-advice.js';
 
 const ROLLED_BACK_NOTE = 'The failed change is not in effect';
@@ -50,12 +53,19 @@ export function findPausedUpdate({ service }: ServiceHealth, context: HealthCont
     since: parseTime(service.updated_at),
     advice: findUpgradeRestore({ kind: 'service', id: service.id, name: spec.name }, context)
       ? adviseCheckingLogs(service)
-      : (adviseOnPausedUpdate(
-          service,
-          [...context.view.tasks.byService(service.id)],
-          findExplicitRollbackRevision(service, context),
-        ) ?? adviseCheckingLogs(service)),
+      : adviseOnPause(service, context),
   };
+}
+
+function adviseOnPause(service: Service, context: HealthContext): string {
+  const tasks = [...context.view.tasks.byService(service.id)];
+  const [scope, toRevision] = [findRollbackScope(service), findExplicitRollbackRevision(service, context)];
+  const [advice = adviseCheckingLogs(service), withoutRollback = advice] = [true, false].map((mayRollBack) =>
+    adviseOnPausedUpdate(service, tasks, { toRevision, mayRollBack }),
+  );
+  if (!scope || advice === withoutRollback) return advice;
+  const trial = tryRollback({ ...scope, revision: scope.stack === '' ? (toRevision ?? 0) : 0 }, context);
+  return appendRollbackTrial(describeObstacle(trial) ? withoutRollback : advice, trial);
 }
 
 /**
@@ -153,7 +163,7 @@ export function findFailedDeploy(
     text: appendTaskFailure(title, services, last.created_at, context),
     detail: last.message,
     since: parseTime(last.ended_at),
-    advice: appendRollbackAdvice(`${adviseCheckingHistory(name)}. Then deploy again`, rollback),
+    advice: offerRollback(`${adviseCheckingHistory(name)}. Then deploy again`, rollback, context),
   };
 }
 
@@ -190,7 +200,7 @@ export function findHalfAbortedDeploy(
     title,
     text: `${title}: ${aborted.spec.name} was rolled back, but ${formatRevisionTitle(last)} is still in force for ${formatShortList(notReverted.sort())}`,
     since: parseTime(last.ended_at),
-    advice: appendRollbackAdvice('Deploy again to finish it', findStackRollback(history)),
+    advice: offerRollback('Deploy again to finish it', findStackRollback(history), context),
   };
 }
 
@@ -211,9 +221,10 @@ export function findFaultyDeploy(
     title,
     text: `${title}: ${text}`,
     since: parseTime(at),
-    advice: appendRollbackAdvice(
+    advice: offerRollback(
       `Use "swarm service logs ${service}" to see why`,
       findRollbackToOffer(name, history, context),
+      context,
     ),
   };
 }

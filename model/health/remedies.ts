@@ -6,6 +6,7 @@ import { formatSpan } from '../../lib/format.js';
 import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
+import { findObstacle, type AdvisedCommand } from '../advice/trials.js';
 import { isUnreachableWriter, listKeptDirectories } from '../directories/shared-writers.js';
 import { adviseOnPullFailure } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
@@ -15,14 +16,15 @@ import { getNodeAttribute, matchesConstraints, parseConstraint } from '../servic
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isWalReceiver } from '../volume/archive.js';
-import { listRecoveryOptions } from '../volume/doubts.js';
+import { resolveOnLossPolicy } from '../volume/binding.js';
+import { tryRecoveryOptions, type RecoveryOption } from '../volume/doubts.js';
 import { listFallbacks } from '../volume/fallbacks.js';
 import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
-import { awaitsFolderOfVolumeNode } from '../volume/lost-folders.js';
 import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import type { ExternalCause } from './external-cause.js';
+import { adviseOnLostNodeRemoval, type NodeLossSteps } from './nodes.js';
 import { describePlannedStop } from './planned-stops.js';
 import type { HealthContext, HealthView } from './problem.js';
 
@@ -66,7 +68,7 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
   switch (cause.kind) {
     case 'gone': {
       const node = view.nodes.get(cause.nodeId);
-      const removal = node ? [`use "swarm node rm ${formatNodeArgument(node, view.nodes)}"`] : [];
+      const removal = node ? [adviseOnLostNodeRemoval([node], context)] : [];
       const { before, after } = listNodeLossSteps([cause.nodeId], context);
       const steps = [...before, ...removal, ...after].join(', then ');
       if (!node || node.status.has_left) return steps ? [capitalize(steps)] : [];
@@ -75,7 +77,7 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
     }
     case 'unavailable':
       return [
-        `To run tasks there again, use ${formatActivateCommand(cause.node, view)}`,
+        adviseOnActivation(cause.node, name, context),
         cause.volume
           ? adviseOnVolumeMove(cause.volume, name, context)
           : 'Or let another node meet their constraints and reservations',
@@ -107,9 +109,18 @@ export function listCauseRemedies(cause: ExternalCause, service: Service, contex
   }
 }
 
-function adviseOnVolumeMove(volume: Volume, service: string, { view, explainUnmovable }: HealthContext): string {
+/** No other command may work before the node is active, so the advice names both steps. */
+function adviseOnActivation(node: Node, service: string, context: HealthContext): string {
+  const activation = { kind: 'node update', nodeId: node.id, availability: 'active' } as const;
+  const obstacle = findObstacle(context, [activation], { services: [service] });
+  const firstStep = obstacle === undefined ? '' : `deal with another obstacle (${obstacle}), and `;
+  return `To run tasks there again, ${firstStep}use ${formatActivateCommand(node, context.view)}`;
+}
+
+function adviseOnVolumeMove(volume: Volume, service: string, context: HealthContext): string {
+  const { view } = context;
   if (isBeingMoved(volume)) return `Or wait for the move of volume ${volume.name}`;
-  const refusal = explainUnmovable?.(volume);
+  const refusal = findObstacle(context, [{ kind: 'volume move', volumeId: volume.id }], { volumeId: volume.id });
   return refusal === undefined
     ? `Or move the data of ${service} with "swarm volume move ${formatVolumeArgument(volume, view)}"`
     : capitalize(refusal);
@@ -128,20 +139,22 @@ function adviseOnUnmetConstraint(node: Node, constraint: string, service: Servic
   return `Change the constraint${formatStackFileHint(service)} with "swarm service update ${flags} ${service.spec.name}"`;
 }
 
-type LossContext = Pick<HealthContext, 'view' | 'now' | 'findPendingRestore'>;
+type LossContext = Pick<HealthContext, 'view' | 'now' | 'findPendingRestore' | 'tryCommands'>;
 
-/** Returns undefined if no backup helps, or if the leader is about to restore all of them anyway. */
+/** Returns undefined if no backup would start a task, or if the leader is about to restore all of them anyway. */
 export function findNodeRestoreOffer(nodeIds: readonly string[], context: LossContext): LostDataPlan | undefined {
   const plan = planLostData(nodeIds, context.view, context.now);
   const volumes = [...plan.volumes.map(({ volume }) => volume), ...plan.stacks.flatMap((each) => each.lostVolumes)];
-  return volumes.every((volume) => context.findPendingRestore?.(volume)) ? undefined : plan;
+  if (volumes.every((volume) => context.findPendingRestore?.(volume))) return undefined;
+  const commands = [...listUnpinnings(nodeIds, context.view).map(({ command }) => command), toNodeRestore(plan)];
+  const startsTasks = ({ id }: Volume): boolean => findObstacle(context, commands, { volumeId: id }) === undefined;
+  return plan.stacks.length > 0 || volumes.some(startsTasks) ? plan : undefined;
 }
 
-/** What to do before and after the removal of lost nodes. */
-export interface NodeLossSteps {
-  before: string[];
-  after: string[];
-}
+const toNodeRestore = ({ volumes }: LostDataPlan): AdvisedCommand => ({
+  kind: 'node restore',
+  nodeIds: [...new Set(volumes.map(({ volume }) => volume.node_id))],
+});
 
 /**
  * Returns the steps that let services continue without these nodes. Constraints are removed first, because a restore
@@ -149,76 +162,119 @@ export interface NodeLossSteps {
  */
 export function listNodeLossSteps(nodeIds: readonly string[], context: LossContext): NodeLossSteps {
   const { view } = context;
-  const volumes = listNodeVolumes(nodeIds, view);
+  const hasSharedWriter = nodeIds.some((id) =>
+    [...view.tasks.byNode(id)].some((task) => listKeptDirectories(task, view).some(isUnreachableWriter)),
+  );
+  const unpinnings = listUnpinnings(nodeIds, view);
+  const offer = findNodeRestoreOffer(nodeIds, context);
+  const before = [
+    ...(hasSharedWriter ? ['make sure that no container runs there, or a second server starts on shared storage'] : []),
+    ...unpinnings.map(({ text }) => text),
+    ...(offer ? [adviseOnNodeRestore(offer, view) ?? []].flat() : []),
+  ];
+  const after: string[] = [];
+  const firstCommands = [
+    ...unpinnings.map(({ command }) => command),
+    ...(offer?.volumes.length ? [toNodeRestore(offer)] : []),
+  ];
+  const chosen: { volume: Volume; commands: AdvisedCommand[] }[] = [];
+  const removals = nodeIds.flatMap((nodeId) => (view.nodes.get(nodeId) ? ({ kind: 'node rm', nodeId } as const) : []));
+  for (const volume of offer?.others ?? listNodeVolumes(nodeIds, view)) {
+    const awaited = adviseOnAwaitedRecovery(volume, context);
+    if (awaited !== undefined) {
+      before.push(awaited);
+      continue;
+    }
+    const related = chosen.filter((other) => other.volume.services.some((name) => volume.services.includes(name)));
+    const commands = [...firstCommands, ...related.flatMap((other) => other.commands)];
+    const mayStartEmpty = resolveOnLossPolicy(volume, view.cluster()) === 'empty';
+    if (mayStartEmpty && !findObstacle(context, [...commands, ...removals], { volumeId: volume.id })) continue;
+    const options = selectRecoveryOptions(volume, context, commands);
+    const isPossible = ({ obstacle }: RecoveryOption): boolean => obstacle === undefined;
+    if (
+      !options.some(isPossible) &&
+      selectRecoveryOptions(volume, context, [...commands, ...removals]).some(isPossible)
+    ) {
+      // The removal may begin an automatic restore, so the right step is known only afterwards.
+      after.push(`use "swarm status" to see how to recover volume ${volume.name}`);
+      continue;
+    }
+    before.push(describeRecoveryOptions(volume, options, view));
+    chosen.push({ volume, commands: options.find(isPossible)?.commands ?? [] });
+  }
+  return { before, after };
+}
+
+/** Returns the steps that remove the constraints which only these nodes meet. */
+function listUnpinnings(nodeIds: readonly string[], view: HealthView): { text: string; command: AdvisedCommand }[] {
   const liveNodes = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
   const serviceIds = new Set([
-    ...volumes.flatMap(({ services }) => services.flatMap((name) => view.services.byName(name)?.id ?? [])),
+    ...listNodeVolumes(nodeIds, view).flatMap(({ services }) =>
+      services.flatMap((name) => view.services.byName(name)?.id ?? []),
+    ),
     ...nodeIds.flatMap((id) => Array.from(view.tasks.byNode(id), ({ service_id }) => service_id)),
   ]);
-  const pinnedServices = [...serviceIds]
+  return [...serviceIds]
     .flatMap((id) => view.services.get(id) ?? [])
     // Skips the services that the managers have created (PostgreSQL standbys and WAL receivers), because the managers
     // move these to another node themselves.
     .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
-    .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
-  const hasSharedWriter = nodeIds.some((id) =>
-    [...view.tasks.byNode(id)].some((task) => listKeptDirectories(task, view).some(isUnreachableWriter)),
-  );
-  const deferred = volumes.filter((volume) => !isBeingRestored(volume) && awaitsFolderOfVolumeNode(volume, view));
-  const offer = findNodeRestoreOffer(nodeIds, context);
-  const before = [
-    ...(hasSharedWriter ? ['make sure that no container runs there, or a second server starts on shared storage'] : []),
-    ...pinnedServices.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
-    ...(offer ? [adviseOnNodeRestore(offer, view) ?? []].flat() : []),
-    ...(offer?.others ?? volumes).flatMap((volume) =>
-      deferred.includes(volume) ? [] : adviseOnVolumeRecovery(volume, context),
-    ),
-  ];
-  // The removal may begin an automatic restore, so the right step is known only afterwards.
-  const after = deferred.map(({ name }) => `use "swarm status" to see how to recover volume ${name}`);
-  return { before, after };
+    .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)))
+    .flatMap((service) => {
+      const [{ name }, removedConstraints] = [service.spec, listUnmetConstraints(service, liveNodes)];
+      if (removedConstraints.length === 0) return [];
+      const flags = removedConstraints.map((constraint) => `--constraint-rm ${shellQuote(constraint)}`).join(' ');
+      return {
+        text: `unpin ${name}${formatStackFileHint(service)} with "swarm service update --detach ${flags} ${name}"`,
+        command: { kind: 'service update', service: name, removedConstraints },
+      };
+    });
 }
 
-/**
- * Returns the step that removes a service's unsatisfiable constraints. It keeps each constraint that one of `nodes`
- * meets together with those kept before.
- */
-function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
-  const { name, task_template } = service.spec;
-  const kept: string[] = [];
-  const flags: string[] = [];
-  for (const constraint of task_template.placement?.constraints ?? []) {
-    const candidate = [...kept, constraint].map(parseConstraint);
-    if (nodes.some((node) => matchesConstraints(candidate, node))) kept.push(constraint);
-    else flags.push(`--constraint-rm ${shellQuote(constraint)}`);
+/** A constraint is met if one of `nodes` meets it together with the earlier ones that are met. */
+function listUnmetConstraints({ spec }: Service, nodes: readonly Node[]): string[] {
+  const met: string[] = [];
+  const unmet: string[] = [];
+  for (const constraint of spec.task_template.placement?.constraints ?? []) {
+    const candidate = [...met, constraint].map(parseConstraint);
+    (nodes.some((node) => matchesConstraints(candidate, node)) ? met : unmet).push(constraint);
   }
-  const command = `"swarm service update --detach ${flags.join(' ')} ${name}"`;
-  return flags.length > 0 ? [`unpin ${name}${formatStackFileHint(service)} with ${command}`] : [];
+  return unmet;
 }
 
-/**
- * Returns how to recover a volume whose node is lost. `options` are pieces of advice. Those that lose the least data
- * come first, and the last one gives up all data. `fallbacks` are the other copies and the backups that can be used,
- * newest data first; `asOf` is the time of their data, or Infinity for a complete copy. The volume of a member of a
- * clustered data store (such as etcd) gets its own options, which never return just that member to older data.
- */
-function adviseOnVolumeRecovery(volume: Volume, { view, now, findPendingRestore }: LossContext): string {
+/** Returns the step for a volume that the leader recovers by itself. */
+function adviseOnAwaitedRecovery(volume: Volume, { now, findPendingRestore }: LossContext): string | undefined {
   const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
   const pending = findPendingRestore?.(volume);
-  if (pending) {
-    const { notBefore, wait } = pending;
-    const start = notBefore > now ? `in ${formatSpan(notBefore - now)} at the earliest` : `within ${formatSpan(wait)}`;
-    return `wait for the automatic restore of volume ${name} (it begins ${start})`;
-  }
-  const [options, fallbacks] = [listRecoveryOptions(volume, view, now), listFallbacks(volume, view)];
-  if (findMembership(volume, view.services))
-    return fallbacks[0]?.asOf === Infinity ? (options[0] ?? '') : options.join(', or ');
-  // Never advise losing data while a complete copy exists (`asOf` is Infinity), or losing all data while some is left.
-  if (fallbacks[0]?.asOf === Infinity) return options.at(-1 - fallbacks.length) ?? '';
-  const noBackupNote = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;
-  return (fallbacks.length > 0 ? options.slice(0, -1) : options).join(', or ') + noBackupNote;
+  if (!pending) return undefined;
+  const { notBefore, wait } = pending;
+  const start = notBefore > now ? `in ${formatSpan(notBefore - now)} at the earliest` : `within ${formatSpan(wait)}`;
+  return `wait for the automatic restore of volume ${name} (it begins ${start})`;
+}
+
+/**
+ * Never offers to lose data while a complete copy exists, or to lose all data while some is left. The options of a
+ * member of a clustered store, such as etcd, never return just that member to older data.
+ */
+function selectRecoveryOptions(
+  volume: Volume,
+  context: LossContext,
+  before: readonly AdvisedCommand[],
+): RecoveryOption[] {
+  const { view } = context;
+  const options = tryRecoveryOptions(volume, view, { ...context, before });
+  const complete = options.find(({ data }) => data === 'all');
+  if (complete) return [complete];
+  const hasOlderData = !findMembership(volume, view.services) && listFallbacks(volume, view).length > 0;
+  return hasOlderData ? options.filter(({ data }) => data !== 'none') : options;
+}
+
+function describeRecoveryOptions(volume: Volume, options: readonly RecoveryOption[], view: HealthView): string {
+  const needsNoBackup = options[0]?.data === 'all' || findMembership(volume, view.services) !== undefined;
+  const lacksBackup = !needsNoBackup && !listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
+  return options.map(({ text }) => text).join(', or ') + (lacksBackup ? ` (volume ${volume.name} has no backup)` : '');
 }
 
 /**

@@ -171,6 +171,7 @@ function assessStartingTask(
   if (previous && hasExitedOnItsOwn(previous)) return ['failed', previous];
   if (task.crashes > 0) return ['failed', task];
   const reason = getTaskReason(task.status);
+  if (reason === 'path_unresponsive') return ['slow', task];
   const waitsForOthers = reason === 'awaits_dependencies' || reason === 'volume_held';
   return [!waitsForOthers && context.now - parseTime(task.updated_at) > START_TIMEOUT_MS ? 'slow' : 'starting', task];
 }

@@ -6,6 +6,7 @@
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { StandbyStatus, Volume } from '../../proto/types.js';
+import { adviseOnNodeRemoval } from '../advice/node-removal.js';
 import { formatNodeArgument } from '../node/name.js';
 import { shouldHaveNoTasks } from '../service/stopped.js';
 import { isBeingRestored, isPromoting } from '../volume/activity.js';
@@ -21,9 +22,10 @@ const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
 const shouldRun = ({ services }: Volume, view: HealthView): boolean =>
   services.flatMap((name) => view.services.byName(name) ?? []).some((service) => !shouldHaveNoTasks(service));
 
-export function findBlockedFailover(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
+export function findBlockedFailover(volume: Volume, context: HealthContext): HealthFinding | undefined {
+  const { view, now } = context;
   if (volume.standby?.phase === 'promoting' && volume.standby.trouble === 'error')
-    return buildPromotionFailure(volume, volume.standby, view);
+    return buildPromotionFailure(volume, volume.standby, context);
   if (!shouldHaveStandby(volume) || !hasLostNode(volume, view) || !shouldRun(volume, view)) return undefined;
   const canFailOver = isStandbyInSync(volume) || isPromoting(volume);
   const reason = volume.standby?.waits_for ?? '';
@@ -37,15 +39,16 @@ export function findBlockedFailover(volume: Volume, { view, now }: HealthContext
     text: `${title}: ${canFailOver ? 'its standby cannot be promoted' : 'no standby is known to have all confirmed commits'}`,
     detail: reason,
     since: now,
-    advice: `${remedy}${restoreAdvice}. To do without it, ${listRecoveryOptions(volume, view, now).join(', or ')}`,
+    advice: `${remedy}${restoreAdvice}. To do without it, ${listRecoveryOptions(volume, view, context).join(', or ')}`,
   };
 }
 
-function buildPromotionFailure({ id }: Volume, standby: StandbyStatus, { nodes }: HealthView): HealthFinding {
+function buildPromotionFailure({ id }: Volume, standby: StandbyStatus, context: HealthContext): HealthFinding {
+  const { nodes } = context.view;
   const title = `database in volume ${id} does not fail over`;
   const node = nodes.get(standby.node_id);
   const removal = node
-    ? `. If the standby's node is beyond repair, use "swarm node rm --force ${formatNodeArgument(node, nodes)}"`
+    ? `. If the standby's node is beyond repair, ${adviseOnNodeRemoval(context, [node.id], `"swarm node rm --force ${formatNodeArgument(node, nodes)}"`)}`
     : '';
   return {
     title,

@@ -13,6 +13,7 @@ import { formatCount } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
+import { findObstacle } from '../advice/trials.js';
 import {
   adviseOnSharedWriter,
   describeSharedWriter,
@@ -89,7 +90,8 @@ export function findCrashLoop(health: ServiceHealth, context: HealthContext): He
   // If this version has worked before (`ran_well`), the cause is most likely on the host. A database can then switch
   // over to its standby on another node.
   const canSwitchOver = (volume: Volume): boolean =>
-    isStandbyInSync(volume) && context.explainUnmovable?.(volume) === undefined;
+    isStandbyInSync(volume) &&
+    findObstacle(context, [{ kind: 'volume move', volumeId: volume.id }], { volumeId: volume.id }) === undefined;
   const standbyVolume = last.ran_well ? listVolumesUsedByTask(last, context.view).find(canSwitchOver) : undefined;
   const switchover =
     standbyVolume &&
@@ -244,10 +246,12 @@ function buildShortageFinding(
   };
 }
 
+const awaitsFileSystem = ({ status }: Task): boolean => getTaskReason(status) === 'path_unresponsive';
+
 function adviseOnUnhealthySlot({ state, task }: SlotHealth, service: Service): string {
   if (state === 'no_place') return adviseOnUnscheduledTask(task);
-  if (state === 'slow' && getTaskReason(task.status) === 'path_unresponsive')
-    return truncateToBytes(task.status.err, REASON_BYTES_MAX);
+  if (awaitsFileSystem(task))
+    return 'Bring that file system back, such as the server of a network mount. The task then starts';
   if (state !== 'lost' && isInFirstStart(task)) return adviseOnFirstStart(task);
   return adviseOnPullFailure(task) ?? adviseCheckingLogs(service);
 }
@@ -303,7 +307,8 @@ function describePossiblyServing(
 
 function describeUnhealthySlot({ state, task }: SlotHealth, { view }: HealthContext): string {
   if (state === 'awaits_data') return 'a task waits for its data';
-  if (state === 'no_place' || state === 'held') return truncateToBytes(task.status.err, REASON_BYTES_MAX);
+  if (state === 'no_place' || state === 'held' || awaitsFileSystem(task))
+    return truncateToBytes(task.status.err, REASON_BYTES_MAX);
   if (state !== 'lost' && isInFirstStart(task)) return describeFirstStart(task);
   if (state === 'slow') return `a task does not get beyond the state ${task.status.state}`;
   if (state === 'not_ready' && isWaitingForPort(task)) return truncateToBytes(task.status.err, REASON_BYTES_MAX);

@@ -29,8 +29,9 @@ const TITLES: Record<DoubtKind, string> = {
  */
 export const createDataLocationRule =
   (kind: DoubtKind) =>
-  (volume: Volume, { view, now }: HealthContext): HealthFinding | undefined => {
-    const doubt = listVolumeDoubts(volume, view, now).find((candidate) => candidate.kind === kind);
+  (volume: Volume, context: HealthContext): HealthFinding | undefined => {
+    const { view, now } = context;
+    const doubt = listVolumeDoubts(volume, view, context).find((candidate) => candidate.kind === kind);
     if (!doubt) return undefined;
     const splitTimes = volume.copies.flatMap(
       ({ state, since }) => (kind === 'split' && state === 'split' && since) || [],

@@ -7,9 +7,12 @@
 import { formatRfc3339, parseTime, type Millis } from '../../lib/clock.js';
 import { BACKUP_CAVEATS } from '../../lib/data-at-risk-text.js';
 import { formatSpan } from '../../lib/format.js';
+import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
 import type { Cluster, CopySuccessor, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
+import { adviseOnNodeRemoval } from '../advice/node-removal.js';
+import { findObstacle, type AdvisedCommand, type TrialContext } from '../advice/trials.js';
 import { formatNodeArgument } from '../node/name.js';
 import { describeAutomaticRestore } from './backup-age.js';
 import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from './copies.js';
@@ -67,6 +70,22 @@ export function createDoubtView(
  */
 export type DoubtKind = 'unanswered' | 'replaced' | 'missing' | 'bypassed' | 'split';
 
+export interface RecoveryContext extends TrialContext {
+  /** Without it, the texts have timestamps instead of ages, which a stored text needs. */
+  now?: Millis;
+  /** The commands that the same advice offers first. */
+  before?: readonly AdvisedCommand[];
+}
+
+export interface RecoveryOption {
+  /** A clause in the imperative. If the option has an obstacle, it names that in place of a command. */
+  text: string;
+  /** How much of the data the tasks would have. */
+  data: 'all' | 'some' | 'none';
+  commands: AdvisedCommand[];
+  obstacle?: string | undefined;
+}
+
 export interface VolumeDoubt {
   kind: DoubtKind;
   /** A clause that begins with "volume NAME". */
@@ -87,10 +106,10 @@ const DOUBT_CONDITIONS: Record<DoubtKind, (volume: Volume) => boolean> = {
 export const listDoubtKinds = (volume: Volume): DoubtKind[] =>
   (Object.keys(DOUBT_CONDITIONS) as DoubtKind[]).filter((kind) => DOUBT_CONDITIONS[kind](volume));
 
-export const listVolumeDoubts = (volume: Volume, view: DoubtView, now?: Millis): VolumeDoubt[] =>
+export const listVolumeDoubts = (volume: Volume, view: DoubtView, context: RecoveryContext = {}): VolumeDoubt[] =>
   listDoubtKinds(volume).map((kind) => ({
     kind,
-    ...DOUBT_DESCRIBERS[kind](volume, new VolumeAdviceFormatter(volume, view, now)),
+    ...DOUBT_DESCRIBERS[kind](volume, new VolumeAdviceFormatter(volume, view, context)),
   }));
 
 export const formatDoubt = ({ text, advice }: VolumeDoubt): string => `The ${text}. ${advice}`;
@@ -98,11 +117,13 @@ export const formatDoubt = ({ text, advice }: VolumeDoubt): string => `The ${tex
 /**
  * Returns the options for running tasks without the true copy. Options that lose the least data come first, and the
  * last one discards all data. If the volume is known to belong to a member of a clustered store (a database such as
- * etcd), no option returns only this volume to older data. Without `now`, the texts have timestamps instead of ages,
- * which a stored text needs.
+ * etcd), no option returns only this volume to older data.
  */
-export const listRecoveryOptions = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
-  new VolumeAdviceFormatter(volume, view, now).listRecoveryOptions();
+export const tryRecoveryOptions = (volume: Volume, view: DoubtView, context: RecoveryContext): RecoveryOption[] =>
+  new VolumeAdviceFormatter(volume, view, context).tryRecoveryOptions();
+
+export const listRecoveryOptions = (volume: Volume, view: DoubtView, context: RecoveryContext = {}): string[] =>
+  tryRecoveryOptions(volume, view, context).map(({ text }) => text);
 
 const hasBackup = (volume: Volume, view: DoubtView): boolean =>
   listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
@@ -139,10 +160,8 @@ const DOUBT_DESCRIBERS: Record<
     return {
       text: `volume ${name} may have newer data on ${formatShortList(nodes)}, from which there is no answer since the managers were recovered`,
       advice:
-        `Bring ${themOrIt} back. If ${theyAreOrItIs} gone for good, use "swarm node rm --force ${ids
-          .map((id) => formatter.formatNodeArgument(id))
-          .sort()
-          .join(' ')}". ` + `${promotion}To wait no longer, ${formatter.listRecoveryOptions().join(', or ')}`,
+        `Bring ${themOrIt} back. If ${theyAreOrItIs} gone for good, ${formatter.adviseOnRemoval(ids)}. ` +
+        `${promotion}To wait no longer, ${formatter.describeRecovery()}`,
     };
   },
   replaced: (volume, formatter) => {
@@ -151,21 +170,21 @@ const DOUBT_DESCRIBERS: Record<
     const node = copies[0]?.successor.node || 'the node with that copy';
     return {
       text: `volume ${volume.name} lacks its latest copy: ${descriptions.join(', and ')}`,
-      advice: `Join ${node} to this swarm, or bring it back: its copy is then used. If that copy is gone for good, ${formatter.listRecoveryOptions().join(', or ')}`,
+      advice: `Join ${node} to this swarm, or bring it back: its copy is then used. If that copy is gone for good, ${formatter.describeRecovery()}`,
     };
   },
   missing: ({ name, node_id, missing }, formatter) => {
     const node = formatter.formatNode(node_id);
-    const acceptCommand = formatter.formatUseCommand(node_id);
-    const options = formatter.listRecoveryOptions().join(', or ');
+    const accept = formatter.adviseOnKeeping('accept it');
+    const options = formatter.describeRecovery();
     return missing === 'gone'
       ? {
           text: `volume ${name} had data on node ${node}, but that is gone`,
-          advice: `If you put it back by hand, accept it with ${acceptCommand}. Otherwise ${options}`,
+          advice: `If you put it back by hand, ${accept}. Otherwise ${options}`,
         }
       : {
           text: `volume ${name} on node ${node} is not the copy that its tasks have used last`,
-          advice: `If it has the right data, as after you have filled it by hand, accept it with ${acceptCommand}. Otherwise ${options}`,
+          advice: `If it has the right data, as after you have filled it by hand, ${accept}. Otherwise ${options}`,
         };
   },
   bypassed: ({ name, node_id, spread_services: services }, formatter) => ({
@@ -187,41 +206,53 @@ const DOUBT_DESCRIBERS: Record<
     const lacksClause = isNodeKnown
       ? `the copy in use on ${formatter.formatNode(volume.node_id)} lacks`
       : 'its tasks lack';
-    const keepCommand =
-      isNodeKnown && volume.missing === 'present' ? ` with ${formatter.formatUseCommand(volume.node_id)}` : '';
-    if (keepCommand && !mayLackData(volume))
+    const mayKeep = isNodeKnown && volume.missing === 'present';
+    if (mayKeep && !mayLackData(volume))
       return {
         text: `volume ${volume.name} has failed over, and the data of its former primary is kept in ${copies.map((copy) => formatter.formatCopy(copy)).join(' and ')}`,
-        advice: `The copy in use has every confirmed commit, unless a session had turned synchronous_commit off. Accept it${keepCommand}. Nothing is deleted`,
+        advice: `The copy in use has every confirmed commit, unless a session had turned synchronous_commit off. ${capitalize(formatter.adviseOnKeeping('accept it'))}. Nothing is deleted`,
       };
     const restore = copies.some(({ cause }) => cause === 'lost') ? describeAutomaticRestore(volume) : undefined;
     const text = `volume ${volume.name} is split: ${descriptions.join(' and ')} may have data that ${lacksClause}${restore ? `. ${restore}` : ''}`;
-    const newer = keepCommand ? formatter.findNewerCopy() : undefined;
+    const newer = mayKeep ? formatter.findNewerCopy() : undefined;
     if (newer)
       return {
         text,
-        advice: `No task has run on the restored backup. Go on with the newer data by ${formatter.formatUseCommand(newer.node_id)}, or keep the backup${keepCommand}. Nothing is deleted`,
+        advice: `No task has run on the restored backup. ${capitalize(formatter.tryCopy(newer.node_id, 'go on with the newer data by').text)}, or ${formatter.adviseOnKeeping('keep the backup')}. Nothing is deleted`,
       };
     return {
       text,
       advice: returnedCopy
-        ? `${formatter.formatNode(returnedCopy.node_id)} has joined with the data: go on with ${formatter.formatUseCommand(returnedCopy.node_id)}`
-        : keepCommand
-          ? `Compare the copies. Then keep the one in use${keepCommand}${otherNodeHint}. Nothing is deleted${clones.at(-1) ?? ''}`
+        ? `${formatter.formatNode(returnedCopy.node_id)} has joined with the data: ${formatter.tryCopy(returnedCopy.node_id, 'go on with').text}`
+        : mayKeep
+          ? `Compare the copies. Then ${formatter.adviseOnKeeping('keep the one in use', otherNodeHint)}. Nothing is deleted${clones.at(-1) ?? ''}`
           : `Choose the copy to go on with: ${formatter.formatUseCommand()}`,
     };
   },
 };
+
+const describeBlockedOption = (subject: string, obstacle: string): string =>
+  `deal with what rules out ${subject} (${obstacle})`;
+
+const createStep = (text: string, data: RecoveryOption['data']): RecoveryOption => ({ text, data, commands: [] });
+
+/** An obstacle is worth telling once, and only if its option is better than all that work. */
+const selectWorthTelling = (options: readonly RecoveryOption[]): RecoveryOption[] =>
+  options.filter(
+    ({ obstacle }, index) =>
+      obstacle === undefined ||
+      !options.slice(0, index).some((better) => better.commands.length > 0 || better.obstacle === obstacle),
+  );
 
 /** Formats names, commands and advice for one volume. */
 class VolumeAdviceFormatter {
   readonly #volume: Volume;
   readonly #view: DoubtView;
   readonly #ref: string;
-  readonly #now: Millis | undefined;
+  readonly #context: RecoveryContext;
 
-  constructor(volume: Volume, view: DoubtView, now: Millis | undefined) {
-    this.#now = now;
+  constructor(volume: Volume, view: DoubtView, context: RecoveryContext) {
+    this.#context = context;
     this.#volume = volume;
     this.#view = view;
     this.#ref = shellQuote(formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)));
@@ -242,6 +273,42 @@ class VolumeAdviceFormatter {
   }
   formatUseCommand(nodeId?: string): string {
     return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.formatNodeArgument(nodeId)}"`;
+  }
+
+  adviseOnRemoval(nodeIds: readonly string[]): string {
+    const names = nodeIds.map((id) => this.formatNodeArgument(id)).sort();
+    return adviseOnNodeRemoval(this.#context, nodeIds, `"swarm node rm --force ${names.join(' ')}"`);
+  }
+
+  /** The choice of the true copy settles a doubt, whether or not a task can start. */
+  adviseOnKeeping(action: string, alternative = ''): string {
+    const { id: volumeId, node_id: nodeId } = this.#volume;
+    const refusal = findObstacle(this.#context, [{ kind: 'volume use', volumeId, nodeId }]);
+    return refusal === undefined
+      ? `${action} with ${this.formatUseCommand(nodeId)}${alternative}`
+      : describeBlockedOption(`the copy on ${this.formatNode(nodeId)}`, refusal);
+  }
+
+  /** `action` precedes the command. If the tasks cannot run on that node, a move may take the data to them. */
+  tryCopy(nodeId: string, action: string, data: RecoveryOption['data'] = 'some'): RecoveryOption {
+    const volumeId = this.#volume.id;
+    const use = { kind: 'volume use', volumeId, nodeId } as const;
+    const [subject, text] = [`the copy on ${this.formatNode(nodeId)}`, `${action} ${this.formatUseCommand(nodeId)}`];
+    const direct = this.#tryOption(subject, { text, data, commands: [use] });
+    if (direct.obstacle === undefined) return direct;
+    const withMove = this.#tryOption(subject, {
+      text: `${text} followed by "swarm volume move ${this.#ref}"`,
+      data,
+      commands: [use, { kind: 'volume move', volumeId }],
+    });
+    return withMove.obstacle === undefined ? withMove : direct;
+  }
+
+  #tryOption(subject: string, option: RecoveryOption): RecoveryOption {
+    const commands = [...(this.#context.before ?? []), ...option.commands];
+    const obstacle = findObstacle(this.#context, commands, { volumeId: this.#volume.id });
+    if (obstacle === undefined) return option;
+    return { ...option, text: describeBlockedOption(subject, obstacle), commands: [], obstacle };
   }
 
   /**
@@ -275,7 +342,13 @@ class VolumeAdviceFormatter {
     return `go on with the former standby on ${this.formatNode(nodeId)} by "swarm volume cp ${replace}${node}:${clone} ${node}:${name}", ${this.formatUseCommand(nodeId)} and SELECT pg_promote()`;
   }
 
-  listRecoveryOptions(): string[] {
+  describeRecovery(): string {
+    return this.tryRecoveryOptions()
+      .map(({ text }) => text)
+      .join(', or ');
+  }
+
+  tryRecoveryOptions(): RecoveryOption[] {
     const volume = this.#volume;
     const { node_id, has_data, missing, awaited_nodes } = volume;
     const getNodeState = (id: string) => this.#view.nodes.get(id)?.status.state;
@@ -284,77 +357,98 @@ class VolumeAdviceFormatter {
     const downStandbys = standby && getNodeState(standby.nodeId) === 'down' ? [standby] : [];
     const membership = findMembership(volume, this.#view.services);
     const fallbacks = listFallbacks(volume, this.#view).filter(({ asOf }) => !membership || asOf === Infinity);
-    return [
-      ...(isUsable ? [`go on with the copy on ${this.formatNode(node_id)} by ${this.formatUseCommand(node_id)}`] : []),
-      ...downStandbys.map(
-        (candidate) =>
+    return selectWorthTelling([
+      ...(isUsable ? [this.tryCopy(node_id, `go on with the copy on ${this.formatNode(node_id)} by`)] : []),
+      ...downStandbys.map((candidate) =>
+        createStep(
           `bring back ${this.formatNode(candidate.nodeId)}, whose standby has ${this.#describeFallbackAge(candidate)}`,
+          'some',
+        ),
       ),
-      ...fallbacks.map((candidate) => this.#describeFallback(candidate)),
-      ...(membership ? this.#listMemberOptions(membership) : [this.#startEmptyAdvice]),
-    ];
+      ...fallbacks.map((candidate) => this.#tryFallback(candidate)),
+      ...(membership ? this.#listMemberOptions(membership) : [this.#tryEmptyStart()]),
+    ]);
   }
 
   /**
    * Returns the options for a member of a clustered store. If the membership is only guessed, only the user knows
    * whether it is real, so the options cover both cases.
    */
-  #listMemberOptions(membership: DataStoreMembership): string[] {
-    const recovery = this.#describeMemberRecovery(membership);
+  #listMemberOptions(membership: DataStoreMembership): RecoveryOption[] {
+    const recovery = this.#tryMemberRecovery(membership);
     if (!membership.isGuessed) return [recovery];
-    const olderDataOptions = listFallbacks(this.#volume, this.#view)
+    const older = listFallbacks(this.#volume, this.#view)
       .filter(({ asOf }) => asOf !== Infinity)
-      .map((candidate) => this.#describeFallback(candidate, { needsAloneFlag: true }));
-    const independentAdvice = olderDataOptions.length > 0 ? olderDataOptions.join(' or ') : this.#startEmptyAdvice;
+      .map((candidate) => this.#tryFallback(candidate, { alone: true }));
+    const options = older.length > 0 ? selectWorthTelling(older) : [this.#tryEmptyStart()];
+    const advice = options.map(({ text }) => text).join(' or ');
     return [
-      `if the replicas of ${membership.service.spec.name} are independent, ${independentAdvice}`,
-      `if they form one clustered store, ${recovery}`,
+      {
+        ...createStep(`if the replicas of ${membership.service.spec.name} are independent, ${advice}`, 'some'),
+        obstacle: options.every(({ obstacle }) => obstacle) ? options[0]?.obstacle : undefined,
+      },
+      { ...recovery, text: `if they form one clustered store, ${recovery.text}` },
     ];
   }
 
-  get #startEmptyAdvice(): string {
-    return `start without the data by ${this.#useEmptyCommand}`;
-  }
-
-  get #useEmptyCommand(): string {
-    return `"swarm volume use --empty ${this.#ref}"`;
+  /** `action` precedes the command. */
+  #tryEmptyStart(action = 'start without the data by'): RecoveryOption {
+    return this.#tryOption('a start without the data', {
+      text: `${action} "swarm volume use --empty ${this.#ref}"`,
+      data: 'none',
+      commands: [{ kind: 'volume use', volumeId: this.#volume.id, nodeId: '' }],
+    });
   }
 
   /** Only a majority of the members is sure to have every confirmed write, and can admit a new member. */
-  #describeMemberRecovery(membership: DataStoreMembership): string {
+  #tryMemberRecovery(membership: DataStoreMembership): RecoveryOption {
     const [volume, view] = [this.#volume, this.#view];
-    const [storeName, survivors] = [
-      getDataStoreName(membership.service.spec),
-      countSurvivingMembers(membership, volume, view),
-    ];
+    const storeName = getDataStoreName(membership.service.spec);
     if (hasSurvivingMajority(membership, volume, view))
-      return `replace this member of ${storeName} by the procedure of its program, and let it recover from its peers with ${this.#useEmptyCommand}`;
-    if (hasBackup(volume, view)) return describeWholeRestore(volume, membership);
-    const lastResort =
-      survivors > 0
-        ? `rebuild it from a surviving member by the disaster recovery of its program, and only then add this member again with ${this.#useEmptyCommand}`
-        : this.#startEmptyAdvice;
-    return `bring back hosts until most members of ${storeName} have their data, or else ${lastResort}`;
+      return this.#tryEmptyStart(
+        `replace this member of ${storeName} by the procedure of its program, and let it recover from its peers with`,
+      );
+    if (hasBackup(volume, view)) return createStep(describeWholeRestore(volume, membership), 'some');
+    const lastResort = this.#tryEmptyStart(
+      countSurvivingMembers(membership, volume, view) > 0
+        ? 'rebuild it from a surviving member by the disaster recovery of its program, and only then add this member again with'
+        : undefined,
+    );
+    return {
+      ...lastResort,
+      text: `bring back hosts until most members of ${storeName} have their data, or else ${lastResort.text}`,
+    };
   }
 
   /**
-   * Advises how to use a fallback. Its `asOf` is Infinity if it has every confirmed write. `needsAloneFlag` adds
-   * `--alone`, without which one member of a clustered store is not restored. A `suspect` backup was empty or had
-   * shrunk, so the command names the last good one.
+   * Advises how to use a fallback. Its `asOf` is Infinity if it has every confirmed write. Without `alone`, one member
+   * of a clustered store is not restored. A `suspect` backup was empty or had shrunk, so the command names the last
+   * good one.
    */
-  #describeFallback(fallback: VolumeFallback, { needsAloneFlag = false } = {}): string {
-    const data = this.#describeFallbackAge(fallback);
+  #tryFallback(fallback: VolumeFallback, { alone = false } = {}): RecoveryOption {
+    const [volumeId, age] = [this.#volume.id, this.#describeFallbackAge(fallback)];
     if (fallback.kind === 'backup') {
       const { suspect, last_snapshot } = this.#volume.backup_status;
-      const flags = `${needsAloneFlag ? '--alone ' : ''}${suspect ? `--snapshot ${last_snapshot} ` : ''}`;
-      return `restore ${data} with "swarm volume restore ${flags}${this.#ref}"`;
+      const flags = `${alone ? '--alone ' : ''}${suspect ? `--snapshot ${last_snapshot} ` : ''}`;
+      return this.#tryOption('a restore', {
+        text: `restore ${age} with "swarm volume restore ${flags}${this.#ref}"`,
+        data: 'some',
+        commands: [{ kind: 'volume restore', volumeId, alone }],
+      });
     }
-    const [node, isComplete] = [this.formatNode(fallback.nodeId), fallback.asOf === Infinity];
-    if (fallback.kind === 'former standby') return this.describeReturnToClone(fallback.nodeId, fallback.name);
-    if (fallback.kind === 'copy')
-      return `go on with ${isComplete ? `the same data on ${node}` : `the copy on ${node} (${data})`} by ${this.formatUseCommand(fallback.nodeId)}`;
-    if (isComplete) return `let the standby on ${node} take over, which has ${data}`;
-    return `promote the standby on ${node} (${data}) with "swarm volume use --standby ${this.#ref}"`;
+    const { kind, nodeId, asOf } = fallback;
+    const node = this.formatNode(nodeId);
+    if (kind === 'former standby') return createStep(this.describeReturnToClone(nodeId, fallback.name), 'some');
+    if (kind === 'copy')
+      return asOf === Infinity
+        ? this.tryCopy(nodeId, `go on with the same data on ${node} by`, 'all')
+        : this.tryCopy(nodeId, `go on with the copy on ${node} (${age}) by`);
+    if (asOf === Infinity) return createStep(`let the standby on ${node} take over, which has ${age}`, 'all');
+    return this.#tryOption(`the standby on ${node}`, {
+      text: `promote the standby on ${node} (${age}) with "swarm volume use --standby ${this.#ref}"`,
+      data: 'some',
+      commands: [{ kind: 'volume use --standby', volumeId }],
+    });
   }
 
   /**
@@ -362,10 +456,10 @@ class VolumeAdviceFormatter {
    * unknown.
    */
   #describeFallbackAge(fallback: VolumeFallback): string {
-    const { asOf } = fallback;
+    const [{ asOf }, { now }] = [fallback, this.#context];
     if (fallback.kind === 'backup' && fallback.age.caveat)
       return `data of unknown age (${BACKUP_CAVEATS[fallback.age.caveat]})`;
     if (!Number.isFinite(asOf)) return asOf > 0 ? 'every confirmed commit' : 'data of unknown age';
-    return `the data of ${this.#now === undefined ? truncateToSecond(formatRfc3339(asOf)) : `${formatSpan(Math.max(0, this.#now - asOf))} ago`}`;
+    return `the data of ${now === undefined ? truncateToSecond(formatRfc3339(asOf)) : `${formatSpan(Math.max(0, now - asOf))} ago`}`;
   }
 }

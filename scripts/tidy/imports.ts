@@ -53,6 +53,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
     'removals',
     'follows',
     'questions',
+    'advice',
   ],
   metrics: [],
   control: [],

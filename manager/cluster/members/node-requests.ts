@@ -93,19 +93,7 @@ export class NodeApi {
    */
   async remove(request: RemoveNodeRequest): Promise<void> {
     const { id } = this.get(request.ref);
-    await this.#store.update((view) => {
-      const node = resolveNode(view, id);
-      // A node whose host died while it joined as a manager is not a member, and never will be.
-      const isMember = node.manager_status !== null || getAllMembers(this.#raftMember.status().membership).has(node.id);
-      const isManager = node.spec.role === 'manager' && isMember;
-      if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
-      if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
-      const removal = { action: 'remove', kind: 'node', object: node } as const;
-      const remedy = 'Bring a manager back or promote a node first.';
-      if (isManager) checkMajorityWithout(view, this.#raftMember, node, { what: 'remove', force: false, remedy });
-      checkRemovalConsent(view, node, request);
-      return isManager ? [removal, ...touchCluster(view)] : [removal];
-    });
+    await this.#store.update((view) => planNodeRemoval(view, this.#raftMember, resolveNode(view, id), request));
   }
 
   /** Adds whether the node leads. This is not stored, because a stored value would be outdated. */
@@ -116,6 +104,27 @@ export class NodeApi {
       manager_status: { ...node.manager_status, leader: node.id === this.#raftMember.status().leader },
     };
   }
+}
+
+/** Returns the writes of `NodeApi.remove`, or throws its errors. */
+export function planNodeRemoval(
+  view: StoreView,
+  raftMember: GroupMember,
+  node: Node,
+  request: RemoveNodeRequest,
+): StoreChange[] {
+  const { id } = node;
+  // A node whose host died while it joined as a manager is not a member, and never will be.
+  const isManager =
+    node.spec.role === 'manager' &&
+    (node.manager_status !== null || getAllMembers(raftMember.status().membership).has(id));
+  if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
+  if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
+  const removal = { action: 'remove', kind: 'node', object: node } as const;
+  const remedy = 'Bring a manager back or promote a node first.';
+  if (isManager) checkMajorityWithout(view, raftMember, node, { what: 'remove', force: false, remedy });
+  checkRemovalConsent(view, node, request);
+  return isManager ? [removal, ...touchCluster(view)] : [removal];
 }
 
 /**

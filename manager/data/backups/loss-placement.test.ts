@@ -79,7 +79,10 @@ test('restore placement: no restore is advised before the removal of a node whos
   const world = await withHostPath({ bind_options: { create_mountpoint: true } }, folder);
   await loseHost(world);
   const advice = fetchHealth(world).troubles[0]?.advice ?? '';
-  assert.match(advice, /gone for good, use "swarm node rm h1", then use "swarm status" .* volume data$/);
+  assert.match(
+    advice,
+    /gone for good, use "swarm node rm h1" \(.* only copy of \/srv\/files\), then use "swarm status" .* volume data$/,
+  );
   const { err } = createNodeDownError(world.cluster.view, world.cluster.volume());
   assert.match(err, /To end the wait, bring the node back, or remove the node, [^.]*$/);
 });

@@ -48,7 +48,7 @@ interface NodeRestorePlan {
   response: RestoreNodesResponse;
 }
 
-function planNodeRestore({ view, now, newId }: ReconcileContext, refs: readonly string[]): NodeRestorePlan {
+export function planNodeRestore({ view, now, newId }: ReconcileContext, refs: readonly string[]): NodeRestorePlan {
   const { volumes, stacks, others } = planLostData(resolveLostNodes(view, refs), view, now);
   const records: Volume[] = [];
   const response: RestoreNodesResponse = {
@@ -125,6 +125,6 @@ function chooseLastBackup(view: StoreView, volume: Volume): BackupChoice {
 function explainOmission(view: StoreView, volume: Volume, now: number): string {
   const steps = awaitsFolderOfVolumeNode(volume, view)
     ? 'first remove the node, which also has a folder of its tasks'
-    : listRecoveryOptions(volume, view, now).join(', or ');
+    : listRecoveryOptions(volume, view, { now }).join(', or ');
   return `the volume ${volume.name} is not restored. To end the wait of its tasks, ${steps}`;
 }

@@ -30,7 +30,7 @@ import { findFormerRecord, resolveVolume, formatNodeName } from '../../rules/vol
 import { checkLoneRestore } from '../../rules/volumes/lone-restore.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
-import type { Store, StoreView } from '../../store/types.js';
+import type { Store, StoreMoment, StoreView } from '../../store/types.js';
 import { planRequestedBackup, buildBackupPreview } from './backup-plan.js';
 import { resolveTimeBeforeRevision } from './before-revision.js';
 import {
@@ -123,7 +123,7 @@ export class BackupApi {
 
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const { store, clock, random, callNode } = this.#options;
-    const { ref, test, replace, alone } = request;
+    const { ref, test } = request;
     const initialVolume = resolveOrCreateVolume(store.view, ref);
     // Reject the request before asking whether to replace data, and before the slow query of the target.
     const node = chooseRestoreNode(store.view, initialVolume, request);
@@ -145,22 +145,9 @@ export class BackupApi {
       await withResticPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
         searchBackup(pooled, initialVolume, restore),
       );
-    return this.#writeVolume((view) => {
-      const volume = resolveOrCreateVolume(view, ref);
-      const { id: node_id } = chooseRestoreNode(view, volume, request);
-      if (!test && !replace) checkNoDownWriters(view, volume);
-      if (needsReplaceConfirmation(view, volume, request))
-        throw swarmError('RESTORE_REPLACES', { name: volume.name, node: formatNodeName(view, volume.node_id) });
-      return withOperation({ view, now: clock.now() }, volume, kind, {
-        id: generateId(random),
-        kind,
-        node_id,
-        backup,
-        // Consent while the node is lost does not make its copy stale, should it return with later writes.
-        replace: replace && !isNodeGone(view, volume.node_id),
-        alone,
-      });
-    });
+    return this.#writeVolume((view) =>
+      decideRestore({ view, now: clock.now() }, request, { id: generateId(random), backup }),
+    );
   }
   /** Completes a user's choice of backup. Queries the target unless this cluster has created the repository. */
   async #completeChoice(
@@ -312,6 +299,33 @@ export class BackupApi {
   }
 }
 
+type RestoreIntent = Pick<RestoreVolumeRequest, 'ref' | 'node' | 'test' | 'replace' | 'alone'>;
+
+/** Returns the volume with its restore. Throws TASK_MAY_WRITE, RESTORE_REPLACES, and the errors of `chooseRestoreNode`. */
+export function decideRestore(
+  moment: StoreMoment,
+  request: RestoreIntent,
+  { id, backup }: { id: string; backup: BackupChoice },
+): Volume {
+  const { view } = moment;
+  const { ref, test, replace, alone } = request;
+  const kind = test ? 'test' : 'restore';
+  const volume = resolveOrCreateVolume(view, ref);
+  const { id: node_id } = chooseRestoreNode(view, volume, request);
+  if (!test && !replace) checkNoDownWriters(view, volume);
+  if (needsReplaceConfirmation(view, volume, request))
+    throw swarmError('RESTORE_REPLACES', { name: volume.name, node: formatNodeName(view, volume.node_id) });
+  return withOperation(moment, volume, kind, {
+    id,
+    kind,
+    node_id,
+    backup,
+    // Consent while the node is lost does not make its copy stale, should it return with later writes.
+    replace: replace && !isNodeGone(view, volume.node_id),
+    alone,
+  });
+}
+
 /**
  * Anyone may list backups, so a request must not send the target's keys to a worker that does not need them anyway.
  * The volume's own node is preferred, since the managers may be unable to reach the target.
@@ -347,7 +361,7 @@ const resolveOrCreateVolume = (view: StoreView, ref: string): Volume =>
  * Whether the restore would replace data that still exists, and the user has not agreed to that yet (`replace`).
  * `missing` is 'gone' if the node has lost the volume.
  */
-const needsReplaceConfirmation = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
+const needsReplaceConfirmation = (view: StoreView, volume: Volume, { test, replace }: RestoreIntent): boolean =>
   !test &&
   !replace &&
   volume.has_data &&
@@ -431,7 +445,7 @@ function parseBackupChoice(
  * restoring one member of a clustered database without the others. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and
  * RESTORE_IMPOSSIBLE.
  */
-function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
+function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreIntent): Node {
   ensureVolumeAllows(view, volume, test ? 'test' : 'restore');
   if (!test && !alone) checkLoneRestore(view, volume, { isAutomatic: false });
   if (volume.has_driver && !test)

@@ -12,6 +12,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { generateId } from '../../../lib/id.js';
 import { runInSlices, type PausableWork } from '../../../lib/slices.js';
+import { withTrials, type TrialRunner } from '../../../model/advice/trials.js';
 import { hasLastingExternalCause } from '../../../model/health/diagnosis.js';
 import { traceProblems, type TracedProblem } from '../../../model/health/causes.js';
 import { groupProblemsByCause } from '../../../model/health/groups.js';
@@ -21,8 +22,6 @@ import { runHealthRules } from '../../../model/health/rules.js';
 import { computeAlertTimes } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { findPendingRestore } from '../../data/backups/loss.js';
-import { listRollbackQuestions } from '../../rules/datasets/rollback-questions.js';
-import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { planIncidentChanges } from './incidents.js';
@@ -37,7 +36,7 @@ const CHECK_INTERVAL = { least: 500, most: 5_000 };
  * latest measurements.
  */
 export class IncidentLoop extends KeyedLoop<
-  LoopOptions & Pick<HealthContext, 'samples'> & { problemTracker: ProblemTracker }
+  LoopOptions & Pick<HealthContext, 'samples'> & { problemTracker: ProblemTracker; runTrial: TrialRunner }
 > {
   readonly name = 'incidents';
   #leaderSince: Millis = 0;
@@ -56,7 +55,7 @@ export class IncidentLoop extends KeyedLoop<
   protected readonly watches: StoreEventHandlers = { cluster: () => this.enqueue(WORK_QUEUE_KEY) };
 
   protected async reconcile(): Promise<void> {
-    const { store, clock, samples, problemTracker } = this.options;
+    const { store, clock, random, samples, problemTracker } = this.options;
     const times = computeAlertTimes(store.view.cluster());
     const { leaderGrace: settleTime, delay: alertDelay } = times;
     const timeUntilSettled = this.#leaderSince + settleTime - clock.monotonic();
@@ -72,18 +71,20 @@ export class IncidentLoop extends KeyedLoop<
     );
     const { findSince, wasExplained } = problemTracker;
     /**
-     * The input of the health rules. `findSince` returns when a problem began, `wasExplained` whether an
-     * external cause was found for it earlier, and `explainUnmovable` why a volume cannot move to another node.
+     * The input of the health rules. `findSince` returns when a problem began, and `wasExplained` whether an
+     * external cause was found for it earlier.
      */
     const healthContext: HealthContext = {
       ...{ view: store.view, now: clock.now(), times, samples, findSince, wasExplained },
-      explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
-      listRollbackQuestions: (rollback) => listRollbackQuestions({ view: store.view, now: clock.now() }, rollback),
       findPendingRestore: (volume) => findPendingRestore({ view: store.view, now: clock.now() }, volume),
     };
     try {
       const tracedProblems = await runInSlices(this.#findProblems(healthContext), clock);
-      await store.update((view) => this.#decide(tracedProblems, { ...healthContext, view }));
+      const hasNews = this.#decide(tracedProblems, { ...healthContext, view: store.view }).some(hasText);
+      const { problems, context } = hasNews
+        ? await runInSlices(this.#findAdvice(healthContext), clock)
+        : { problems: tracedProblems, context: healthContext };
+      await store.update((view) => this.#decide(problems, { ...context, view }, () => generateId(random)));
     } catch (error) {
       if (error instanceof SwarmError && isTransient(error)) throw error;
       // A rule that throws on a stored object would otherwise crash each leader in turn. No alert is worth that.
@@ -116,12 +117,34 @@ export class IncidentLoop extends KeyedLoop<
     return tracedProblems;
   }
 
-  #decide(tracedProblems: readonly TracedProblem[], healthContext: HealthContext & { view: StoreView }): StoreChange[] {
-    const { random, problemTracker } = this.options;
+  /** Finds the problems again, with trials of the advised commands. Those take too long for each check. */
+  #findAdvice(healthContext: HealthContext): PausableWork<AdvisedProblems> {
+    return withTrials(this.options.runTrial, (tryCommands) => this.#draftAlerts({ ...healthContext, tryCommands }));
+  }
+  *#draftAlerts(context: HealthContext): PausableWork<AdvisedProblems> {
+    const problems = yield* traceProblems(yield* runHealthRules(context), context);
+    this.#decide(problems, { ...context, view: this.options.store.view }); // asks for the trials of its texts
+    return { problems, context };
+  }
+
+  /** Without `newId`, the changes cannot be stored. */
+  #decide(
+    tracedProblems: readonly TracedProblem[],
+    healthContext: HealthContext & { view: StoreView },
+    newId = (): string => '',
+  ): StoreChange[] {
+    const { problemTracker } = this.options;
     return planIncidentChanges(groupProblemsByCause(tracedProblems, healthContext), {
       ...healthContext,
       problemTracker,
-      newId: () => generateId(random),
+      newId,
     });
   }
 }
+
+interface AdvisedProblems {
+  problems: TracedProblem[];
+  context: HealthContext;
+}
+
+const hasText = ({ action, kind }: StoreChange): boolean => kind === 'incident' && action !== 'remove';

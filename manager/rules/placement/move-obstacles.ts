@@ -9,7 +9,7 @@ import type { Volume } from '../../../proto/types.js';
 import { decideStop } from '../disruption/budget.js';
 import { listTasksOnTrueCopy } from '../volumes/find.js';
 import type { StoreMoment } from '../../store/types.js';
-import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
+import { decideMove, type MoveDecision } from './move-decision.js';
 
 /**
  * Returns a member of the tasks' quorum that is unavailable and will not recover by itself, if stopping the volumes'
@@ -45,7 +45,3 @@ export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId:
     throw new SwarmError(error.code, `${error.message}. ${caution}`, { cause: error });
   }
 }
-
-/** Returns why `swarm volume move` cannot succeed now. */
-export const explainUnmovable = (moment: StoreMoment, volume: Volume): string | undefined =>
-  findMoveRefusal(moment.view, volume) ?? findMoveObstacle(moment, [volume]);

@@ -14,6 +14,7 @@ import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, Task, TaskState, UpdateConfig } from '../../../proto/types.js';
+import { withAssumedImages } from '../../rules/placement/filters/images.js';
 import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
@@ -58,8 +59,14 @@ export class Forecast {
   readonly #dueVolumes = new Set<string>();
   readonly #events: StoreEvent[] = [];
 
-  /** `draft` must already have the action's changes of nodes. */
-  static *load(draft: StoreDraft, now: Millis): PausableWork<Forecast> {
+  /**
+   * `draft` must already have the action's changes of nodes. The images of `started` that are never pulled count as
+   * present, since they are copied to the nodes.
+   */
+  static *load(draft: StoreDraft, now: Millis, started: readonly Pick<Service, 'spec'>[] = []): PausableWork<Forecast> {
+    const containers = started.map(({ spec }) => spec.task_template.container_spec);
+    const images = containers.flatMap(({ never_pull, image }) => (never_pull ? image : []));
+    if (images.length > 0) for (const node of draft.nodes.values()) draft.nodes.put(withAssumedImages(node, images));
     return new Forecast(draft, yield* ClusterState.load(draft, { now: () => now }), now);
   }
   private constructor(draft: StoreDraft, state: ClusterState, now: Millis) {

@@ -21,7 +21,6 @@ import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { withDataBinding } from '../../rules/datasets/changes.js';
 import { completeDowntimes } from '../../rules/disruption/downtime.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
-import { withAssumedImages } from '../../rules/placement/filters/images.js';
 import { shouldRunAgain } from '../../rules/specs/service-writes.js';
 import { createStoreDraft } from '../../store/draft.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
@@ -58,12 +57,11 @@ export function* simulateChanges(
   now: Millis,
 ): PausableWork<Pick<PreviewResponse, 'services' | 'downtimes'>> {
   const draft = createStoreDraft(view);
-  /** Images that are never pulled count as present, since they are copied to the nodes. */
-  const images = input.specs.flatMap(({ task_template: { container_spec: container } }) =>
-    container.never_pull ? [container.image] : [],
+  const forecast = yield* Forecast.load(
+    draft,
+    now,
+    input.specs.map((spec) => ({ spec })),
   );
-  if (images.length > 0) for (const node of view.nodes.values()) draft.nodes.put(withAssumedImages(node, images));
-  const forecast = yield* Forecast.load(draft, now);
   const removed = input.remove_services.flatMap((name) => view.services.byName(name) ?? []);
   for (const service of removed) forecast.removeService(service);
   const untried = new Map<Service, number>();

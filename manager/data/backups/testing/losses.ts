@@ -1,16 +1,12 @@
 /** For tests of what happens when the host of a `BackupWorld` is lost. */
 import { formatRfc3339, millisToNanos, type Millis } from '../../../../lib/clock.js';
 import { describeDataAtRisk } from '../../../../lib/data-at-risk-text.js';
-import { runToCompletion } from '../../../../lib/slices.js';
-import { NO_SAMPLES } from '../../../../model/health/problem.js';
-import { buildHealthReport } from '../../../../model/health/report.js';
-import { computeAlertTimes } from '../../../../model/health/times.js';
 import type { ContainerSpecInput } from '../../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeService, makeTask } from '../../../../proto/objects.js';
 import type { Volume } from '../../../../proto/types.js';
+import { buildTestHealth } from '../../../testing/health.js';
 import { VolumeApi } from '../../volumes/requests.js';
-import { findPendingRestore } from '../loss.js';
 import { BackupWorld, NEVER } from './backup-world.js';
 
 export const restoring = (after: Millis, maxAge: Millis = 0): VolumePolicyInput => ({
@@ -29,12 +25,7 @@ export async function backedUp(policies: Record<string, VolumePolicyInput>, age:
   return world;
 }
 
-export function fetchHealth({ cluster: { view, clock } }: BackupWorld) {
-  const times = computeAlertTimes(view.cluster());
-  const moment = { view, now: clock.now() };
-  const context = { ...moment, times, samples: NO_SAMPLES };
-  return runToCompletion(buildHealthReport({ ...context, findPendingRestore: findPendingRestore.bind(null, moment) }));
-}
+export const fetchHealth = ({ cluster }: BackupWorld) => buildTestHealth(cluster);
 
 /** Returns the lines of `swarm status` on what the loss of a host would cost. */
 export const describeRisks = (world: BackupWorld): string[] =>
