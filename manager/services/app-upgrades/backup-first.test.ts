@@ -177,7 +177,7 @@ test('backup first: other changes and exempt services get no set', async () => {
 test('plan of an upgrade: names the set, its pause, the flag and the key', async () => {
   const preview = (await UpgradeWorld.open()).preview([createAppSpec('2')]);
   assert.deepEqual(
-    preview.backup?.downtimes.map(({ service, action }) => `${service} ${action}`),
+    preview?.backup?.downtimes.map(({ service, action }) => `${service} ${action}`),
     ['shop_app backup'],
   );
   assert.match(

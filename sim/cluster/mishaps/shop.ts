@@ -101,7 +101,7 @@ export class Shop {
     succeeded(await this.attempt(line), line);
   }
   deploy(image: string, edits: Edits = {}, flags = ''): Promise<Result> {
-    const line = `swarm stack deploy -c shop.yml --resolve-image never ${flags} shop`;
+    const line = `swarm stack deploy -c shop.yml --resolve-image never --accept upgrade-without-backup ${flags} shop`;
     return this.attempt(line, { 'shop.yml': stackFile(image, edits) });
   }
   async pass(ms: Millis): Promise<void> {

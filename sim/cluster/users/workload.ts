@@ -70,7 +70,7 @@ export class Workload {
 
   #update({ api }: Manager, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
     // No image of the workload converts data.
-    const accepted = { values: ['EARLIER_IMAGE'] };
+    const accepted = { values: ['EARLIER_IMAGE', 'UPGRADE_WITHOUT_BACKUP'] };
     const request = updates.canonical({ ref: id, version: version.index, accepted, ...change });
     ask(this.#around, what, (call) => api.updateService(request, call));
   }
