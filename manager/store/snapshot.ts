@@ -15,7 +15,8 @@ import type { ObjectOf, StoreView } from './types.js';
 
 const snapshotCodec = getCodec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
 
-const getSnapshotField = (kind: StoreKind) => `${kind}s` as const satisfies keyof StoreSnapshot;
+const getSnapshotField = (kind: StoreKind) =>
+  (kind === 'held_repository' ? 'held_repositories' : (`${kind}s` as const)) satisfies keyof StoreSnapshot;
 
 /** Captures the current state, which costs a reference to each object. The pieces are encoded when they are read. */
 export function createSnapshot(view: StoreView): Iterable<Uint8Array> {
