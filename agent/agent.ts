@@ -14,6 +14,7 @@ import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
 import { ShortcomingMonitor } from './shortcomings.js';
 import { runBestEffort } from './subsystems/best-effort.js';
+import { createSqliteRecovery } from './sqlite/recovery.js';
 import { DataSubsystem } from './subsystems/data.js';
 import { EngineSubsystem } from './subsystems/engine.js';
 import { NetworkSubsystem } from './subsystems/networks.js';
@@ -166,7 +167,7 @@ export class Agent {
     await this.#closeSubsystems();
     await this.#tasks?.worker.halt(); // otherwise a container that is being created would be missed
     await runBestEffort(log, 'cannot remove the proxy', async () => this.#networks.proxy?.remove());
-    await removeAllContainers(engine, nodeId, log);
+    await removeAllContainers(engine, nodeId, log, createSqliteRecovery(engine, this.#options));
     const leftovers = await this.#networks.remove();
     await runBestEffort(log, 'cannot remove the folder of files of tasks', () => this.#taskFiles.remove());
     await runBestEffort(log, 'cannot remove the private copies', async () => this.#tunnels?.freezes?.removeCopies());

@@ -6,23 +6,32 @@ import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
 import { NodeNetworkController } from './network/network-controller.js';
 import { NO_NETWORK_CALLBACKS, type NetworksOptions } from './network/options.js';
+import type { SqliteRecovery } from './sqlite/recovery.js';
 import { stopContainerIfExists } from './task/removal.js';
 
 /**
  * Stops and removes all containers that this node's agent has created. Throws ENGINE_UNREACHABLE. A container that the
  * engine refuses to remove stays: as with Docker, this does not keep the node from leaving its cluster.
  */
-export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
+export async function removeAllContainers(
+  engine: Engine,
+  nodeId: string,
+  log: Log,
+  sqlite?: SqliteRecovery,
+): Promise<void> {
   const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isTaskContainer);
   const removals = await Promise.allSettled(
     containers.map(async ({ id }) => {
       await stopContainerIfExists(engine, id);
+      await sqlite?.recover(id);
       await engine.removeContainer(id, { keepVolumes: true }); // an anonymous volume may be the only copy of its data
+      await sqlite?.forget(id);
     }),
   );
   for (const [i, removal] of removals.entries()) {
     if (removal.status === 'fulfilled') continue;
-    if (!hasCode(removal.reason, 'ENGINE_REFUSED')) throw removal.reason;
+    if (!hasCode(removal.reason, 'ENGINE_REFUSED') && !hasCode(removal.reason, 'SQLITE_LOG_UNRECOVERED'))
+      throw removal.reason;
     log.error({ container: containers[i]?.id, err: getErrorMessage(removal.reason) }, 'cannot remove a container');
   }
 }

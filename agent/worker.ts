@@ -338,6 +338,7 @@ export class TaskWorker {
       onFreed,
       journal,
       listUnresponsivePaths: this.#options.listUnresponsivePaths,
+      sqlite: this.#options.sqlite,
     };
     const { task, status, isConfirmed } = entry;
     /**

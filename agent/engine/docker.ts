@@ -129,6 +129,10 @@ export class DockerEngine implements Engine {
     this.#pullOptions = { client: this.#client, addr: options.addr, clock: options.clock, idleTimeout: pull };
   }
 
+  get client(): EngineClient {
+    return this.#writeClient;
+  }
+
   async ping(): Promise<void> {
     await this.#call({ action: 'pinging failed' }, () => this.#readClient.get('/_ping'));
   }

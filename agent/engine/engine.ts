@@ -8,6 +8,7 @@
  */
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Cancel, Millis, Nanos } from '../../lib/clock.js';
+import type { EngineClient } from '../../engine/client.js';
 import type { ContainerTotals } from '../../engine/stats.js';
 import type { EngineLogLine, EngineLogQuery } from '../../engine/streams/logs.js';
 import type { EngineUnit } from './unit.js';
@@ -245,6 +246,8 @@ export interface EngineEvent {
 export interface Engine {
   /** The init system's unit (service) that runs the engine. Undefined if none is known. */
   readonly unit?: EngineUnit | undefined;
+  /** For requests that have no method here, such as those for a container's files. The fake has none. */
+  readonly client?: EngineClient | undefined;
   /** The engine's address, for messages. */
   readonly addr: string;
   /** Resolves when the engine answers. Even a busy engine answers at once. */

@@ -113,6 +113,15 @@ export class SafeTree {
     };
   }
 
+  /** Returns undefined unless a regular file is at `path`. */
+  async openFile(path: string): Promise<fs.FileHandle | undefined> {
+    if (!(await this.stat(path))?.isFile()) return undefined;
+    const file = await fs.open(await this.#resolve(path), READ_FLAGS).catch(ignoreAbsent);
+    if (!file || (await file.stat()).isFile()) return file;
+    await file.close();
+    return undefined;
+  }
+
   /**
    * Creates or replaces the file, folder or symbolic link that `entry` describes. A process that reads the file
    * meanwhile sees either the old file or the new file.

@@ -8,6 +8,7 @@ import type { ImageGarbageCollector } from '../disk/image-gc.js';
 import type { LogKeeper } from '../kept-logs/kept-logs.js';
 import type { NodeNetworkController } from '../network/network-controller.js';
 import type { AgentOptions } from '../options.js';
+import { createSqliteRecovery } from '../sqlite/recovery.js';
 import { AgentState } from '../state.js';
 import { TaskPreparer } from '../task/prepare.js';
 import type { AgentTunnels } from '../tunnels.js';
@@ -84,6 +85,7 @@ function createWorker(options: AgentOptions, deps: TaskDependencies, { state, ta
       journal: deps.data.journal,
       listUnresponsivePaths: (paths) => deps.data.listUnresponsivePaths(paths),
       keptVolumes: deps.tunnels?.keptVolumes,
+      sqlite: createSqliteRecovery(engine, options),
       countCores: () => deps.engine.info.cpus,
       onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),
       onWaiting: (taskId) => reporter.expedite(taskId),

@@ -19,6 +19,7 @@ import type { Task, TaskState } from '../../proto/types.js';
 import type { ContainerDetails, Engine } from '../engine/engine.js';
 import type { RuntimeStatus } from '../engine/runtime-monitor.js';
 import type { ContainerProbes } from '../ready/checker.js';
+import { mayMountSingleFile } from '../sqlite/recovery.js';
 import { waitForBacklog } from './connection-backlog.js';
 import {
   getLastSeenContainer,
@@ -108,7 +109,10 @@ export class TaskEffectExecutor {
         const container = await engine.inspectContainer(id);
         const answeredIn = clock.monotonic() - requestedAt;
         // The terminal status must include the task's last writes, or its successor might start without that data.
-        if (container.state === 'exited') await runner.checkForWrites(id);
+        if (container.state === 'exited') {
+          if (!isTerminal(runner.state())) await this.#tryRecoverDatabases(id);
+          await runner.checkForWrites(id);
+        }
         return runner.applyEvent({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
       }
       case 'create':
@@ -136,6 +140,19 @@ export class TaskEffectExecutor {
         return runner.onReleased();
       default:
         assertNever(effect);
+    }
+  }
+
+  async #recoverDatabases(id: string): Promise<void> {
+    if (mayMountSingleFile(this.#runner.task())) await this.#deps.sqlite?.recover(id);
+  }
+  /** A failure must not hide the container's exit. The next task with that file tries again, and waits. */
+  async #tryRecoverDatabases(id: string): Promise<void> {
+    try {
+      await this.#recoverDatabases(id);
+    } catch (error) {
+      if (!hasCode(error, 'SQLITE_LOG_UNRECOVERED')) throw error;
+      this.#deps.log.warn({ task: this.#runner.task().id, err: getErrorMessage(error) }, 'cannot recover a database');
     }
   }
 
@@ -199,6 +216,7 @@ export class TaskEffectExecutor {
     const runner = this.#runner;
     if (runner.awaitsManager() && (await this.#needsManager())) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive), runner.networkOwner());
+    await this.#recoverDatabases(id);
     await preparer.writeProjectFiles(runner.task(), id);
     await preparer.chownClone(runner.task(), id);
     await this.#reportDriverVolumes();

@@ -1,9 +1,10 @@
-/** Removes a task's container, after saving what outlasts it: its logs and its anonymous volumes. */
+/** Removes a task's container, after saving what outlasts it: its logs, its anonymous volumes and SQLite's logs. */
 import { hasCode } from '../../lib/errors.js';
 import { listAnonymousVolumeNames } from '../../model/service/local-volumes.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
+import { mayMountSingleFile, type SqliteRecovery } from '../sqlite/recovery.js';
 import type { VolumeRetainer } from '../volumes/retained-volumes.js';
 
 export interface RemovalHooks {
@@ -14,6 +15,7 @@ export interface RemovalHooks {
    * to the given function, as the options for the removal.
    */
   keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
+  sqlite?: Pick<SqliteRecovery, 'recover' | 'forget'> | undefined;
 }
 
 /** Stops a container with its grace period. */
@@ -26,12 +28,15 @@ export async function stopContainerIfExists(engine: Engine, id: string): Promise
 }
 
 export async function removeTaskContainer(
-  { engine, logs, keptVolumes }: RemovalHooks & { engine: Engine },
+  { engine, logs, keptVolumes, sqlite }: RemovalHooks & { engine: Engine },
   id: string,
   task?: Task,
 ): Promise<void> {
   await logs?.flushBeforeRemoval(id);
-  if (!keptVolumes) return engine.removeContainer(id);
-  const remove = (options: { keepVolumes: boolean }): Promise<void> => engine.removeContainer(id, options);
-  await keptVolumes.withRetention(id, task?.service_labels ?? {}, remove, task && listAnonymousVolumeNames(task));
+  const recovery = !task || mayMountSingleFile(task) ? sqlite : undefined;
+  await recovery?.recover(id);
+  const remove = (options?: { keepVolumes: boolean }): Promise<void> => engine.removeContainer(id, options);
+  await (keptVolumes?.withRetention(id, task?.service_labels ?? {}, remove, task && listAnonymousVolumeNames(task)) ??
+    remove());
+  await recovery?.forget(id);
 }

@@ -51,10 +51,6 @@ export const controlErrors = {
     'INVALID_ARGUMENT',
   ),
   INVALID_SPEC: defineError('{problem}', 'INVALID_ARGUMENT'),
-  LONE_SQLITE_FILE: defineError(
-    '{name} mounts {path} as a single file, so a crash would lose the commits that SQLite keeps beside it, in {path}-wal. Put the database into a folder, and mount that. If the file is only read, add ":ro"',
-    'INVALID_ARGUMENT',
-  ),
   INVALID_FIELD: defineError('invalid {field} "{value}": {expected}', 'INVALID_ARGUMENT'),
   MISSING_FIELD: defineError('{field} must be given: {expected}', 'INVALID_ARGUMENT'),
   INVALID_FILTER: defineError("invalid filter '{filter}': use one of {known}", 'INVALID_ARGUMENT'),

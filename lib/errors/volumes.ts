@@ -56,5 +56,10 @@ export const volumeErrors = {
     'the volume {name} has {present} on this node, but the service asks for {wanted}. {remedy}',
     'FAILED_PRECONDITION',
   ),
+  SQLITE_LOG_UNRECOVERED: defineError(
+    'the SQLite file {path} can be used once the node has written the log of an ended task into it: {why}',
+    'UNAVAILABLE',
+    { retryable: true },
+  ),
   NODE_CALL_BROKEN: defineError('the connection to {node} broke: {detail}', 'UNAVAILABLE', { retryable: true }),
 };

@@ -77,22 +77,13 @@ export function findMemoryStore(container: ContainerSpec, target: string): Memor
 export const keepsWritesInMemory = (container: ContainerSpec, target: string): boolean =>
   findMemoryStore(container, target) !== undefined;
 
-const SQLITE_FILE = /\.(db3?|s3db|sqlite3?|sqlitedb)$/i;
+export const hasSqliteName = (path: string): boolean => /\.(db3?|s3db|sqlite3?|sqlitedb)$/i.test(path);
 
 /** SQLite writes its log beside the database. Beside a file that is mounted alone, that is in the container's layer. */
 export function isSqliteFileWithoutLog(container: ContainerSpec, { target, volume_options }: Mount): boolean {
   const file = posix.basename(volume_options?.subpath ?? '');
-  if (file === '' || ![file, target].some((name) => SQLITE_FILE.test(name))) return false;
+  if (file === '' || ![file, target].some(hasSqliteName)) return false;
   return !container.mounts.some((mount) => mount.type === 'volume' && isWithin(`${target}-wal`, mount.target));
-}
-
-/** Whether a task writes to a SQLite file whose log is in no volume or folder, and so ends with the container. */
-export function losesSqliteLog({ mounts }: ContainerSpec, mount: Mount): boolean {
-  const { type, target, read_only, volume_options } = mount;
-  const subpath = volume_options?.subpath ?? '';
-  const names = type === 'bind' ? [target] : subpath === '' ? [] : [subpath, target];
-  if (read_only || !names.some((name) => SQLITE_FILE.test(name))) return false;
-  return !mounts.some((other) => other.type !== 'tmpfs' && isWithin(`${target}-wal`, other.target));
 }
 
 /** BGSAVE does not count, since it returns before the file is written. */

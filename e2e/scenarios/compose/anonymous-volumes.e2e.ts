@@ -9,6 +9,7 @@ import { folder as directory, layerOf, text } from '../../images/layer.js';
 import { loadImage } from '../../images/load.js';
 import { base } from '../../images/programs.js';
 import { redisImage } from '../../images/redis.js';
+import { sqliteImage } from '../../images/sqlite.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -16,12 +17,14 @@ import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 import { Vault } from '../sets/vault.js';
-import { assertLoneSqliteFileRefused } from './lone-sqlite-file.js';
+import { assertSqliteKeepsCommits } from './lone-sqlite-file.js';
 
 const QUICK = { update_config: { monitor: '100ms' }, restart_policy: { delay: '100ms' } };
 
 test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
-  const cluster = await clusterWith(t, [redisImage()], () => Cluster.up(t, 2, 2, 1, {}, ['--task-history-limit', '1']));
+  const cluster = await clusterWith(t, [redisImage(), sqliteImage()], () =>
+    Cluster.up(t, 2, 2, 1, {}, ['--task-history-limit', '1']),
+  );
   if (!cluster) return;
   const { lab } = cluster;
   const [chapter, write] = [chapters(t), folder(t)];
@@ -102,7 +105,7 @@ test('a slot keeps what its tasks write to anonymous volumes', async (t) => {
     assert.deepEqual(await listOwners(), ['notes_app', 'queues_jobs']);
   });
 
-  await chapter('a SQLite file that is mounted without its log is refused', () =>
-    assertLoneSqliteFileRefused(t, cluster),
+  await chapter('a SQLite file that is mounted without its log keeps its commits', () =>
+    assertSqliteKeepsCommits(cluster),
   );
 });

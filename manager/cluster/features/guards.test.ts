@@ -132,17 +132,6 @@ test('levels: options, kinds and requests above the level are refused by name, w
   assert.equal(store.view.configs.size, 0);
 });
 
-test('levels: a caller of the last release gets the refusal of a SQLite file with a code that it knows', async (t) => {
-  const { control, connectAt } = await managerAt(t, FEATURE_LEVEL);
-  const mounts = [{ type: 'bind', source: '/srv/app.db', target: '/app.db' } as const];
-  const spec = { name: 'app', task_template: { container_spec: { image: 'app', mounts } } };
-  await assert.rejects(unary(control, 'CreateService', { spec }), { code: 'LONE_SQLITE_FILE' });
-  await assert.rejects(unary(connectAt(LAST), 'CreateService', { spec }), {
-    code: 'INVALID_SPEC',
-    message: /^app mounts \/app\.db as a single file/,
-  });
-});
-
 test('levels: a caller of the last release cannot strip an option, and one that knows it can remove it', async (t) => {
   const { control, store, connectAt } = await managerAt(t, FEATURE_LEVEL);
   const stored = () => must(store.view.services.byName('web'), 'web');

@@ -114,7 +114,6 @@ const EARLIER_QUESTIONS: readonly QuestionCode[] = ['OLDER_DATA', 'EMPTY_DATA'];
 /** An older client takes an error code that it does not know for a broken connection, and lacks the advised flag. */
 export function adaptErrorToCaller(error: unknown, { featureLevel = QUESTIONS_LEVEL }: ClusterCall): unknown {
   if (!(error instanceof SwarmError) || featureLevel >= QUESTIONS_LEVEL) return error;
-  if (error.code === 'LONE_SQLITE_FILE') return new SwarmError('INVALID_SPEC', error.message, { cause: error });
   if (!isQuestionCode(error.code) || EARLIER_QUESTIONS.includes(error.code)) return error;
   const message = `${error.message}. This command is too old for that flag. Upgrade swarm-ts where it runs`;
   return new SwarmError('CALLER_TOO_OLD', message, { cause: error });

@@ -15,7 +15,6 @@ import { findPortTakeovers } from './port-takeover.js';
 import { findRenamedStack } from './renamed-stack.js';
 import { findOmittedFiles, findOtherRepository, findReplacedEdit, findUnselectedServices } from './sources.js';
 import { findChangedVariables, findEmptyVariables, findRereadValues } from './variables.js';
-import { refuseLoneSqliteFiles } from './sqlite-file.js';
 import { findDroppedVolumeOptions, findForeignVolumes, findUnrestoredBackups } from './volumes.js';
 
 /** In the order in which users read the questions. */
@@ -49,8 +48,6 @@ const RULES: readonly QuestionRule[] = [
   findNewAmbiguousNames,
 ];
 
-/** Throws LONE_SQLITE_FILE, for a risk that no user can accept. */
 export async function collectQuestions(proposal: ChangeProposal, context: QuestionContext): Promise<Question[]> {
-  refuseLoneSqliteFiles(proposal);
   return (await Promise.all(RULES.map(async (rule) => rule(proposal, context)))).flat();
 }
