@@ -30,6 +30,7 @@ export interface AgentServices {
   networkDiagnostics: NetworkDiagnostics;
   /** Opens a tunnel to a node. */
   dial: TaskContainerAccess['dial'];
+  tunnels: Pick<TunnelBroker, 'dial' | 'admit'>;
   /** Reads the logs of tasks. */
   logReader: TaskLogReader;
   /** Audit events for access to containers, such as `swarm exec`. */
@@ -120,6 +121,7 @@ export function serveAgents(
       findListeners: async (request) => dispatcher.checks.findListeners(request),
     },
     dial,
+    tunnels,
     logReader: new EngineLogReader(store, dial),
     auditEvents,
     start: () => {

@@ -1,6 +1,7 @@
 /** Builds what the API and the leader's loops share for work on nodes: remote calls, images and uploaded files. */
 import { createNodeCaller, type CallNode } from './access/tunnels/node-calls.js';
 import { TransferPacer } from './access/tunnels/pacer.js';
+import { withRepositoryRelay } from './access/tunnels/relay.js';
 import type { AgentServices } from './agent-services.js';
 import { withPasswordGuard } from './data/backups/password-guard.js';
 import { FilesetReplicator } from './data/filesets/fileset-replicator.js';
@@ -22,12 +23,17 @@ export interface NodeClients {
 export function createNodeClients(
   options: ManagerOptions,
   { store, barrier }: ManagerFoundation,
-  { dial, auditEvents }: AgentServices,
+  { dial, tunnels, auditEvents }: AgentServices,
 ): NodeClients {
   const { transport: dialer, disk, registry, clock, random, log, onFatal } = options;
   const { nodeId } = dialer.identity.current;
   const pacer = new TransferPacer(clock);
-  const callNode = options.callNode ?? createNodeCaller({ dial, view: store.view, clock, pacer });
+  const callNode =
+    options.callNode ??
+    withRepositoryRelay(
+      { tunnels, pacer, view: store.view, random },
+      createNodeCaller({ dial, view: store.view, clock, pacer }),
+    );
   const images = new ImageComponents({
     ...{ dial, callNode, pacer },
     ...{ disk, registry, store, nodeId, clock, random, log, onFatal },

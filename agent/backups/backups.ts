@@ -15,6 +15,7 @@ import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { procCpuMeter } from '../usage/cpu-meter.js';
 import { BACKUP_LABEL, isBackupContainer, type BackupDeps, type BackupServiceOptions } from './deps.js';
+import { KnownSnapshots } from './held/known-snapshots.js';
 import { LoadAwareClock } from './load-aware-clock.js';
 
 type Handlers = NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
@@ -28,7 +29,8 @@ export class BackupService {
     /** Returns what removes a container's secret values from text. */
     const findRedactor = (id: string): TextRedactor => loaderRedactors.get(id) ?? options.findRedactor(id);
     const commandClock = new LoadAwareClock(options.clock, procCpuMeter);
-    this.#deps = { ...options, commandClock, containersInUse: new Set(), loaderRedactors, findRedactor };
+    const state = { containersInUse: new Set<string>(), loaderRedactors, knownSnapshots: new KnownSnapshots() };
+    this.#deps = { ...options, ...state, commandClock, findRedactor };
   }
 
   get calls(): Handlers {

@@ -18,6 +18,7 @@ import { ResticContainer } from './restic-container.js';
 import { deleteBackups, summarizeRepository } from './delete.js';
 import type { BackupDeps } from './deps.js';
 import { extractFromSnapshot } from './extract.js';
+import { HolderClient } from './held/link.js';
 import { measureLogs } from './log-size.js';
 import { ContainerPools } from './pool.js';
 import { saveRedis } from './redis-save.js';
@@ -41,7 +42,7 @@ const withPooledFlag =
 export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
   const pools = new ContainerPools(deps.clock, (options) => ResticContainer.open(deps, options));
   const withRepository: WithRepository = ({ repository, pool }, signal, use) =>
-    pools.use({ pool, target: repository.target, signal }, (container) =>
+    pools.use({ ...repository, pool, signal }, (container) =>
       use(new Restic(container, formatRepositoryFolder(repository))),
     );
   const archiveHandlers = createArchiveHandlers(deps, withRepository);
@@ -58,9 +59,13 @@ export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof B
     'backup-confirm': withPooledFlag((request, { signal }) =>
       withRepository(request, signal, (restic) => confirmBackup(restic, request)),
     ),
-    'backup-list': withPooledFlag(async (request, { signal }) => ({
-      backups: toStoredBackups(await withRepository(request, signal, (restic) => restic.listSnapshots()), request),
-    })),
+    'backup-list': withPooledFlag(async (request, { signal }) => {
+      const { held, grant } = request.repository;
+      const known =
+        held && grant && (await deps.knownSnapshots.list(held.id, new HolderClient(deps.linkToHolder, grant, signal)));
+      const snapshots = known ?? (await withRepository(request, signal, (restic) => restic.listSnapshots()));
+      return { backups: toStoredBackups(snapshots, request) };
+    }),
     'backup-measure-logs': withPooledFlag(async (request, { signal }) => ({
       bytes: await withRepository(request, signal, (restic) => measureLogs(restic, request.snapshot, signal)),
     })),

@@ -16,6 +16,8 @@ import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { ImagePuller } from '../task/images.js';
 import type { StagingVolumeManager } from '../volumes/staging.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
+import type { KnownSnapshots } from './held/known-snapshots.js';
+import type { LinkToHolder } from './held/link.js';
 
 /**
  * Label of the containers that run restic or load a dump. Its value is the node's id. These containers have none of a
@@ -52,6 +54,9 @@ export interface BackupServiceOptions extends TaskRuntime {
   staging: StagingVolumeManager;
   /** Keeps the private copies of the method `freeze`. */
   freezes: FreezeService;
+  linkToHolder: LinkToHolder;
+  /** For the sockets through which restic reaches held repositories. */
+  socketsFolder: string;
   /** Provides the files that were uploaded with a stack, for the containers that mount them. */
   projectMounts: TaskProjectMounts | undefined;
   /** Whether the container belongs to one of this node's tasks. */
@@ -74,6 +79,7 @@ export interface BackupDeps extends BackupServiceOptions {
    * also looks here.
    */
   loaderRedactors: Map<string, TextRedactor>;
+  knownSnapshots: KnownSnapshots;
 }
 
 export const isBackupContainer = (container: AnyContainer): boolean =>

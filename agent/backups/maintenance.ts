@@ -26,6 +26,8 @@ import { withLockRecovery } from './unlock.js';
 const EXCLUSIVE = { exclusive: true };
 /** The maximum number of snapshots that one backup removes. Their ids must fit into a command line. */
 const FORGET_BATCH_MAX = 1000;
+/** Of a holder's room. The rest is for the rounding to blocks, and for other backups that run meanwhile. */
+const REPACK_SHARE = 0.9;
 
 /**
  * Sets the snapshot's status, and then removes the snapshots that the retention policy `keep` no longer covers. `restic
@@ -112,7 +114,7 @@ export async function checkRepository(restic: Restic, readsAllData: boolean): Pr
   );
   if (summary.num_errors) return { damage: detail || `restic has found ${summary.num_errors} errors` };
   if (failure) throw failure;
-  await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['prune']));
+  await removeUnusedData(restic);
   return { damage: '' };
 }
 
@@ -122,8 +124,23 @@ export async function pruneRepository(restic: Restic, snapshots: readonly string
     const args = ['forget', '--json', '--', ...snapshots.slice(start, start + FORGET_BATCH_MAX)];
     await withLockRecovery(restic, EXCLUSIVE, () => restic.run(args));
   }
-  await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['prune']));
+  await removeUnusedData(restic);
   return {};
+}
+
+/** restic writes the used parts of files anew before it removes these files. So it must not plan more than fits. */
+async function removeUnusedData(restic: Restic): Promise<void> {
+  const prune = (...options: string[]) => withLockRecovery(restic, EXCLUSIVE, () => restic.run(['prune', ...options]));
+  const { holder } = restic.container;
+  if (!holder) return void (await prune());
+  let lastBytes = Infinity;
+  for (let round = 0; round < limits.held_prune_rounds_max; round++) {
+    const { repositoryBytes, roomBytes } = await holder.readRoom();
+    if (repositoryBytes >= lastBytes) return;
+    await prune('--max-repack-size', `${Math.floor(REPACK_SHARE * roomBytes)}B`);
+    if (REPACK_SHARE * roomBytes >= repositoryBytes) return;
+    lastBytes = repositoryBytes;
+  }
 }
 
 /** Returns how much data a partial check reads: a tenth of the newest backup's size, but at least a fixed minimum. */

@@ -86,6 +86,8 @@ const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` comman
  * they go through a log file.
  */
 const SERVER_NOISE = /^(subprocess ssh:|\*\* )/;
+/** Precedes a holder's own words. */
+const HOLDER_STATUS = /^.*Insufficient Storage: /;
 const ERROR_LINES_MAX = 20;
 
 /** Causes that restic, ssh and the servers report only as text. The first match wins. */
@@ -121,6 +123,7 @@ function classifyCause(text: string): Cause | undefined {
 export class ResticErrorCollector {
   readonly #command: string;
   readonly #address: string;
+  readonly #holderName: string | undefined;
   /** Errors about the target, or about restic itself. */
   readonly #generalErrors: string[] = [];
   /** Errors about single files of the volume or the repository. */
@@ -129,10 +132,11 @@ export class ResticErrorCollector {
   readonly #failingRequests = new Map<string, { since: Millis; reason: string }>();
   #haveAllFilesVanished = true;
 
-  /** `address` is the repository's address as users know it. */
-  constructor(command: string, address: string) {
+  /** `address` is the repository's address as users know it. `holderName` is set if a node holds it. */
+  constructor(command: string, address: string, holderName?: string) {
     this.#command = command;
     this.#address = address;
+    this.#holderName = holderName;
   }
 
   /** Whether all file errors were about files that were removed while restic read the volume. */
@@ -215,6 +219,8 @@ export class ResticErrorCollector {
 
   #createCauseError(cause: Cause, detail: string): SwarmError {
     const params = { address: this.#address, detail: detail.replace(/\.$/, '') };
+    if (cause === 'full' && this.#holderName !== undefined)
+      return swarmError('HOLDER_FULL', { node: this.#holderName, detail: params.detail.replace(HOLDER_STATUS, '') });
     if (cause === 'host key' || cause === 'certificate')
       return swarmError('TARGET_UNTRUSTED', { ...params, proof: cause });
     const codes = {

@@ -12,6 +12,7 @@ const mounting = (Source: string, ReadOnly = true): Partial<PoolRequest> => ({
 
 class Container {
   signal = AbortSignal.abort();
+  grant = undefined;
   snapshotCache = new Map();
   isRunning = true;
   remove(): Promise<void> {

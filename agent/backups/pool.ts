@@ -13,7 +13,7 @@ import type { ResticContainerOptions, ResticContainer } from './restic-container
 import type { BackupDeps } from './deps.js';
 
 export type PoolDeps = BackupDeps & { pools: ContainerPools };
-export type PooledContainer = Pick<ResticContainer, 'signal' | 'snapshotCache' | 'isRunning' | 'remove'>;
+export type PooledContainer = Pick<ResticContainer, 'signal' | 'grant' | 'snapshotCache' | 'isRunning' | 'remove'>;
 export type PoolRequest = ResticContainerOptions & PooledRequest;
 
 interface PoolMember<Container> {
@@ -54,13 +54,14 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
     await Promise.all(members.filter(({ cancelIdleTimer }) => cancelIdleTimer).map((member) => this.#remove(member)));
   }
 
-  #takeIdle({ pool, target, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {
+  #takeIdle({ pool, target, held, grant, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {
     /**
      * Whether a container that was opened with `opened` can serve this request. A request without mounts accepts any
      * mounts.
      */
     const fits = (opened: PoolRequest): boolean =>
-      isDeepStrictEqual(opened.target, target) && (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
+      isDeepStrictEqual([opened.target, opened.held], [target, held]) &&
+      (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
     const member = this.#listMembers(pool).findLast(
       (candidate) => candidate.cancelIdleTimer && candidate.container.isRunning && fits(candidate.request),
     );
@@ -68,6 +69,7 @@ export class ContainerPools<Container extends PooledContainer = ResticContainer>
     member.cancelIdleTimer?.();
     member.cancelIdleTimer = undefined;
     member.container.signal = signal;
+    member.container.grant = grant;
     return member;
   }
 

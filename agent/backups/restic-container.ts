@@ -3,21 +3,28 @@
  * container. No script processes a user's files in this container: that happens in a separate container without
  * credentials (sandbox.ts).
  */
-import { Readable } from 'node:stream';
+import { join } from 'node:path';
+import { Readable, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { MountSettings } from 'dockerode';
 import { pack } from 'tar-stream';
+import { must } from '../../lib/assert.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
-import { generateId } from '../../lib/id.js';
+import { generateBase36, generateId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
+import type { ResticRepository } from '../../model/volume/calls/backup.js';
+import type { HeldLocation, RepositoryGrant } from '../../model/volume/calls/holder.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 import {
+  buildHeldAccess,
   buildTargetAccess,
   createContainerLayout,
   type TargetAccess,
   type ResticContainerLayout,
 } from './target-access.js';
 import type { BackupDeps } from './deps.js';
+import { HolderClient } from './held/link.js';
+import { RepositorySocket } from './held/socket.js';
 import { isSupportedResticVersion } from './output.js';
 import type { ResticSnapshot } from './snapshots.js';
 import { ToolContainer, type ToolContainerSettings } from './tool-container.js';
@@ -25,8 +32,7 @@ import { ToolContainer, type ToolContainerSettings } from './tool-container.js';
 /** The volume with restic's cache. The cache saves downloads, is encrypted, and can be removed at any time. */
 export const CACHE_VOLUME = 'swarm-restic-cache';
 
-export interface ResticContainerOptions {
-  target: BackupTargetSpec;
+export interface ResticContainerOptions extends Pick<ResticRepository, 'target' | 'held' | 'grant'> {
   signal: AbortSignal;
   mounts?: MountSettings[];
   /** The host name that restic writes into its locks. Default: the container's name. */
@@ -47,11 +53,36 @@ export class ResticContainer extends ToolContainer {
    */
   snapshotCache = new Map<string, ResticSnapshot[]>();
 
-  private constructor(deps: BackupDeps, { target, signal }: ResticContainerOptions) {
+  /** Set if the container is for one repository of the built-in target. */
+  readonly held: HeldLocation | undefined;
+  /** That of the call which currently uses this container. */
+  grant: RepositoryGrant | undefined;
+  readonly #socket: RepositorySocket | undefined;
+
+  private constructor(deps: BackupDeps, { target, held, grant, signal }: ResticContainerOptions) {
     super(deps, target.image, signal);
     this.target = target;
+    this.held = held;
+    this.grant = grant;
     this.layout = createContainerLayout(generateId(deps.random));
-    this.access = buildTargetAccess(target, this.layout);
+    if (!held) {
+      this.access = buildTargetAccess(target, this.layout);
+      return;
+    }
+    const socket = join(deps.socketsFolder, generateBase36(deps.random, 10));
+    const { holderName } = must(grant, 'the grant for a held repository');
+    this.#socket = new RepositorySocket(socket, (connection) => this.#linkToHolder(connection));
+    this.access = buildHeldAccess(target, this.layout, { socket, holderName });
+  }
+
+  /** Undefined unless the repository is held by a node. */
+  get holder(): HolderClient | undefined {
+    return this.grant && new HolderClient(this.deps.linkToHolder, this.grant, this.signal);
+  }
+
+  override async remove(): Promise<void> {
+    await super.remove();
+    this.#socket?.close();
   }
 
   /** Throws RESTIC_IMAGE, RESTIC_UNUSABLE, TARGET_FOLDER_MISSING. */
@@ -81,19 +112,27 @@ export class ResticContainer extends ToolContainer {
   }
 
   async #open(options: ResticContainerOptions): Promise<void> {
-    const remapsUsers = (await this.deps.engine.info()).containerRoot.uid !== 0;
-    await this.create(this.#buildSettings(options, remapsUsers)).catch((cause: unknown) => {
-      if (!hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
+    const { containerRoot } = await this.deps.engine.info();
+    await this.#socket?.listen(containerRoot);
+    await this.create(this.#buildSettings(options, containerRoot.uid !== 0)).catch((cause: unknown) => {
+      if (this.held || !hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
       throw swarmError('TARGET_FOLDER_MISSING', { address: this.access.address.text }, { cause });
     });
     await options.onCreated?.();
     await this.start();
+    await this.#socket?.unlink();
     const archive = await packTarArchive(this.access.files);
     const version = await this.runShell(
       `${formatCacheRepair(this.layout)}; tar -x -C ${this.layout.secrets} && pidof sh >/dev/null && restic version`,
       () => Readable.from([archive]),
     );
     if (!isSupportedResticVersion(version)) throw this.createUnusableError(`it has ${version}`);
+  }
+
+  #linkToHolder(connection: Duplex): boolean {
+    if (!this.grant || this.signal.aborted) return false;
+    this.deps.linkToHolder(this.grant, connection);
+    return true;
   }
 
   #buildSettings(

@@ -117,15 +117,22 @@ export class Restic {
    * removed since, but they never change.
    */
   get cachedSnapshots(): ResticSnapshot[] | undefined {
-    return this.container.snapshotCache.get(this.address);
+    return this.container.snapshotCache.get(this.#cacheKey);
   }
 
   async init(): Promise<void> {
     await this.run(['init', '--json']);
   }
 
+  /** A holder may have several repositories of one volume. */
+  get #cacheKey(): string {
+    return this.container.held?.id ?? this.address;
+  }
+
   #cacheSnapshots(snapshots: ResticSnapshot[]): ResticSnapshot[] {
-    this.container.snapshotCache.set(this.address, snapshots);
+    const { snapshotCache, held, deps } = this.container;
+    snapshotCache.set(this.#cacheKey, snapshots);
+    if (held) deps.knownSnapshots.record(held.id, snapshots);
     return snapshots;
   }
 }
@@ -162,7 +169,7 @@ class ResticCommand {
     const giveUp = new AbortController();
     this.#container = container;
     this.#signal = AbortSignal.any([signal, giveUp.signal]);
-    this.errors = new ResticErrorCollector(name, address);
+    this.errors = new ResticErrorCollector(name, address, container.grant?.holderName);
     this.watchdog = new StallWatchdog({
       clock,
       stallTimeout,
@@ -172,7 +179,7 @@ class ResticCommand {
     });
     this.#exec = {
       containerId: container.id,
-      command: [...program, '--repo', `${containerAddress}/${folder}`, ...commonOptions, ...args],
+      command: [...program, '--repo', `${containerAddress}/${container.held ? '' : folder}`, ...commonOptions, ...args],
       name: 'restic',
       input: options.input && this.#pauseWatchdogDuringReads(options.input),
       onError: (line) => {

@@ -49,7 +49,7 @@ export function restoreBackup(
   // the user's own image, which mounts the staging volume itself.
   const mounts = request.backup.kind === 'files' ? [createStagingMount(staging)] : [];
   const withRestic = <Result>(signal: AbortSignal, use: (restic: Restic) => Promise<Result>): Promise<Result> =>
-    deps.pools.use({ pool, target: repository.target, signal, mounts }, (container) =>
+    deps.pools.use({ ...repository, pool, signal, mounts }, (container) =>
       use(new Restic(container, formatRepositoryFolder(repository))),
     );
   const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>

@@ -22,9 +22,10 @@ import { createInUseError } from '../volumes/engine.js';
 import { readMark } from '../volumes/marks.js';
 import { isBackupContainer, type BackupDeps } from './deps.js';
 import type { ByteSource } from '../exec/exec.js';
+import { pruneRepository } from './maintenance.js';
 import type { ResticLine } from './output.js';
 import type { PoolDeps } from './pool.js';
-import { Restic, type ResticRunOptions } from './restic.js';
+import { ignoreMissingRepository, Restic, type ResticRunOptions } from './restic.js';
 import { writeSeedFile, SEED_PATH, readSeedJson } from './seed-file.js';
 import {
   toStoredBackups,
@@ -78,7 +79,7 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
   const mounts = source.kind === 'files' ? [createDataMount(deps, source)] : [];
-  const options = { pool, target: repository.target, signal, mounts, onCreated: checkEarly };
+  const options = { ...repository, pool, signal, mounts, onCreated: checkEarly };
   try {
     return await deps.pools.use(options, async (container) => {
       const restic = new Restic(container, formatRepositoryFolder(repository));
@@ -114,7 +115,19 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
   } catch (error) {
     if (source.kind === 'files' && hasCode(error, 'BACKUP_VOLUME_MISSING'))
       await removeAccidentalVolume(deps, source.volume);
+    if (hasCode(error, 'HOLDER_FULL')) await removeFailedUpload(deps, request, signal);
     throw error;
+  }
+}
+
+/** The part of the backup that did fit would take the room of other backups. */
+async function removeFailedUpload(deps: PoolDeps, { repository }: BackupRequest, signal: AbortSignal): Promise<void> {
+  try {
+    await deps.pools.use({ ...repository, signal }, (container) =>
+      ignoreMissingRepository(pruneRepository(new Restic(container, formatRepositoryFolder(repository)), [])),
+    );
+  } catch (error) {
+    deps.log.warn({ volume: repository.volumeId, reason: getErrorMessage(error) }, 'cannot remove a failed upload');
   }
 }
 

@@ -20,6 +20,8 @@ export interface ResticContainerLayout {
   /** The mount point of the target, if the target is a folder. */
   target: string;
   cache: string;
+  /** Leads to the repository, if that is held by a node. */
+  socket: string;
   /** The options of `restic backup` that exclude `root`, whichever path leads there. */
   excludeOptions: string[];
 }
@@ -33,12 +35,13 @@ export function createContainerLayout(name: string): ResticContainerLayout {
     secrets: `${root}/secrets`,
     target: `${root}/target`,
     cache: `${root}/cache`,
+    socket: `${root}/socket`,
     excludeOptions,
   };
 }
 
 export interface TargetAccess {
-  address: TargetAddress;
+  address: TargetAddress | { kind: 'held'; text: string };
   /** The target's address as the container sees it. */
   containerAddress: string;
   /** The files in the `secrets` tmpfs, by name. No other field contains credentials. */
@@ -66,6 +69,25 @@ export function buildTargetAccess(target: BackupTargetSpec, layout: ResticContai
     ...overrides,
     files: { password: target.credentials?.password ?? '', ...files },
     options: ['--password-file', `${layout.secrets}/password`, ...options],
+  };
+}
+
+/** For a repository of the built-in target. `socket` is the path on the host. */
+export function buildHeldAccess(
+  { credentials }: BackupTargetSpec,
+  layout: ResticContainerLayout,
+  { socket, holderName }: { socket: string; holderName: string },
+): TargetAccess {
+  const connections = `rest.connections=${limits.held_restic_connections}`;
+  return {
+    address: { kind: 'held', text: `node:${holderName}` },
+    containerAddress: `rest:http+unix://${layout.socket}:`,
+    program: ['restic'],
+    env: [],
+    mounts: [{ Type: 'bind', Source: socket, Target: layout.socket }],
+    needsNetwork: false,
+    files: { password: credentials?.password ?? '' },
+    options: ['--password-file', `${layout.secrets}/password`, '--option', connections],
   };
 }
 

@@ -5,6 +5,7 @@
 import { Readable } from 'node:stream';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, formatRepositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
+import { replaceCostlyKey } from './held/key.js';
 import type { ResticContainer } from './restic-container.js';
 import { Restic, ignoreMissingRepository } from './restic.js';
 import { toRepositoryNames, toTagOptions, type ResticSnapshot } from './snapshots.js';
@@ -40,10 +41,20 @@ export const probeRepository = (restic: Restic): Promise<ResticSnapshot[]> =>
  * different password than the others.
  */
 export async function createRepository(restic: Restic, name: RepositoryName): Promise<ResticSnapshot[]> {
+  const { holder, target } = restic.container;
+  if (holder) return createHeldRepository(restic, () => replaceCostlyKey(holder, target.credentials?.password ?? ''));
   const indexed = await listRepositories(restic.container);
   const snapshots = await ignoreMissingRepository(probeRepository(restic));
   if (!snapshots) await restic.init();
   if (!indexed.some((entry) => formatRepositoryFolder(entry) === restic.folder)) await addToIndex(restic, name);
+  return snapshots ?? [];
+}
+
+/** The managers' records replace the index. */
+async function createHeldRepository(restic: Restic, replaceKey: () => Promise<void>): Promise<ResticSnapshot[]> {
+  const snapshots = await ignoreMissingRepository(probeRepository(restic));
+  if (!snapshots) await restic.init();
+  await replaceKey();
   return snapshots ?? [];
 }
 

@@ -80,8 +80,11 @@ async function inspectLocks(restic: Restic, exclusive: boolean): Promise<LockPla
  * `unlock` happens to get the process id that the lock records, it considers the lock alive. So we repeat the command,
  * which then gets a higher process id.
  */
-function unlockAs({ container: { deps, target, signal }, folder }: Restic, hostname: string): Promise<void> {
-  return ResticContainer.use(deps, { target, signal, hostname }, async (container) => {
+function unlockAs(
+  { container: { deps, target, held, grant, signal }, folder }: Restic,
+  hostname: string,
+): Promise<void> {
+  return ResticContainer.use(deps, { target, held, grant, signal, hostname }, async (container) => {
     const restic = new Restic(container, folder);
     await restic.run(['unlock'], { isAcceptable: () => true });
     await restic.run(['unlock']);

@@ -1,15 +1,19 @@
 import type { Clock } from '../../lib/clock.js';
 import type { KeyedMutex } from '../../lib/keyed-mutex.js';
+import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ReadyCheck } from '../../proto/types.js';
+import type { DiskBudget } from '../holder/budget.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
 import type { PrivateCopy } from './private-copy.js';
 
 export interface FreezeServiceOptions {
   volumeGuard: VolumeGuard;
   findReadyCheck: (containerId: string) => ReadyCheck | undefined;
+  openBudget: () => Promise<DiskBudget>;
   clock: Clock;
   random: Random;
+  log: Log;
 }
 
 export interface FreezeDeps extends FreezeServiceOptions {

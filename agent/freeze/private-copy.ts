@@ -17,6 +17,7 @@ import { formatBytes } from '../../lib/format.js';
 import { generateId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import type { PrivateCopySize } from '../../model/volume/calls/freeze.js';
+import type { DiskBudget } from '../holder/budget.js';
 import type { TreePath } from '../volumes/tree.js';
 import { removePaths, writePaths, type PassFolders } from './copy-files.js';
 import { COPIES_FOLDER, getCopiesFolder, removeCopiesFolder } from './copy-folder.js';
@@ -52,6 +53,10 @@ export class PrivateCopy {
   readonly canClone: boolean;
   /** Unset as soon as a pass may write. */
   frozen: FrozenState | undefined;
+  /** Set while the copy is for the built-in target. */
+  budget: DiskBudget | undefined;
+  /** Its size after the last pass. */
+  bytes = 0;
 
   private constructor(volume: EngineVolume, folderName: string, canClone: boolean) {
     this.volume = volume;
@@ -120,7 +125,7 @@ export class CopyUpdater {
     return { listing, plan: planPass(record, listing, { canClone, sparse, isLive: options.isLive }), openFiles };
   }
 
-  /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE and FREEZE_COPY_FAILED. */
+  /** If it is aborted, the next pass continues the work. Throws FREEZE_NO_SPACE, FREEZE_OVER_BUDGET, FREEZE_COPY_FAILED. */
   async apply({ listing, plan, openFiles }: CopyPass, options: PassOptions): Promise<void> {
     const { copy } = this;
     const { record, frozen } = copy;
@@ -136,8 +141,10 @@ export class CopyUpdater {
     const entries = [...written, ...plan.compared].map((path) => ({ path, entry: must(listing.get(path), path) }));
     for (const path of written) if (record.has(path)) copy.updatedPaths.add(path);
     for (const { path, entry } of entries) record.set(path, { entry, state: 'incomplete' });
-    const differingCount = await this.#withDiskReserve({ listing, growth }, options.signal, (signal) =>
-      writePaths(plan, this.#folders, { ...options, signal }),
+    const differingCount = await this.#withinBudget(sumBytes(listing.values()), () =>
+      this.#withDiskReserve({ listing, growth }, options.signal, (signal) =>
+        writePaths(plan, this.#folders, { ...options, signal }),
+      ),
     );
     for (const { path, entry } of entries)
       record.set(path, { entry, state: isSettled(entry, openFiles) ? 'settled' : 'unsettled' });
@@ -168,6 +175,20 @@ export class CopyUpdater {
     if (await hasStaleXattrs({ folders: select('folder'), files: select('file') }, this.#folders, options))
       throw swarmError('FREEZE_COPY_FAILED', { detail: 'an extended attribute was removed' });
     updatedPaths.clear();
+  }
+
+  /** Runs `work`, after which the copy has `bytes`. */
+  async #withinBudget<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+    const { copy } = this;
+    const growth = Math.max(0, bytes - copy.bytes);
+    const room = copy.budget?.measure(copy.path).roomBytes ?? Infinity;
+    if (growth > room) {
+      const sizes = { needed: formatBytes(bytes), room: formatBytes(copy.bytes + room) };
+      throw swarmError('FREEZE_OVER_BUDGET', { name: copy.volume.Name, ...sizes });
+    }
+    // Also after an abort, since a part of the files has been written.
+    const write = (): Promise<Result> => work().finally(() => (copy.bytes = bytes));
+    return copy.budget ? copy.budget.withClaim(growth, write) : write();
   }
 
   #withDiskReserve<Result>(

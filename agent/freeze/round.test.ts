@@ -3,16 +3,20 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { must } from '../../lib/assert.js';
 import { SECOND, SystemClock } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { FREEZE_SIGNALS } from '../../model/volume/calls/freeze.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { ReadyCheck } from '../../proto/types.js';
+import { TestHolder } from '../holder/testing/holder.js';
 import type { NodeCallContext } from '../server/calls.js';
 import { parseCgroupMounts } from '../usage/cgroups.js';
 import type { VolumeGuard } from '../volumes/volume-guard.js';
@@ -22,6 +26,8 @@ const mounts = process.getuid?.() === 0 ? parseCgroupMounts(readFileSync('/proc/
 const findMount = (controller: string) => mounts.find(({ controllers }) => controllers.includes(controller))?.folder;
 const cgroups = findMount('freezer') ?? findMount('');
 const skip = cgroups === undefined && 'needs root';
+
+const MIB = 2 ** 20;
 
 /** Reads each byte of stdin into a shared mapping of the file, and answers. Node.js cannot map a file. */
 const SYSCALLS = process.arch === 'arm64' ? { mmap: 222, read: 63 } : { mmap: 9, read: 0 };
@@ -67,11 +73,19 @@ function setUp(t: TestContext, readyCheck?: ReadyCheck) {
   };
   const volumeGuard = { engine, check: () => Promise.resolve() } as unknown as VolumeGuard;
   const findReadyCheck = () => readyCheck;
-  const service = new FreezeService({ volumeGuard, findReadyCheck, clock, random: new SystemRandom() });
-  const [volume, context] = [{ name: 'data', mark: '' }, { signal: t.signal } as NodeCallContext];
+  const holder = new TestHolder(t, 10 * MIB);
+  const basics = { clock, random: new SystemRandom(), log: silentLog };
+  const openBudget = () => holder.service.openBudget();
+  const service = new FreezeService({ ...basics, volumeGuard, findReadyCheck, openBudget });
+  t.after(() => service.close());
+  holder.listPrivateCopies = () => service.listBudgetedCopies();
+  const [volume, context] = [{ name: 'data', mark: '', isBudgeted: false }, { signal: t.signal } as NodeCallContext];
   return {
     data,
     writer,
+    volume,
+    holder,
+    service,
     /** Moves the writer into a new child of its container's cgroup. */
     moveToSubgroup: (name: string): void => {
       subgroups.push(join(cgroup, name));
@@ -182,3 +196,29 @@ test(
     await assert.rejects(refresh(), /it manages cgroups of its own/);
   },
 );
+
+test('freeze: only a copy for the built-in target keeps to the budget of a fifth of the disk', { skip }, async (t) => {
+  const { data, volume, refresh } = setUp(t);
+  writeFileSync(join(data, 'large'), Buffer.alloc(2 * MIB, 1));
+  volume.isBudgeted = true;
+  await assert.rejects(refresh(), { code: 'FREEZE_OVER_BUDGET' });
+  assert.equal(existsSync(join(data, '../swarm-freeze')), false);
+  volume.isBudgeted = false;
+  await refresh();
+});
+
+test('freeze: such a copy is removed when other data fills the disk', { skip }, async (t) => {
+  const { data, volume, holder, service, refresh } = setUp(t);
+  writeFileSync(join(data, 'large'), Buffer.alloc(MIB, 1));
+  volume.isBudgeted = true;
+  clock.timers.clear();
+  await refresh();
+  holder.disk.other = 7 * MIB;
+  await service.shrinkToBudget();
+  assert.equal(service.listBudgetedCopies().length, 1);
+  while (!clock.timers.has(limits.held_disk_check_ms)) await nextTurn();
+  holder.disk.other = 8 * MIB;
+  clock.timers.get(limits.held_disk_check_ms)?.();
+  while (existsSync(join(data, '../swarm-freeze'))) await nextTurn();
+  assert.deepEqual(service.listBudgetedCopies(), []);
+});

@@ -186,9 +186,11 @@ async function withRound<Result>(
     const freezers = await Promise.all(
       writers.map((writer) => checkFreezable(writer, deps.findReadyCheck(writer.id), maxFreeze)),
     );
-    return await withUpdaters(deps, found, (updaters) =>
-      work({ deps, names, updaters, writers, freezers, maxFreeze, signal }),
-    );
+    return await withUpdaters(deps, found, async (updaters) => {
+      for (const [index, { copy }] of updaters.entries())
+        copy.budget = volumes[index]?.isBudgeted ? await deps.openBudget() : undefined;
+      return work({ deps, names, updaters, writers, freezers, maxFreeze, signal });
+    });
   } catch (cause) {
     const error = toRoundError(cause, names.join(', '));
     // Such a copy would only waste space, or its record cannot be trusted.
@@ -213,7 +215,13 @@ async function listSettledWriters(
   return listWriters(engine, names);
 }
 
-const COPY_ENDING_CODES = ['FREEZE_NO_SPACE', 'FREEZE_TOO_LARGE', 'FREEZE_UNSUPPORTED', 'FREEZE_COPY_FAILED'] as const;
+const COPY_ENDING_CODES = [
+  'FREEZE_NO_SPACE',
+  'FREEZE_OVER_BUDGET',
+  'FREEZE_TOO_LARGE',
+  'FREEZE_UNSUPPORTED',
+  'FREEZE_COPY_FAILED',
+] as const;
 
 function toRoundError(cause: unknown, name: string): unknown {
   if (!(cause instanceof Error && 'syscall' in cause)) return cause;

@@ -1,29 +1,37 @@
 /** The entry point of the backup method `freeze` on a node. The rest is imported when a volume uses the method. */
-import { swarmError } from '../../lib/errors.js';
+import type { EngineVolume } from '../../engine/archives/volume-folder.js';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { KeyedMutex } from '../../lib/keyed-mutex.js';
-import type { FreezeCalls } from '../../model/volume/calls/freeze.js';
+import { limits } from '../../lib/limits.js';
+import type { FreezeCalls, FreezeVolume } from '../../model/volume/calls/freeze.js';
+import type { BudgetedFolder } from '../holder/budget.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { hasCopiesFolder, removeCopiesFolder } from './copy-folder.js';
 import type { FreezeDeps, FreezeServiceOptions } from './deps.js';
+import type { PrivateCopy } from './private-copy.js';
 
 export class FreezeService {
   readonly #deps: FreezeDeps;
   readonly #volumeMutex = new KeyedMutex();
+  /** Runs only while there are copies for the built-in target. */
+  readonly #diskWatcher: BackgroundWorker;
 
-  constructor({ volumeGuard, findReadyCheck, clock, random }: FreezeServiceOptions) {
-    this.#deps = { volumeGuard, findReadyCheck, clock, random, copies: new Map(), containerMutex: new KeyedMutex() };
+  constructor({ volumeGuard, findReadyCheck, openBudget, clock, random, log }: FreezeServiceOptions) {
+    const state = { copies: new Map(), containerMutex: new KeyedMutex() };
+    this.#deps = { volumeGuard, findReadyCheck, openBudget, clock, random, log, ...state };
+    this.#diskWatcher = new BackgroundWorker({ clock, run: () => this.#watchDisks() }).start('idle');
   }
 
   get calls(): NodeCallHandlers<keyof FreezeCalls> {
     return {
       'freeze-refresh': (request, context) =>
-        this.#volumeMutex.run([request.volume.name], async () =>
+        this.#runRound([request.volume], async () =>
           (await import('./round.js')).refreshCopy(this.#deps, request, context),
         ),
       'freeze-copy': (request, context) =>
-        this.#volumeMutex.run(
-          request.volumes.map(({ name }) => name),
-          async () => (await import('./round.js')).freezeCopies(this.#deps, request, context),
+        this.#runRound(request.volumes, async () =>
+          (await import('./round.js')).freezeCopies(this.#deps, request, context),
         ),
       'freeze-clean': ({ keep }) => this.removeCopies(keep).then(() => ({})),
     };
@@ -45,13 +53,69 @@ export class FreezeService {
         await this.#volumeMutex.run([volume.Name], () => removeCopiesFolder(volume));
   }
 
-  /** Ends the freezes of an earlier swarmd whose timers were killed with it. */
+  listBudgetedCopies(): BudgetedFolder[] {
+    return this.#listBudgeted().map(({ path, bytes }) => ({ folder: path, bytes }));
+  }
+
+  /** Removes copies for the built-in target, the largest first, while their disk is over its budget. */
+  async shrinkToBudget(): Promise<void> {
+    const { copies, log } = this.#deps;
+    const isInExcess = (copy: PrivateCopy): boolean => (copy.budget?.measure(copy.path).excessBytes ?? 0) > 0;
+    for (const copy of this.#listBudgeted().sort((a, b) => b.bytes - a.bytes)) {
+      const { Name: name } = copy.volume;
+      if (!isInExcess(copy)) continue;
+      await this.#volumeMutex.run([name], async () => {
+        if (copies.get(name) !== copy || !isInExcess(copy)) return;
+        copies.delete(name);
+        log.warn({ volume: name }, 'the disk is filling, so a private copy for backups is removed');
+        await removeCopiesFolder(copy.volume);
+      });
+    }
+  }
+
+  close(): void {
+    void this.#diskWatcher.stop();
+  }
+
+  /**
+   * Ends the freezes of an earlier swarmd whose timers were killed with it. Starts to remove its copies, which would be
+   * made anew anyway, and would count in no budget until then.
+   */
   async thawLeftovers(): Promise<void> {
     const { volumeGuard, containerMutex } = this.#deps;
-    const volumes = (await volumeGuard.engine.listLocalVolumes()).filter(hasCopiesFolder).map(({ Name }) => Name);
+    const volumes = (await volumeGuard.engine.listLocalVolumes()).filter(hasCopiesFolder);
     if (volumes.length === 0) return;
     const { listWriters } = await import('./writers.js');
-    for (const { id, freezer } of await listWriters(volumeGuard.engine, volumes))
+    for (const { id, freezer } of await listWriters(
+      volumeGuard.engine,
+      volumes.map(({ Name }) => Name),
+    ))
       if (freezer) await containerMutex.run([id], () => freezer.release());
+    this.#removeUnknownCopies(volumes).catch((error: unknown) => this.#logFailure(error));
+  }
+
+  async #removeUnknownCopies(volumes: readonly EngineVolume[]): Promise<void> {
+    for (const volume of volumes)
+      await this.#volumeMutex.run([volume.Name], async () => {
+        if (!this.#deps.copies.has(volume.Name)) await removeCopiesFolder(volume);
+      });
+  }
+
+  #runRound<Result>(volumes: readonly FreezeVolume[], work: () => Promise<Result>): Promise<Result> {
+    const names = volumes.map(({ name }) => name);
+    return this.#volumeMutex.run(names, work).finally(() => this.#diskWatcher.wake());
+  }
+
+  #listBudgeted(): PrivateCopy[] {
+    return [...this.#deps.copies.values()].filter((copy) => copy.budget && copy.exists);
+  }
+
+  async #watchDisks(): Promise<NextRun> {
+    await this.shrinkToBudget().catch((error: unknown) => this.#logFailure(error));
+    return this.#listBudgeted().length > 0 ? limits.held_disk_check_ms : 'idle';
+  }
+
+  #logFailure(error: unknown): void {
+    this.#deps.log.warn({ reason: getErrorMessage(error) }, 'cannot remove a private copy');
   }
 }

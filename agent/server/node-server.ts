@@ -14,7 +14,7 @@ import type { EngineProxy } from '../../engine/proxy/proxy.js';
 import { forwardRedactedLogs, parseLogRequest, type FindLogRedaction } from '../../engine/proxy/redacted-logs.js';
 import { toErrorResponse, createOkResponse, createResponseOnStream, sendResponse } from '../../engine/http/response.js';
 import { OverlayTranslator } from '../../engine/overlays.js';
-import { connectToPort } from './port.js';
+import { acceptUpgrade, connectToPort } from './port.js';
 import { parseFilters, parseFlag, formatFilters } from '../../engine/http/query.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
 import { forwardTranslated, type EngineQueryContext } from '../../engine/proxy/translate.js';
@@ -25,9 +25,11 @@ import { CLEAR_LOGS_PATH, clearLogs } from '../../engine/log-files.js';
 import { parseRequestTarget, type RequestTarget } from '../../engine/http/target.js';
 import { onUpgrade } from '../../engine/http/upgrades.js';
 import type { VolumeArchiveService } from '../volumes/volumes.js';
+import type { HolderService } from '../holder/service.js';
 import type { NodeCallServer } from './calls.js';
 import { parseBuiltImageStack } from '../../model/image/built.js';
 import { CALLS_PATH } from '../../model/volume/calls/calls.js';
+import { REPOSITORIES_PATH } from '../../model/volume/calls/holder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 
 export interface NodeServerOptions {
@@ -35,6 +37,8 @@ export interface NodeServerOptions {
   volumes: VolumeArchiveService;
   /** Serves the managers' RPC calls. If undefined, none are served. */
   calls: NodeCallServer | undefined;
+  /** Serves restic's protocol for the repositories that this node holds. If undefined, it holds none. */
+  holder?: Pick<HolderService, 'serve'>;
   /** Whether the container belongs to one of this node's tasks. */
   isTaskContainer: (containerId: string) => boolean;
   findLogRedaction: FindLogRedaction;
@@ -67,7 +71,8 @@ const ALLOWED_REQUESTS: readonly (readonly [methods: string, pattern: string])[]
  * Whether the request's connection may be upgraded from HTTP. After an upgrade, nothing on the connection is checked.
  */
 const isUpgradable = ({ method, url = '' }: IncomingMessage): boolean =>
-  method === 'POST' && /^[^?]*\/(attach|start|grpc|session|port\/\d+)(\?|$)/.test(url);
+  method === 'POST' &&
+  (url.startsWith(REPOSITORIES_PATH) || /^[^?]*\/(attach|start|grpc|session|port\/\d+)(\?|$)/.test(url));
 const IMAGE_INSPECT_PATH = /^\/images\/(.+)\/json$/;
 const VOLUME_ARCHIVE_PATH = /^\/volumes\/([^/]+)\/archive$/;
 
@@ -224,7 +229,11 @@ export class NodeServer {
   }
 
   async #upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): Promise<void> {
-    const { engine } = this.#options;
+    const { engine, holder } = this.#options;
+    if (holder && request.url?.startsWith(REPOSITORIES_PATH)) {
+      acceptUpgrade(stream, head);
+      return holder.serve(request.url.slice(REPOSITORIES_PATH.length), stream);
+    }
     const { apiVersion, url, path } = await this.#authorize(request);
     const [, container = '', port] = /^\/containers\/([^/]+)\/port\/(\d+)$/.exec(path) ?? [];
     if (port !== undefined)

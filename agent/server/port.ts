@@ -35,6 +35,14 @@ export async function connectToPort({ engine, container, port, stream, head }: P
       : await engine.find<InspectedContainer>(`/containers/${networkOwnerId}/json`);
   const socket = await connectToAny(listAddresses(networkOwner ?? inspected), port);
   if (stream.destroyed) return void socket.destroy(); // the client has disconnected meanwhile
+  acceptUpgrade(stream, head);
+  socket.on('error', () => stream.destroy());
+  stream.on('close', () => socket.destroy());
+  stream.pipe(socket).pipe(stream);
+}
+
+/** Tells the client that its connection is now a raw stream, and puts `head` back into it. */
+export function acceptUpgrade(stream: Duplex, head: Buffer): void {
   if (head.length > 0) stream.unshift(head);
   stream.write(
     formatHttpHead('HTTP/1.1 101 UPGRADED', [
@@ -42,9 +50,6 @@ export async function connectToPort({ engine, container, port, stream, head }: P
       ['Upgrade', 'tcp'],
     ]),
   );
-  socket.on('error', () => stream.destroy());
-  stream.on('close', () => socket.destroy());
-  stream.pipe(socket).pipe(stream);
 }
 
 /**

@@ -4,9 +4,11 @@
  *
  * It never listens, or connects to anything but a manager of this cluster.
  */
+import type { Duplex } from 'node:stream';
 import { createDirectConnector, EngineProxy } from '../../engine/proxy/proxy.js';
 import { BackupService } from '../backups/backups.js';
 import type { TaskRuntime } from '../backups/deps.js';
+import { spliceStreams, type LinkToHolder } from '../backups/held/link.js';
 import { createBuildHandlers } from '../builds/calls.js';
 import { FileProbe } from '../directories/directory-probe.js';
 import { BuiltImageCleaner } from '../disk/built-images.js';
@@ -16,6 +18,8 @@ import { VolumeRetainer } from '../volumes/retained-volumes.js';
 import { createFilesystemCheck, createHostPathHandlers } from '../host-paths/calls.js';
 import type { FaultTracker } from '../faults.js';
 import { FreezeService } from '../freeze/service.js';
+import { findHolderFolder } from '../holder/folder.js';
+import { HolderService } from '../holder/service.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
 import { SeededVolumeManager } from '../project/seeded-volumes.js';
@@ -58,6 +62,9 @@ export interface NodeTunnelsOptions {
    * `faults` reports problems with these files to the managers.
    */
   projectFiles: { folder: string; fetch: FetchFileset; faults: FaultTracker | undefined };
+  stateDir: string;
+  /** For the sockets of restic's containers. The engine must see it under the same path. */
+  socketsFolder: string;
   /** Handlers for the managers' calls that other parts of the agent serve. */
   calls: Partial<NodeCallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
@@ -122,13 +129,26 @@ export class NodeTunnels {
     });
     this.#staging = new StagingVolumeManager(volumeGuard, options);
     this.#sender = new VolumeSender(volumeGuard, options.clock);
-    this.freezes = new FreezeService({ ...options, ...options.host, volumeGuard });
+    const holder = new HolderService({
+      findFolder: async () => findHolderFolder((await options.host.engine.info()).rootDir, options.stateDir),
+      listPrivateCopies: () => this.freezes.listBudgetedCopies(),
+      shrinkPrivateCopies: () => this.freezes.shrinkToBudget(),
+    });
+    this.freezes = new FreezeService({
+      ...options,
+      ...options.host,
+      volumeGuard,
+      openBudget: () => holder.openBudget(),
+    });
+    const linkToHolder: LinkToHolder = ({ id, managerAddr }, stream) =>
+      managerAddr === undefined ? holder.serve(id, stream) : spliceStreams(stream, this.#connect(id, managerAddr));
     const dependencies = {
       client: this.#engine.client,
       volumeGuard,
       staging: this.#staging,
       freezes: this.freezes,
       projectMounts: this.projectMounts,
+      linkToHolder,
     };
     this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
     const builtImages = new BuiltImageCleaner(this.#engine.client, options);
@@ -157,6 +177,7 @@ export class NodeTunnels {
       ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,
       ...this.freezes.calls,
+      ...holder.calls,
       ...createPromotionHandlers(volumeGuard, clock, this.#backups.calls),
       ...options.calls,
     };
@@ -165,6 +186,7 @@ export class NodeTunnels {
       engine: this.#engine,
       volumes: this.#volumes,
       calls,
+      holder,
       isTaskContainer,
       findLogRedaction,
       builtImages,
@@ -174,11 +196,14 @@ export class NodeTunnels {
   }
 
   open({ id, manager_addr: manager }: TunnelRequest): void {
+    this.#server.serve(this.#connect(id, manager));
+  }
+
+  #connect(id: string, manager: string): Duplex {
     const { identity, reachedAt, log } = this.#options;
     const addr = reachedAt(manager);
     const stream = openTunnel({ addr, identity, id });
-    stream.on('error', ({ message }) => log.info({ manager: addr, reason: message }, 'a tunnel broke'));
-    this.#server.serve(stream);
+    return stream.on('error', ({ message }) => log.info({ manager: addr, reason: message }, 'a tunnel broke'));
   }
 
   /** The volume checks that tasks need. */
@@ -201,6 +226,7 @@ export class NodeTunnels {
     this.#server.close();
     this.projectMounts.close();
     this.keptVolumes.close();
+    this.freezes.close();
     this.#sender.close();
     this.#staging.close();
     this.#volumes.close();

@@ -4,6 +4,8 @@ import { BackupService } from '../../agent/backups/backups.js';
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
 import { FreezeService } from '../../agent/freeze/service.js';
+import { findHolderFolder } from '../../agent/holder/folder.js';
+import { HolderService } from '../../agent/holder/service.js';
 import { NodeCallServer } from '../../agent/server/calls.js';
 import { StagingVolumeManager } from '../../agent/volumes/staging.js';
 import { VolumeGuard } from '../../agent/volumes/volume-guard.js';
@@ -27,7 +29,12 @@ const client = new EngineClient(addr);
 const volumeGuard = new VolumeGuard(client, basics);
 const staging = new StagingVolumeManager(volumeGuard, basics);
 const findReadyCheck = () => undefined;
-const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck });
+const holder: HolderService = new HolderService({
+  findFolder: async () => findHolderFolder((await engine.info()).rootDir, '/var/lib/swarm'),
+  listPrivateCopies: () => freezes.listBudgetedCopies(),
+  shrinkPrivateCopies: () => freezes.shrinkToBudget(),
+});
+const freezes = new FreezeService({ ...basics, volumeGuard, findReadyCheck, openBudget: () => holder.openBudget() });
 const engine = new DockerEngine({ addr, clock });
 const backups = new BackupService({
   ...basics,
@@ -35,6 +42,8 @@ const backups = new BackupService({
   engine,
   puller: engine,
   projectMounts: undefined,
+  linkToHolder: ({ id }, stream) => holder.serve(id, stream),
+  socketsFolder: '/run/swarm/run-restic',
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,
   isTaskContainer: (id) => existsSync(`${TASKS}/${id}`),
@@ -42,7 +51,7 @@ const backups = new BackupService({
 await freezes.thawLeftovers();
 await backups.removeLeftovers();
 
-const calls = new NodeCallServer({ ...backups.calls, ...staging.calls, ...freezes.calls }, basics);
+const calls = new NodeCallServer({ ...backups.calls, ...staging.calls, ...freezes.calls, ...holder.calls }, basics);
 rmSync(SOCKET, { force: true });
 createServer({ requestTimeout: 0 }, (request, response) => {
   const name = request.url?.slice(CALLS_PATH.length) ?? '';

@@ -1,7 +1,10 @@
+import { randomUUID } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { dirname, join } from 'node:path';
 import { EngineClient } from '../../engine/client.js';
 import { readJsonLines } from '../../engine/streams/lines.js';
 import { isErrorCode, SwarmError } from '../../lib/errors.js';
+import { chooseAccess } from '../../manager/access/tunnels/relay.js';
 import type { BackupSource, RestoreLoader, ResticRepository, StoredBackup } from '../../model/volume/calls/backup.js';
 import {
   CALLS_PATH,
@@ -56,7 +59,7 @@ export class BackupNode {
     request: NodeCallRequest<Name>,
     options: CallOptions = {},
   ): Promise<NodeCallResult<Name>> {
-    return patiently(name, this.#call(name, request, options));
+    return patiently(name, this.#callWithGrant(name, request, options));
   }
 
   store(
@@ -110,10 +113,34 @@ export class BackupNode {
     return (await this.#lab.must(this.#host, ['bash', '-ec', script, 'bash', ...args])).trim();
   }
 
-  async #call(name: NodeCallName, request: object, { signal, upload = '' }: CallOptions): Promise<object> {
+  /** Opens a held repository for the time of the call, as a manager does. */
+  async #callWithGrant(
+    name: NodeCallName,
+    request: NodeCallRequest<NodeCallName>,
+    options: CallOptions,
+  ): Promise<object> {
+    const repository = 'repository' in request ? request.repository : undefined;
+    if (!repository?.held) return this.#call(name, request, options);
+    const grant = { id: randomUUID(), holderName: this.#host };
+    const opening = { id: repository.held.id, grantId: grant.id, access: chooseAccess(name) };
+    const session = await this.#send('holder-open', opening, {});
+    try {
+      for await (const chunk of session.iterator({ destroyOnReturn: false }))
+        if (String(chunk).includes('download')) break;
+      return await this.#call(name, { ...request, repository: { ...repository, grant } }, options);
+    } finally {
+      session.destroy();
+    }
+  }
+
+  #send(name: NodeCallName, request: object, { signal, upload = '' }: CallOptions): Promise<IncomingMessage> {
     const client = new EngineClient(`unix://${this.#socket}`, { keepAlive: false });
     const body = Buffer.from(`${JSON.stringify(request)}\n${upload}`);
-    const answer = await client.stream('POST', `${CALLS_PATH}${name}`, { body, signal });
+    return client.stream('POST', `${CALLS_PATH}${name}`, { body, signal });
+  }
+
+  async #call(name: NodeCallName, request: object, options: CallOptions): Promise<object> {
+    const answer = await this.#send(name, request, options);
     for await (const { progress, result, error } of readJsonLines(answer) as AsyncIterable<CallLine>) {
       if (error) throw new SwarmError(isErrorCode(error.code) ? error.code : 'INTERNAL', error.message);
       if (result) return result;

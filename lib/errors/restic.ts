@@ -50,7 +50,7 @@ export const resticErrors = {
   ),
   HOLDER_AWAY: defineError('cannot reach the backups on {node}: {detail}', 'UNAVAILABLE'),
   FREEZE_OVER_BUDGET: defineError(
-    'the private copy of {name} needs {needed}, but backups may take only {room} more of its disk. Make room there, or give the stack a backup target',
+    'the private copy of {name} needs {needed}, but only {room} of its disk are left for backups. Make room there, or give the stack a backup target',
     'RESOURCE_EXHAUSTED',
   ),
   REPOSITORY_MISSING: defineError(

@@ -37,6 +37,29 @@ export const resticLimits = {
   restic_lock_poll_ms: 10_000,
   /** An integrity check of a repository reads a tenth of a backup's size, but at least this much. */
   restic_check_bytes_min: 1024 ** 3,
+  /** The repositories of the built-in target and their private copies together take at most this share of a disk. */
+  held_disk_share: 0.2,
+  /** They leave this share of the disk free, and give way if other data takes it. */
+  held_free_share: 0.15,
+  /**
+   * Backups leave this share of the budget free, or the bytes below if that is less. restic must write before it can
+   * free space, and may use this much even on a disk that is over its budget.
+   */
+  held_headroom_share: 0.1,
+  held_headroom_bytes_max: 512 * 1024 ** 2,
+  /** How often a node with private copies for the built-in target checks whether its disk fills. */
+  held_disk_check_ms: 5_000,
+  /** The connections that restic uses for a held repository. It buffers a pack of 16 MiB for each. */
+  held_restic_connections: 3,
+  /** The connections that a manager relays for one call. Those of a restic that has exited may still be closing. */
+  held_connections_max: 16,
+  /** A holder keeps the locks of a call in memory. restic has one or two, of about 200 bytes. */
+  held_locks_max: 16,
+  held_lock_bytes_max: 4096,
+  /** A node remembers the snapshots of this many held repositories. */
+  held_listings_max: 1024,
+  /** A holder with little room is pruned in rounds, each of which frees room for the next one. */
+  held_prune_rounds_max: 20,
   /** How much of a program's output an error message quotes. */
   backup_detail_bytes_max: 600,
   /**

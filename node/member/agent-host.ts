@@ -3,6 +3,7 @@
  * notice (a message for this node's administrator). It also saves the managers' addresses, and whether this node may
  * read the cluster's state (`mayRead`), in node.json.
  */
+import { dirname, join } from 'node:path';
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { createJournalFile } from '../../agent/directories/journal-file.js';
 import { DiskContentsMeter, createMeterClient } from '../../agent/disk/contents-meter.js';
@@ -221,6 +222,8 @@ function createTunnelsFactory(options: AgentHostOptions): CreateTunnels | undefi
     engine: engineAddr,
     guard: engine.unit?.guard,
     reachedAt: toDialAddress,
+    stateDir,
+    socketsFolder: join(dirname(options.tasksDir), 'run-restic'),
     projectFiles: {
       folder: getProjectFilesFolder(stateDir),
       faults: options.faults,

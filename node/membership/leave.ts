@@ -1,5 +1,6 @@
 /** `swarm leave`: which nodes may leave, how they do, and what remains. */
 import { TaskFolder } from '../../agent/dependencies/folder.js';
+import { findHolderFolder, removeTree } from '../../agent/holder/folder.js';
 import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
 import { findHostData } from '../../agent/volumes/host-data.js';
@@ -50,6 +51,7 @@ export async function leaveSwarm(membership: HostMembership, { force }: LeaveReq
   });
   membership.clearMember();
   await clearNodeState(dependencies.stateDir);
+  await removeHeldRepositories(dependencies);
   return {
     notice: describeLeftovers({
       networks,
@@ -111,7 +113,17 @@ async function leaveWithUnreadableState(
   }
   await new TaskFolder({ path: tasksDir }).remove();
   await clearNodeState(stateDir);
+  await removeHeldRepositories(dependencies);
   return { notice: describeLeftovers(leftovers), warnings };
+}
+
+/** No swarm can reach them any more. A failure does not keep the host from leaving. */
+async function removeHeldRepositories({ engine, stateDir, log }: MemberDependencies): Promise<void> {
+  try {
+    await removeTree(await findHolderFolder((await engine.info()).rootDir, stateDir));
+  } catch (error) {
+    log.error({ err: getErrorMessage(error) }, 'cannot remove the backups that this node has held');
+  }
 }
 
 /** Returns undefined if the file is damaged or has an unknown format. */

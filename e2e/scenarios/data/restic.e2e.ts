@@ -15,6 +15,7 @@ import {
 import { isEmptyBackup } from '../../../model/volume/suspect.js';
 import { makeSecret, makeTask } from '../../../proto/objects.js';
 import type { BackupTargetSpec } from '../../../proto/types.js';
+import { checkHeldBudget, checkHeldRoundTrip } from '../../backups/held.js';
 import { BackupNode, KEEP_ALL } from '../../backups/node.js';
 import { DESCRIBE_FILES, MAKE_ODD_FILES, TOOLS_IMAGE, toolsImage } from '../../backups/odd-files.js';
 import { S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
@@ -470,6 +471,9 @@ test('restic on a node', async (t) => {
     await node.docker('rm', '--force', live.containerId, restored.containerId);
   });
 
+  await t.test('a node holds repositories', () => checkHeldRoundTrip(node, 'odd', 'held'));
+  await t.test('they keep to their budget, and are pruned on a full disk', () => checkHeldBudget(node));
+
   await t.test('an engine that remaps users stores and restores the owners that containers see', async () => {
     const repository = repositoryIn(s3.target(), 'remapped');
     const { backup } = await node.backUp(repository, files('odd'), CREATE);
@@ -481,6 +485,7 @@ test('restic on a node', async (t) => {
     const remapped = await node.restore(repository, backup);
     assert.equal(await inVolume(remapped, DESCRIBE_FILES), odd);
     assert.equal(await node.shell('stat -c %u /var/lib/docker/*/volumes/"$1"/_data', remapped), '200999');
+    await checkHeldRoundTrip(node, remapped, 'remapped');
     const again = await node.backUp(repository, files(remapped));
     assert.equal(await inVolume(await node.restore(repository, again.backup), DESCRIBE_FILES), odd);
   });

@@ -11,6 +11,8 @@ import { resolvesWithin } from '../../../lib/timeout.js';
 /** A round trip to the receiver. */
 export type RoundTripPing = () => Promise<unknown>;
 
+type PacedData = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
 const WINDOW_PART_INTERVAL: Millis = 25;
 
 /** `windowDuration`: how long the last window took. `idleRoundTrip`: how long a ping takes on an idle link. */
@@ -35,17 +37,29 @@ export class TransferPacer {
   /**
    * Yields the bytes of `data` at the rate that the link allows. Data that fits into the smallest window needs no ping.
    */
-  async *pace(data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, ping: RoundTripPing): AsyncGenerator<Uint8Array> {
+  pace(data: PacedData, ping: RoundTripPing): AsyncGenerator<Uint8Array> {
+    return this.share(ping)(data);
+  }
+
+  /** Returns a function like `pace` for the several streams of one transfer, which then share its windows. */
+  share(ping: RoundTripPing): (data: PacedData) => AsyncGenerator<Uint8Array> {
     const windows = this.#generateWindows(ping);
     let windowBytesLeft = 0;
-    for await (let remaining of data)
-      while (remaining.length > 0) {
-        if (windowBytesLeft === 0) windowBytesLeft = (await windows.next()).value;
-        const chunk = remaining.subarray(0, windowBytesLeft);
-        remaining = remaining.subarray(chunk.length);
-        windowBytesLeft -= chunk.length;
-        yield chunk;
-      }
+    let nextWindow: Promise<void> | undefined;
+    const openWindow = async (): Promise<void> => {
+      windowBytesLeft = (await windows.next()).value;
+      nextWindow = undefined;
+    };
+    return async function* (data) {
+      for await (let remaining of data)
+        while (remaining.length > 0) {
+          while (windowBytesLeft === 0) await (nextWindow ??= openWindow());
+          const chunk = remaining.subarray(0, windowBytesLeft);
+          remaining = remaining.subarray(chunk.length);
+          windowBytesLeft -= chunk.length;
+          yield chunk;
+        }
+    };
   }
 
   /** Yields the size of each window when it may be sent. Two windows are in flight, so that the link is never idle. */

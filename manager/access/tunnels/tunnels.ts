@@ -89,6 +89,20 @@ export class TunnelBroker {
   }
 
   /**
+   * Lets the node open tunnels with this id by itself, until the signal is aborted. Returns the address at which it
+   * does that.
+   */
+  admit(
+    { id, nodeId, signal }: { id: string; nodeId: string; signal: AbortSignal },
+    onOpen: PendingTunnel['onOpen'],
+  ): string {
+    signal.throwIfAborted();
+    this.#pending.set(id, { nodeId, onOpen });
+    signal.addEventListener('abort', () => this.#pending.delete(id));
+    return this.#options.advertiseAddr;
+  }
+
+  /**
    * Ends the connections to a node that is down or was removed. They would otherwise wait until TCP gives up, which
    * takes a quarter of an hour if there is data to send.
    */

@@ -19,11 +19,12 @@ export type RepositoryAccess = 'read' | 'store' | 'clean';
 
 /** Lets one call reach one repository. The manager that makes the call adds it (manager/access/tunnels/relay.ts). */
 export interface RepositoryGrant {
-  access: RepositoryAccess;
+  /** Random. Also the id of the tunnels that lead to the repository. */
+  id: string;
   /** For messages. */
   holderName: string;
-  /** The tunnels that lead to the repository while the call runs. Undefined if the called node is the holder. */
-  relay?: { id: string; managerAddr: string };
+  /** Where the called node opens these tunnels. Undefined if it is the holder. */
+  managerAddr?: string;
 }
 
 /** The share of a node's disk for repositories, and for the private copies from which they are filled. */
@@ -39,6 +40,11 @@ export interface BackupBudget {
 }
 
 export interface HolderCalls {
+  /**
+   * Serves one repository on the connections of a grant, until the caller ends the call. Sends one byte as its download
+   * when it is ready.
+   */
+  'holder-open': { request: { id: string; grantId: string; access: RepositoryAccess }; result: object };
   /** Lists the node's repositories, including those whose creation or removal was interrupted. */
   'holder-measure': {
     request: Record<string, never>;
@@ -48,5 +54,5 @@ export interface HolderCalls {
   'holder-remove': { request: { id: string }; result: object };
 }
 
-/** A request to this path, followed by "ID/ACCESS", upgrades its connection to restic's REST protocol. */
+/** A request to this path, followed by a grant's id, upgrades its connection to restic's REST protocol. */
 export const REPOSITORIES_PATH = '/repositories/';

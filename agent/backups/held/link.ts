@@ -1,0 +1,67 @@
+/** How this node reaches a repository of the built-in target: at once if it is the holder, or else through a manager. */
+import { request, type IncomingMessage } from 'node:http';
+import { duplexPair, type Duplex } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import type { RepositoryGrant } from '../../../model/volume/calls/holder.js';
+import type { ListedFile, StoredFileType } from '../../holder/repositories.js';
+import { ROOM_PATH, type RepositoryRoom } from '../../holder/session.js';
+
+/** Makes `stream` a connection to the repository. The stream is closed if that fails, and when the grant ends. */
+export type LinkToHolder = (grant: RepositoryGrant, stream: Duplex) => void;
+
+/** Copies in both directions, until either stream is closed. */
+export function spliceStreams(a: Duplex, b: Duplex): void {
+  for (const [from, to] of [
+    [a, b],
+    [b, a],
+  ] as const)
+    from
+      .on('error', () => undefined) // its client sees the closed connection
+      .on('close', () => to.destroy())
+      .pipe(to);
+}
+
+/** Makes the few requests for which no restic is needed. All methods throw HOLDER_AWAY. */
+export class HolderClient {
+  readonly #link: LinkToHolder;
+  readonly #grant: RepositoryGrant;
+  readonly #signal: AbortSignal;
+
+  constructor(link: LinkToHolder, grant: RepositoryGrant, signal: AbortSignal) {
+    this.#link = link;
+    this.#grant = grant;
+    this.#signal = signal;
+  }
+
+  async list(type: StoredFileType): Promise<string[]> {
+    return (JSON.parse((await this.send('GET', `/${type}/`)).toString()) as ListedFile[]).map(({ name }) => name);
+  }
+
+  async readRoom(): Promise<RepositoryRoom> {
+    return JSON.parse((await this.send('GET', ROOM_PATH)).toString()) as RepositoryRoom;
+  }
+
+  /** Returns the body of the response. */
+  async send(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Buffer): Promise<Buffer> {
+    const [near, far] = duplexPair();
+    const signal = this.#signal;
+    far.on('close', () => near.destroy());
+    this.#link(this.#grant, far);
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        const headers = { Connection: 'keep-alive' }; // so that the holder cannot close before we have read all
+        request({ method, path, headers, signal, createConnection: () => near }, resolve)
+          .on('error', reject)
+          .end(body);
+      });
+      if (response.statusCode !== 200) throw new Error(response.statusMessage);
+      return await buffer(response);
+    } catch (cause) {
+      signal.throwIfAborted();
+      throw swarmError('HOLDER_AWAY', { node: this.#grant.holderName, detail: getErrorMessage(cause) }, { cause });
+    } finally {
+      far.destroy();
+    }
+  }
+}
