@@ -38,6 +38,13 @@ const mustSpread = ({ task_template: { placement, network_owner }, endpoint_spec
     ({ publish_mode, published_port }) => publish_mode === 'host' && published_port > 0,
   );
 
+/** Whether the replicas would share a new volume of data that their file says nothing about. */
+export const sharesByDefault = (spec: ServiceSpec, cluster: Cluster | undefined): boolean =>
+  (cluster?.feature_level ?? 0) >= DEFAULT_SHARING_LEVEL &&
+  Boolean(spec.mode.replicated) &&
+  !mustSpread(spec) &&
+  !spec.quorum?.group;
+
 /** Returns the mount sources for which the specification chooses neither sharing nor copies. */
 function listUndecidedVolumes(spec: ServiceSpec): string[] {
   if (!spec.mode.replicated || mustSpread(spec)) return [];

@@ -14,10 +14,13 @@ import { formatBytes } from '../../lib/format.js';
 import { formatShortList } from '../../lib/short-list.js';
 import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
 import { getNodeName } from '../../model/node/name.js';
+import { sharesByDefault } from '../../model/volume/default-sharing.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import type { HostFolder } from '../../proto/gen/swarm/v1/HostFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
-import type { Node } from '../../proto/types.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { Cluster, Node } from '../../proto/types.js';
+import { convertProject } from '../convert/convert.js';
 import type { Project } from '../project.js';
 import { resolveVolumeContent, type MountContent, type MountContentInput } from './content.js';
 import {
@@ -29,7 +32,7 @@ import {
   type MountLayout,
   type VolumeRoot,
 } from './layout.js';
-import { getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
+import { resolveProjectPath, getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
 import type { ProjectReader } from './reader.js';
 import { holdsOnlySettings } from './settings.js';
 
@@ -51,6 +54,8 @@ interface ConversionContext {
   reader: ProjectReader;
   deployed: DeployedStack;
   hosts: HostPathInfo;
+  cluster: Cluster;
+  editable?: readonly string[] | undefined;
   /**
    * Asks the nodes for the size of a host folder, and for any `obstacle` to its conversion. `node_id` is empty if no
    * node has it.
@@ -141,9 +146,10 @@ function findHostPath(
 
 /**
  * Returns why replicas on several nodes prevent the conversion. A bind mount keeps all tasks on the node that has the
- * path, but a volume does so only if the stack file marks it `x-shared`. Otherwise each node gets a separate copy.
+ * path, but a volume does so only if they share it. Otherwise each node gets a separate copy.
  */
-function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: ConversionContext): string | undefined {
+function findReplicaProblem(root: VolumeRoot, context: ConversionContext): string | undefined {
+  const [{ source, key }, { project, hosts }] = [root, context];
   if (key !== undefined && project.volumes[key]?.['x-shared']) return undefined;
   const uses = listMountedPaths(project)
     .filter((item) => (getSubpath(source, item.source) ?? getSubpath(item.source, source)) !== undefined)
@@ -152,12 +158,39 @@ function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: Con
     const { deploy = {}, scale = 1 } = project.services[service] ?? {};
     const { mode = '', replicas = scale, 'x-autoscale': autoscale } = deploy;
     const hasSeveralTasks = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
-    return hasSeveralTasks && listEligibleNodes(project, service, hosts.nodes).length > 1;
+    return (
+      hasSeveralTasks &&
+      listEligibleNodes(project, service, hosts.nodes).length > 1 &&
+      !willShare(service, root, context)
+    );
   });
   return (
     multiNodeUse &&
     `the tasks of ${multiNodeUse.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
   );
+}
+
+/** Replicas share a volume of data by default, but not one into which each node gets the project's files. */
+function willShare(service: string, { source, key }: VolumeRoot, context: ConversionContext): boolean {
+  const { project, deployed, cluster, editable = [] } = context;
+  const { 'x-shared': isShared, 'x-on-loss': onLoss } = (key === undefined ? undefined : project.volumes[key]) ?? {};
+  if (isShared === false || onLoss === 'empty') return false;
+  if (editable.some((path) => resolveProjectPath(project, path) === source) || hasOnlySettings(source, context))
+    return false;
+  const { stack } = deployed;
+  const spec = convertProject(project, stack).services.find(({ name }) => name === `${stack}_${service}`);
+  return spec !== undefined && sharesByDefault(makeServiceSpec(spec), cluster);
+}
+
+function hasOnlySettings(source: string, { project, reader }: ConversionContext): boolean {
+  const path = toProjectPath(project, source);
+  try {
+    const listing = reader.list(path, { isWritable: true, excluded: [] });
+    return typeof listing === 'object' && holdsOnlySettings(path, listing);
+  } catch (error) {
+    if (error instanceof SwarmError) return false; // what cannot be read is not uploaded
+    throw error;
+  }
 }
 
 /**

@@ -8,10 +8,12 @@ import { createProjectReader } from '../../cli/project/reader.js';
 import { decodeText } from '../../lib/decode-text.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import { parseManifest } from '../../model/project/manifest.js';
+import { decideSharedVolumes } from '../../model/volume/default-sharing.js';
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
+import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { describeHostMounts } from '../plan/project-files.js';
 import { loadFiles, refusal } from '../testing/files.js';
@@ -51,6 +53,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
       written_volumes: [],
       volumes: [...state.volumes, ...state.unrecorded].filter(({ name }) => names.includes(name)),
     }),
+    getCluster: () => makeCluster({ feature_level: FEATURE_LEVEL }),
     listStackRevisions: () => ({ revisions: state.revisions }),
     measureHostFolder: ({ path }: { path: string }) => ({
       node_id: 'h1',
@@ -344,10 +347,15 @@ test('project files: a conversion sends settings and what is --editable, and lat
   assert.deepEqual((await deploy(stack, '', true, { editable: ['up'] })).sent.sort(), ['a.php', 'b.php', 'site']);
 });
 
+const SPREAD = 'placement: {max_replicas_per_node: 1}';
+
 test('project files: a conversion says which paths stay on their host, and keeps nested ones together', async (t) => {
   const { deploy, state, folder } = rig(t, { 'media/new/a': '1', 'up/a': '1', '.swarmignore': 'media' });
   state.onH1 = ['media', 'media/new', 'up'].map((path) => join(folder, path));
-  const stack = { a: 'volumes: [./media:/m:ro, ./media/new:/n]', b: 'volumes: [./up:/u], deploy: {replicas: 2}' };
+  const stack = {
+    a: 'volumes: [./media:/m:ro, ./media/new:/n]',
+    b: `volumes: [./up:/u], deploy: {replicas: 2, ${SPREAD}}`,
+  };
   await deploy(stack, '', false);
   const { restarts, warnings } = await deploy(stack, '', false, CONVERT);
   assert.equal(restarts, false);
@@ -356,10 +364,24 @@ test('project files: a conversion says which paths stay on their host, and keeps
   assert.match(shared.warnings, /^h1 copies \.\/up /);
 });
 
+test('project files: a conversion needs no x-shared for replicas that will share their data by default', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'up/a': '1' });
+  state.onH1 = [join(folder, 'up')];
+  const stack = { b: 'volumes: [./up:/u], deploy: {replicas: 2}' };
+  await deploy(stack, '', false);
+  const declared = 'volumes: {up: {x-folder: ./up}}';
+  await assert.rejects(deploy(stack, declared, false, { ...CONVERT, editable: ['up'] }), /x-shared: true/);
+  const copies = deploy(stack, 'volumes: {up: {x-folder: ./up, x-shared: false}}', false, CONVERT);
+  await assert.rejects(copies, /would start without its data/);
+  assert.match((await deploy(stack, '', false, CONVERT)).warnings, /^h1 copies \.\/up /);
+  const facts = { cluster: makeCluster({ feature_level: FEATURE_LEVEL }), listRecords: () => [] };
+  assert.deepEqual(decideSharedVolumes(state.specs[0]!, undefined, facts), ['shop_project.up']);
+});
+
 test('project files: a conversion counts `scale` as replicas', async (t) => {
   const { deploy, state, folder } = rig(t, { 'up/a': '1' });
   state.onH1 = [join(folder, 'up')];
-  const stack = { b: 'volumes: [./up:/u], scale: 2' };
+  const stack = { b: `volumes: [./up:/u], scale: 2, deploy: {${SPREAD}}` };
   await deploy(stack, '', false);
   assert.match((await deploy(stack, '', false, CONVERT)).warnings, /^\.\/up stays on its host.*x-shared/);
 });

@@ -142,7 +142,13 @@ async function resolveProjectPaths(access: ProjectClusterAccess, input: ProjectF
    * name.
    */
   const conversion: FolderConversionPlan = input.convertFolders
-    ? await planConversion(currentLayout, { ...input, deployed, hosts, measure })
+    ? await planConversion(currentLayout, {
+        ...input,
+        deployed,
+        hosts,
+        measure,
+        cluster: await access.cluster.getCluster({}, access.call),
+      })
     : { layout: currentLayout, origins: new Map(), warnings: [] };
   const { layout, origins } = conversion;
   const createInput = createContentInputFactory(input, conversion, deployed);
