@@ -77,6 +77,11 @@ export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
  */
 export const CACHE_LABEL = 'swarm.cache-volumes';
 
+/** On a service: mount targets, separated by commas, whose host folders outside the project are backed up. */
+export const BACKUP_INCLUDE_LABEL = 'swarm.backup-include';
+/** On a service: mount targets, separated by commas, whose data the backups of its stack leave out. */
+export const BACKUP_EXCLUDE_LABEL = 'swarm.backup-exclude';
+
 /** On a service: "true" or "false", whether a newer image may convert its data. Without it, the mounts decide. */
 export const CONVERTS_DATA_LABEL = 'swarm.converts-data';
 

@@ -28,6 +28,7 @@ export const projectFileErrors = {
     'a copy of {paths} needs {needed}, and the disk with the volumes can spare only {spare}',
     'RESOURCE_EXHAUSTED',
   ),
+  HOST_FOLDER_UNUSABLE: defineError('cannot use {path} for this: {why}', 'FAILED_PRECONDITION'),
   FOLDER_IN_USE: defineError('{writers} writes to {path}. Stop it, and deploy again', 'FAILED_PRECONDITION'),
   FOLDER_PAUSE_BROKEN: defineError(
     'a service did not stop, or was started again, while its folders were copied',

@@ -22,3 +22,5 @@ export const DATASETS_LEVEL = 24;
 
 /** From this level on, a cluster makes default backups, and a node writes and holds them. */
 export const DEFAULT_BACKUPS_LEVEL = 24;
+/** From this level on, backup sets include host folders, and a node backs them up and restores them. */
+export const FOLDER_BACKUPS_LEVEL = 24;

@@ -3,8 +3,11 @@
  * Docker's clients can set them too.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
+import { cleanPath } from '../host-paths/entries.js';
 import {
   ALERTS_LABEL,
+  BACKUP_EXCLUDE_LABEL,
+  BACKUP_INCLUDE_LABEL,
   CACHE_LABEL,
   CONVERTS_DATA_LABEL,
   EXEC_LABEL,
@@ -17,6 +20,8 @@ import {
 
 export const SETTING_LABELS = {
   'x-alerts': ALERTS_LABEL,
+  'x-backup-exclude': BACKUP_EXCLUDE_LABEL,
+  'x-backup-include': BACKUP_INCLUDE_LABEL,
   'x-cache-volumes': CACHE_LABEL,
   'x-converts-data': CONVERTS_DATA_LABEL,
   'x-exec': EXEC_LABEL,
@@ -28,6 +33,10 @@ export const SETTING_LABELS = {
 } as const;
 
 export type SettingKey = keyof typeof SETTING_LABELS;
+
+/** Whether a label that lists mount targets has this one. Files may write "/data/" for "/data". */
+export const isTargetListed = (label: string | undefined, target: string): boolean =>
+  label?.split(',').some((listed) => listed.trim() !== '' && cleanPath(listed.trim()) === cleanPath(target)) ?? false;
 
 /** For advice. It has both spellings, since a service need not come from a stack file. */
 export function formatSetting(key: SettingKey, value: string | readonly string[]): string {

@@ -85,6 +85,7 @@ import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, Cr
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from './swarm/v1/CreateServiceRequest.js';
 import type { DataAtRiskInput as _swarm_v1_DataAtRiskInput, DataAtRisk as _swarm_v1_DataAtRisk } from './swarm/v1/DataAtRisk.js';
 import type { DataProblemInput as _swarm_v1_DataProblemInput, DataProblem as _swarm_v1_DataProblem } from './swarm/v1/DataProblem.js';
+import type { DataSelectionInput as _swarm_v1_DataSelectionInput, DataSelection as _swarm_v1_DataSelection } from './swarm/v1/DataSelection.js';
 import type { DataSwitchInput as _swarm_v1_DataSwitchInput, DataSwitch as _swarm_v1_DataSwitch } from './swarm/v1/DataSwitch.js';
 import type { DatabaseMountInput as _swarm_v1_DatabaseMountInput, DatabaseMount as _swarm_v1_DatabaseMount } from './swarm/v1/DatabaseMount.js';
 import type { DatasetInput as _swarm_v1_DatasetInput, Dataset as _swarm_v1_Dataset } from './swarm/v1/Dataset.js';
@@ -159,6 +160,7 @@ import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput
 import type { FindProjectVolumesRequestInput as _swarm_v1_FindProjectVolumesRequestInput, FindProjectVolumesRequest as _swarm_v1_FindProjectVolumesRequest } from './swarm/v1/FindProjectVolumesRequest.js';
 import type { FindProjectVolumesResponseInput as _swarm_v1_FindProjectVolumesResponseInput, FindProjectVolumesResponse as _swarm_v1_FindProjectVolumesResponse } from './swarm/v1/FindProjectVolumesResponse.js';
 import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from './swarm/v1/FolderConversion.js';
+import type { FolderRecordInput as _swarm_v1_FolderRecordInput, FolderRecord as _swarm_v1_FolderRecord } from './swarm/v1/FolderRecord.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from './swarm/v1/FolderVersion.js';
 import type { FollowApprovalInput as _swarm_v1_FollowApprovalInput, FollowApproval as _swarm_v1_FollowApproval } from './swarm/v1/FollowApproval.js';
 import type { FollowAttemptInput as _swarm_v1_FollowAttemptInput, FollowAttempt as _swarm_v1_FollowAttempt } from './swarm/v1/FollowAttempt.js';
@@ -515,6 +517,7 @@ import type { UpdateNodeRequestInput as _swarm_v1_UpdateNodeRequestInput, Update
 import type { UpdateSecretRequestInput as _swarm_v1_UpdateSecretRequestInput, UpdateSecretRequest as _swarm_v1_UpdateSecretRequest } from './swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, UpdateServiceRequest as _swarm_v1_UpdateServiceRequest } from './swarm/v1/UpdateServiceRequest.js';
 import type { UpdateStatusInput as _swarm_v1_UpdateStatusInput, UpdateStatus as _swarm_v1_UpdateStatus } from './swarm/v1/UpdateStatus.js';
+import type { UpgradePauseInput as _swarm_v1_UpgradePauseInput, UpgradePause as _swarm_v1_UpgradePause } from './swarm/v1/UpgradePause.js';
 import type { UploadFilesetRequestInput as _swarm_v1_UploadFilesetRequestInput, UploadFilesetRequest as _swarm_v1_UploadFilesetRequest } from './swarm/v1/UploadFilesetRequest.js';
 import type { UploadFilesetResponseInput as _swarm_v1_UploadFilesetResponseInput, UploadFilesetResponse as _swarm_v1_UploadFilesetResponse } from './swarm/v1/UploadFilesetResponse.js';
 import type { UsageBlockInput as _swarm_v1_UsageBlockInput, UsageBlock as _swarm_v1_UsageBlock } from './swarm/v1/UsageBlock.js';
@@ -644,6 +647,7 @@ export interface ProtoGrpcType {
       CreateServiceRequest: MessageTypeDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_CreateServiceRequest>
       DataAtRisk: MessageTypeDefinition<_swarm_v1_DataAtRiskInput, _swarm_v1_DataAtRisk>
       DataProblem: MessageTypeDefinition<_swarm_v1_DataProblemInput, _swarm_v1_DataProblem>
+      DataSelection: MessageTypeDefinition<_swarm_v1_DataSelectionInput, _swarm_v1_DataSelection>
       DataSwitch: MessageTypeDefinition<_swarm_v1_DataSwitchInput, _swarm_v1_DataSwitch>
       DatabaseMount: MessageTypeDefinition<_swarm_v1_DatabaseMountInput, _swarm_v1_DatabaseMount>
       Dataset: MessageTypeDefinition<_swarm_v1_DatasetInput, _swarm_v1_Dataset>
@@ -718,6 +722,7 @@ export interface ProtoGrpcType {
       FindProjectVolumesRequest: MessageTypeDefinition<_swarm_v1_FindProjectVolumesRequestInput, _swarm_v1_FindProjectVolumesRequest>
       FindProjectVolumesResponse: MessageTypeDefinition<_swarm_v1_FindProjectVolumesResponseInput, _swarm_v1_FindProjectVolumesResponse>
       FolderConversion: MessageTypeDefinition<_swarm_v1_FolderConversionInput, _swarm_v1_FolderConversion>
+      FolderRecord: MessageTypeDefinition<_swarm_v1_FolderRecordInput, _swarm_v1_FolderRecord>
       FolderVersion: MessageTypeDefinition<_swarm_v1_FolderVersionInput, _swarm_v1_FolderVersion>
       FollowApproval: MessageTypeDefinition<_swarm_v1_FollowApprovalInput, _swarm_v1_FollowApproval>
       FollowAttempt: MessageTypeDefinition<_swarm_v1_FollowAttemptInput, _swarm_v1_FollowAttempt>
@@ -1076,6 +1081,7 @@ export interface ProtoGrpcType {
       UpdateSecretRequest: MessageTypeDefinition<_swarm_v1_UpdateSecretRequestInput, _swarm_v1_UpdateSecretRequest>
       UpdateServiceRequest: MessageTypeDefinition<_swarm_v1_UpdateServiceRequestInput, _swarm_v1_UpdateServiceRequest>
       UpdateStatus: MessageTypeDefinition<_swarm_v1_UpdateStatusInput, _swarm_v1_UpdateStatus>
+      UpgradePause: MessageTypeDefinition<_swarm_v1_UpgradePauseInput, _swarm_v1_UpgradePause>
       UploadFilesetRequest: MessageTypeDefinition<_swarm_v1_UploadFilesetRequestInput, _swarm_v1_UploadFilesetRequest>
       UploadFilesetResponse: MessageTypeDefinition<_swarm_v1_UploadFilesetResponseInput, _swarm_v1_UploadFilesetResponse>
       UsageBlock: MessageTypeDefinition<_swarm_v1_UsageBlockInput, _swarm_v1_UsageBlock>

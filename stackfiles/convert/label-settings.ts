@@ -14,6 +14,8 @@ export function convertLabelSettings(deploy: DeployConfig): Record<string, strin
     [`${ALERTS_LABEL}.after`]: after === undefined ? undefined : formatDuration(after),
     [`${ALERTS_LABEL}.min-tasks`]: min_tasks?.toString(),
     [`${ALERTS_LABEL}.channel`]: channels?.join(','),
+    [SETTING_LABELS['x-backup-exclude']]: deploy['x-backup-exclude']?.join(','),
+    [SETTING_LABELS['x-backup-include']]: deploy['x-backup-include']?.join(','),
     [SETTING_LABELS['x-cache-volumes']]: deploy['x-cache-volumes']?.join(','),
     [SETTING_LABELS['x-converts-data']]: deploy['x-converts-data']?.toString(),
     [SETTING_LABELS['x-exec']]: toOff(deploy['x-exec']),

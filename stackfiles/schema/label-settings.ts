@@ -55,6 +55,8 @@ const alerts = defineReader<boolean | NonNullable<ReturnType<typeof alertKeys>>>
 
 export const labelSettingFields = {
   'x-alerts': field(withZero(alerts), '`false`: no alerts, but `swarm status` still shows problems.'),
+  'x-backup-exclude': field(paths, "Mount targets whose data the stack's backups leave out."),
+  'x-backup-include': field(paths, "Mount targets of host folders outside the project that the stack's backups have."),
   'x-cache-volumes': field(paths, 'Mount targets whose data may be lost.'),
   'x-converts-data': field(withZero(flag), '`false`: a new image is no app upgrade. `true`: it always is.'),
   'x-exec': field(withZero(flag), '`false` forbids `swarm exec` and the like.'),

@@ -65,9 +65,10 @@ export type BackupSource =
   /**
    * The files of a volume, which must be the copy identified by `mark`. With `atRest`, the call fails if a running
    * container mounts the volume. With `frozenCopy`, the files are read from the volume's private copy, and the call
-   * throws FREEZE_DISTURBED unless that has this id (freeze.ts).
+   * throws FREEZE_DISTURBED unless that has this id (freeze.ts). With `folder`, the volume stands for that path of
+   * the host, and only a container that can write there disturbs `atRest`.
    */
-  | { kind: 'files'; volume: string; atRest: boolean; mark?: string; frozenCopy?: string }
+  | { kind: 'files'; volume: string; atRest: boolean; mark?: string; frozenCopy?: string; folder?: string | undefined }
   /** The output of a command, which must print something and exit with 0. */
   | ({ kind: 'dump' } & ContainerExecRequest)
   /** Like `dump`, for a command that prints a base backup. `input` may be secret. */

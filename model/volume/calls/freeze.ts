@@ -8,6 +8,8 @@ export interface FreezeVolume {
   name: string;
   /** The volume must have this mark, unless it is "". */
   mark: string;
+  /** Set if the volume stands for this path of the host. */
+  folder?: string | undefined;
   /**
    * Set if the copy is for the built-in target. It then counts in the node's `BackupBudget`, calls throw
    * FREEZE_OVER_BUDGET if it does not fit, and the node removes it when the disk fills.

@@ -18,6 +18,7 @@ export interface BackupSetInput {
   'fork_times'?: ({[key: string]: string});
   'missing_volumes'?: (_swarm_v1_MissingVolumeInput)[];
   'base_sets'?: (string)[];
+  'uncovered'?: (_swarm_v1_MissingVolumeInput)[];
 }
 
 export interface BackupSet {
@@ -35,4 +36,5 @@ export interface BackupSet {
   'fork_times': ({[key: string]: string});
   'missing_volumes': (_swarm_v1_MissingVolume)[];
   'base_sets': (string)[];
+  'uncovered': (_swarm_v1_MissingVolume)[];
 }

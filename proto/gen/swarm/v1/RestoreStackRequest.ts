@@ -1,6 +1,7 @@
 // Original file: proto/stack-backup.proto
 
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from '../../swarm/v1/StringList.js';
+import type { DataSelectionInput as _swarm_v1_DataSelectionInput, DataSelection as _swarm_v1_DataSelection } from '../../swarm/v1/DataSelection.js';
 
 export interface RestoreStackRequestInput {
   'stack'?: (string);
@@ -18,10 +19,12 @@ export interface RestoreStackRequestInput {
   'allow_partial'?: (boolean);
   'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringListInput | null);
+  'data_only'?: (_swarm_v1_DataSelectionInput | null);
   '_accept_older_data'?: "accept_older_data";
   '_allow_partial'?: "allow_partial";
   '_accept_empty_data'?: "accept_empty_data";
   '_accepted'?: "accepted";
+  '_data_only'?: "data_only";
 }
 
 export interface RestoreStackRequest {
@@ -40,4 +43,5 @@ export interface RestoreStackRequest {
   'allow_partial'?: (boolean);
   'accept_empty_data'?: (boolean);
   'accepted'?: (_swarm_v1_StringList | null);
+  'data_only'?: (_swarm_v1_DataSelection | null);
 }

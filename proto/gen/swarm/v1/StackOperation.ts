@@ -7,6 +7,7 @@ import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { AppUpgradeRehearsalInput as _swarm_v1_AppUpgradeRehearsalInput, AppUpgradeRehearsal as _swarm_v1_AppUpgradeRehearsal } from '../../swarm/v1/AppUpgradeRehearsal.js';
+import type { DataSelectionInput as _swarm_v1_DataSelectionInput, DataSelection as _swarm_v1_DataSelection } from '../../swarm/v1/DataSelection.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/stack-backup.proto
@@ -79,6 +80,7 @@ export interface StackOperationInput {
   'variables'?: (_swarm_v1_VariableSetInput | null);
   'precedes_upgrade'?: (boolean);
   'rehearsal'?: (_swarm_v1_AppUpgradeRehearsalInput | null);
+  'data_only'?: (_swarm_v1_DataSelectionInput | null);
 }
 
 export interface StackOperation {
@@ -106,4 +108,5 @@ export interface StackOperation {
   'variables': (_swarm_v1_VariableSet | null);
   'precedes_upgrade': (boolean);
   'rehearsal': (_swarm_v1_AppUpgradeRehearsal | null);
+  'data_only': (_swarm_v1_DataSelection | null);
 }

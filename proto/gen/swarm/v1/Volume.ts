@@ -9,6 +9,8 @@ import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as 
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from '../../swarm/v1/StandbyStatus.js';
 import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from '../../swarm/v1/VolumeReplacement.js';
 import type { AnonymousOwnerInput as _swarm_v1_AnonymousOwnerInput, AnonymousOwner as _swarm_v1_AnonymousOwner } from '../../swarm/v1/AnonymousOwner.js';
+import type { FolderRecordInput as _swarm_v1_FolderRecordInput, FolderRecord as _swarm_v1_FolderRecord } from '../../swarm/v1/FolderRecord.js';
+import type { UpgradePauseInput as _swarm_v1_UpgradePauseInput, UpgradePause as _swarm_v1_UpgradePause } from '../../swarm/v1/UpgradePause.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -77,6 +79,8 @@ export interface VolumeInput {
   'replacement'?: (_swarm_v1_VolumeReplacementInput | null);
   'creator'?: (string);
   'anonymous'?: (_swarm_v1_AnonymousOwnerInput | null);
+  'host_folder'?: (_swarm_v1_FolderRecordInput | null);
+  'upgrade_pause'?: (_swarm_v1_UpgradePauseInput | null);
 }
 
 export interface Volume {
@@ -109,4 +113,6 @@ export interface Volume {
   'replacement': (_swarm_v1_VolumeReplacement | null);
   'creator': (string);
   'anonymous': (_swarm_v1_AnonymousOwner | null);
+  'host_folder': (_swarm_v1_FolderRecord | null);
+  'upgrade_pause': (_swarm_v1_UpgradePause | null);
 }

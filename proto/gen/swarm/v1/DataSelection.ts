@@ -1,0 +1,10 @@
+// Original file: proto/stack-backup.proto
+
+
+export interface DataSelectionInput {
+  'volumes'?: (string)[];
+}
+
+export interface DataSelection {
+  'volumes': (string)[];
+}
