@@ -5,7 +5,14 @@ import { formatShortList } from './short-list.js';
 
 export const DATA_AT_RISK_TITLE = 'The loss of its host would cost a volume';
 
-const SOURCES = { backup: 'last backup', wal: 'WAL archive', standby: 'lagging standby' };
+const SOURCES = { backup: 'backup', wal: 'WAL archive', standby: 'lagging standby' };
+
+/** Why a backup does not outlive the volume's host, by its place. */
+const GAPS: Partial<Record<string, string>> = {
+  'same host': 'backup on the same host',
+  'lost host': 'backup on a host that is down',
+  planned: 'no backup yet',
+};
 
 /** Why a backup may lack writes from before it was made. Each text follows "since". */
 export const BACKUP_CAVEATS = {
@@ -27,15 +34,17 @@ interface VolumeRisk {
   protection: keyof typeof SOURCES | 'none' | 'synchronous' | 'peers';
   saved_until: string;
   caveat: string;
+  backup_place: string;
 }
 
-function describeCost({ protection, saved_until, caveat }: VolumeRisk, now: Millis): string {
+function describeCost({ protection, saved_until, caveat, backup_place: place }: VolumeRisk, now: Millis): string {
   const reason = isKnownCaveat(caveat) ? BACKUP_CAVEATS[caveat] : undefined;
-  if (protection === 'none') return `everything (${reason ?? 'no backup'})`;
+  if (protection === 'none') return `everything (${GAPS[place] ?? reason ?? 'no backup'})`;
   if (protection === 'synchronous') return 'nothing (synchronous standby)';
   if (protection === 'peers') return 'nothing (peers in its quorum group)';
   const span = saved_until === '' ? Infinity : now - parseTime(saved_until);
-  return `${describeWriteSpan(span)} (${reason ?? SOURCES[protection]})`;
+  const source = [SOURCES[protection], place === 'another host' ? 'on another host' : place].join(' ').trim();
+  return `${describeWriteSpan(span)} (${source}${reason ? `, but ${reason}` : ''})`;
 }
 
 /** Returns one line for each cost, in the order of `risks`, with up to `maxNames` volumes. */

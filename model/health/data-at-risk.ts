@@ -3,7 +3,8 @@ import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { compareNaturally } from '../../lib/human.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
 import type { Volume } from '../../proto/types.js';
-import type { BackupAge } from '../volume/backup-age.js';
+import { findLatestBackupAge, type BackupAge } from '../volume/backup-age.js';
+import { findBackupPlace, isBackupReachable, isBuiltIn, type BackupPlace } from '../volume/built-in.js';
 import { isTrueCopyLost, listFallbacks, type VolumeFallback } from '../volume/fallbacks.js';
 import { findMembership, listMemberVolumes } from '../volume/membership.js';
 import { createNodeNameLookup } from '../volume/refs.js';
@@ -22,13 +23,14 @@ export function listDataAtRisk({ view }: Pick<HealthContext, 'view'>): DataAtRis
         Number(a.asOf > b.asOf) - Number(a.asOf < b.asOf) ||
         compareNaturally(a.volume.id, b.volume.id),
     )
-    .map(({ volume, protection, asOf, age }) => ({
+    .map(({ volume, protection, asOf, age, place = '' }) => ({
       volume: volume.id,
       node: nodeNames.get(volume.node_id) ?? '',
       protection,
       saved_until: formatKnownTime(asOf),
       caveat: age?.caveat ?? '',
-      backup_at: age && protection !== 'none' ? formatKnownTime(age.takenAt) : '',
+      backup_at: age && age.caveat !== 'replaced' ? formatKnownTime(age.takenAt) : '',
+      backup_place: place,
     }));
 }
 
@@ -38,19 +40,28 @@ interface VolumeAssessment {
   volume: Volume;
   protection: DataAtRisk['protection'];
   asOf: Millis;
-  /** Set if the fallback is a backup. */
-  age?: BackupAge;
+  /** Unset if a standby or peers protect it better than a backup. */
+  age?: BackupAge | undefined;
+  place?: BackupPlace | 'lost host' | 'planned' | undefined;
 }
 
 function assessVolume(volume: Volume, view: HealthView): VolumeAssessment {
   if (isProtectedByPeers(volume, view)) return { volume, protection: 'peers', asOf: Infinity };
   const fallback = listFallbacks(volume, view).find(({ kind }) => kind === 'standby' || kind === 'backup');
-  return {
-    volume,
-    protection: classifyProtection(volume, fallback),
-    asOf: fallback?.asOf ?? -Infinity,
-    ...(fallback?.kind === 'backup' && { age: fallback.age }),
-  };
+  const protection = classifyProtection(volume, fallback);
+  if (fallback?.kind === 'standby') return { volume, protection, asOf: fallback.asOf };
+  const [age, place] = [findLatestBackupAge(volume, view), locateBackup(volume, view)];
+  if (place === 'same host' || place === 'planned') return { volume, protection: 'none', asOf: -Infinity, age, place };
+  return { volume, protection, asOf: fallback?.asOf ?? -Infinity, age, place };
+}
+
+function locateBackup({ backup_status: status, node_id, policy }: Volume, view: HealthView): VolumeAssessment['place'] {
+  if (!isBackupReachable(status, view.nodes)) return 'lost host';
+  // Another volume's backup, or one of another swarm, has filled it.
+  if (status.last_good_at === '' && status.restored) return isBuiltIn(status.restored) ? 'planned' : 'off site';
+  if (status.last_good_at === '') return isBuiltIn(policy.backup) && !status.skip ? 'planned' : undefined;
+  const live = status.holder_ids.filter((id) => view.nodes.get(id)?.status.state === 'ready');
+  return findBackupPlace(live.length > 0 ? { ...status, holder_ids: live } : status, node_id);
 }
 
 /**

@@ -18,7 +18,7 @@ import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.j
 import { isWalReceiver } from '../volume/archive.js';
 import { resolveOnLossPolicy } from '../volume/binding.js';
 import { tryRecoveryOptions, type RecoveryOption } from '../volume/doubts.js';
-import { listFallbacks } from '../volume/fallbacks.js';
+import { listAwaitedHolders, listFallbacks } from '../volume/fallbacks.js';
 import { adviseOnNodeRestore, listNodeVolumes, planLostData, type LostDataPlan } from '../volume/lost-data.js';
 import { findMembership } from '../volume/membership.js';
 import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
@@ -267,13 +267,18 @@ function selectRecoveryOptions(
   const options = tryRecoveryOptions(volume, view, { ...context, before });
   const complete = options.find(({ data }) => data === 'all');
   if (complete) return [complete];
-  const hasOlderData = !findMembership(volume, view.services) && listFallbacks(volume, view).length > 0;
+  const hasOlderData =
+    !findMembership(volume, view.services) &&
+    listFallbacks(volume, view).length + listAwaitedHolders(volume, view).length > 0;
   return hasOlderData ? options.filter(({ data }) => data !== 'none') : options;
 }
 
 function describeRecoveryOptions(volume: Volume, options: readonly RecoveryOption[], view: HealthView): string {
   const needsNoBackup = options[0]?.data === 'all' || findMembership(volume, view.services) !== undefined;
-  const lacksBackup = !needsNoBackup && !listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
+  const lacksBackup =
+    !needsNoBackup &&
+    listAwaitedHolders(volume, view).length === 0 &&
+    !listFallbacks(volume, view).some(({ kind }) => kind === 'backup');
   return options.map(({ text }) => text).join(', or ') + (lacksBackup ? ` (volume ${volume.name} has no backup)` : '');
 }
 

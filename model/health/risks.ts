@@ -3,13 +3,16 @@
  * acts. They cause no alert, and yet a swarm with a risk is not reported as well.
  */
 import { formatCount } from '../../lib/format.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { DataAtRisk } from '../../proto/gen/swarm/v1/DataAtRisk.js';
-import type { ServiceSpec, Volume } from '../../proto/types.js';
+import type { BackupSkip, ServiceSpec, Volume } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
 import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { describeMissingBackups, listStackData } from '../stack/backup-coverage.js';
 import { ADD_STACK_BACKUP_ADVICE } from '../stack/backup.js';
+import { isBuiltIn } from '../volume/built-in.js';
 import { describePlainTraffic } from './encryption.js';
-import type { HealthContext } from './problem.js';
+import type { HealthContext, HealthView } from './problem.js';
 
 export function listRisks(
   context: HealthContext,
@@ -17,12 +20,9 @@ export function listRisks(
   dataAtRisk: readonly DataAtRisk[],
 ): string[] {
   const { view } = context;
-  const unprotected = dataAtRisk.flatMap(
-    ({ volume, protection }) => (protection === 'none' && view.volumes.get(volume)) || [],
-  );
   return [
     ...describePlainTraffic(view.cluster(), [...view.nodes.values()]),
-    ...describeUnprotectedData(specs, [...view.volumes.values()], unprotected),
+    ...describeUnprotectedData(view, specs, dataAtRisk),
     ...describeNameConflicts(specs, {
       getNetworkName: (id) => view.networks.get(id)?.spec.name ?? id,
       readConfig: ({ config_id }) => view.configs.get(config_id)?.spec.data.toString() ?? '',
@@ -30,26 +30,62 @@ export function listRisks(
   ];
 }
 
-/** The report lists the `unprotected` volumes by name already. Those that have opted out of backups are no risk. */
+const ADD_TARGET_ADVICE = `create a backup target, and ${ADD_STACK_BACKUP_ADVICE}`;
+
+const describeCount = (group: readonly unknown[], text: string): string[] =>
+  group.length === 0 ? [] : [`${formatCount(group.length, 'volume')} ${group.length === 1 ? 'has' : 'have'} ${text}`];
+
+/**
+ * The report lists the unprotected volumes by name already. Data that has opted out of backups is no risk, nor is a
+ * volume whose first default backup is to come.
+ */
 function describeUnprotectedData(
+  view: HealthView,
   specs: readonly ServiceSpec[],
-  volumes: readonly Volume[],
-  unprotected: readonly Volume[],
+  dataAtRisk: readonly DataAtRisk[],
 ): string[] {
-  const locations = listStackData(specs, volumes);
+  const volumes = [...view.volumes.values()];
+  const locations = listStackData(specs, volumes, view.cluster());
+  const listVolumes = (test: (risk: DataAtRisk) => boolean): Volume[] =>
+    dataAtRisk.flatMap((risk) => (test(risk) && view.volumes.get(risk.volume)) || []);
+  const unprotected = listVolumes(({ protection }) => protection === 'none');
   const listSources = ({ name, policy }: Volume): string[] => [name, policy.source];
   const [wanted, listed] = [new Set(locations.map(({ source }) => source)), new Set(unprotected.flatMap(listSources))];
-  const { scheduled = [], unscheduled = [] } = Object.groupBy(
-    unprotected.filter(
-      (volume) => volume.stacks.length === 0 || listSources(volume).some((source) => wanted.has(source)),
-    ),
-    ({ policy }) => (policy.backup ? 'scheduled' : 'unscheduled'),
-  );
-  const describeCount = (group: readonly Volume[], text: string): string[] =>
-    group.length === 0 ? [] : [`${formatCount(group.length, 'volume')} ${group.length === 1 ? 'has' : 'have'} ${text}`];
+  const isWanted = (volume: Volume): boolean => listSources(volume).some((source) => wanted.has(source));
+  // The copy of one replica names no service.
+  const isOutsideStacks = ({ services, creator }: Volume): boolean =>
+    services.length === 0
+      ? creator === ''
+      : !services.some((name) => view.services.byName(name)?.spec.labels[STACK_LABEL]);
+  const withoutPolicy = unprotected.filter(({ policy }) => !policy.backup);
+  const unstarted = unprotected.filter(({ policy }) => policy.backup && !isBuiltIn(policy.backup));
+  const besideData = listVolumes(({ backup_place }) => backup_place === 'same host');
   return [
-    ...describeCount(unscheduled, `no backup. To back up the volumes of a stack, ${ADD_STACK_BACKUP_ADVICE}`),
-    ...describeCount(scheduled, 'no backup yet. To make one now, use "swarm stack backup" or "swarm volume backup"'),
+    ...describeSkips(listVolumes(({ protection }) => protection === 'none' || protection === 'backup')),
+    ...describeCount(
+      withoutPolicy.filter(isWanted),
+      'no backup, since the swarm makes no default backups. Use "swarm update --default-backups" once all managers are upgraded',
+    ),
+    ...describeCount(
+      withoutPolicy.filter((volume) => !isWanted(volume) && isOutsideStacks(volume)),
+      'no backup, since only stacks are backed up by default. Deploy its service from a stack file',
+    ),
+    ...describeCount(unstarted, 'no backup yet. To make one now, use "swarm stack backup" or "swarm volume backup"'),
+    ...describeCount(besideData, `a backup only on the same host. Add a node, or ${ADD_TARGET_ADVICE}`),
     ...describeMissingBackups(locations.filter(({ source }) => !listed.has(source))),
   ];
+}
+
+/** The message of a skip has its cure, but the other methods and their settings need a target. */
+const SKIP_ADVICE: Partial<Record<BackupSkip['cause'], string>> = { not_frozen: `. For that, ${ADD_TARGET_ADVICE}` };
+
+/** Returns one sentence for each cause, however many volumes it concerns. */
+function describeSkips(volumes: readonly Volume[]): string[] {
+  const skipped = volumes.flatMap(({ id, policy, backup_status: { skip } }) =>
+    skip && isBuiltIn(policy.backup) ? { id, ...skip } : [],
+  );
+  return [...Map.groupBy(skipped, ({ cause }) => cause)].map(
+    ([cause, group]) =>
+      `default backups leave out ${formatShortList(group.map(({ id }) => id))}: ${group[0]?.message}${SKIP_ADVICE[cause] ?? ''}`,
+  );
 }

@@ -1,17 +1,17 @@
 /**
- * Finds out which data of stacks is backed up, and which is not, for warnings. Users ask for backups with `x-backup` in
- * a stack file, for one volume or for the whole stack. Only named local volumes can be backed up. They include "project
+ * Finds out which data of stacks is backed up, by default or by `x-backup`, and which is not, for warnings. Only named
+ * local volumes can be backed up. They include "project
  * folders": local folders that a deploy uploads into volumes. Pure.
  */
 import { formatShortList } from '../../lib/short-list.js';
-import type { BackupPolicy, Mount, ServiceSpec, Volume } from '../../proto/types.js';
+import type { BackupPolicy, Cluster, Mount, ServiceSpec, Volume } from '../../proto/types.js';
 import { classifyStorage, findHostFolder } from '../directories/storage.js';
 import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducibleVolume } from '../project/mounts.js';
 import { isCacheVolume } from '../volume/anonymous.js';
 import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
-import { ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, isCoveredByStackBackup } from './backup.js';
+import { ADD_STACK_BACKUP_ADVICE, buildInheritedPolicy, resolveStackBackup } from './backup.js';
 
 /** A volume or folder that a stack writes to. */
 export interface StackDataLocation {
@@ -31,7 +31,11 @@ export interface StackDataLocation {
  * that were restored as a copy under another name. A project folder that the managers have no record of (in `volumes`)
  * has no data yet, and is left out too. `specs` must include all services, since stacks may share a volume.
  */
-export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
+export function listStackData(
+  specs: readonly ServiceSpec[],
+  volumes: Iterable<Volume>,
+  cluster?: Cluster,
+): StackDataLocation[] {
   const volumeRecords = Map.groupBy(volumes, ({ name }) => name);
   const dataMounts = specs.flatMap((spec) =>
     spec.task_template.container_spec.mounts
@@ -39,20 +43,23 @@ export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<V
       .map((mount) => ({ spec, mount })),
   );
   const policies = new Map([
-    ...dataMounts.flatMap(({ spec, mount: { source } }) =>
-      spec.stack_backup && isCoveredByStackBackup(spec, source)
-        ? [[source, buildInheritedPolicy(spec.stack_backup, spec.name)] as const]
-        : [],
-    ),
+    ...dataMounts.flatMap(({ spec, mount: { source } }) => {
+      const policy = resolveStackBackup(spec, cluster);
+      return policy && !policy.excluded.includes(source)
+        ? [[source, buildInheritedPolicy(policy, spec.name)] as const]
+        : [];
+    }),
     ...specs
       .flatMap((spec) => spec.volumes)
       .flatMap(({ source, backup }) => (backup ? [[source, backup] as const] : [])),
   ]);
   const locations = dataMounts.flatMap(({ spec, mount }): StackDataLocation[] => {
-    const { labels, task_template: task, stack_backup } = spec;
+    const { labels, task_template: task, stack_backup, backup_opt_out: optOut } = spec;
     const { source, target } = mount;
     const stack = labels[STACK_LABEL];
-    if (stack === undefined || COPY_LABEL in labels || stack_backup?.excluded.includes(source)) return [];
+    if (stack === undefined || COPY_LABEL in labels) return [];
+    if ((stack_backup?.excluded ?? optOut?.sources)?.includes(source) || (optOut?.stack && !policies.has(source)))
+      return [];
     if (isReproducibleVolume({ spec: task }, spec, source) && !volumeRecords.has(source)) return [];
     const obstacle = findBackupObstacle(spec, mount, volumeRecords.get(source));
     const policy = obstacle ? undefined : policies.get(source);

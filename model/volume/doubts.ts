@@ -19,6 +19,7 @@ import { findCopyOnNode, isReturnedTrueCopy, hasSplitCopy, mayLackData } from '.
 import {
   countSurvivingMembers,
   hasSurvivingMajority,
+  listAwaitedHolders,
   listFallbacks,
   findStandbyFallback,
   wasUsedSinceSplit,
@@ -364,6 +365,9 @@ class VolumeAdviceFormatter {
           `bring back ${this.formatNode(candidate.nodeId)}, whose standby has ${this.#describeFallbackAge(candidate)}`,
           'some',
         ),
+      ),
+      ...listAwaitedHolders(volume, this.#view).map((id) =>
+        createStep(`bring back ${this.formatNode(id)}, which has the backup of ${volume.name}`, 'some'),
       ),
       ...fallbacks.map((candidate) => this.#tryFallback(candidate)),
       ...(membership ? this.#listMemberOptions(membership) : [this.#tryEmptyStart()]),

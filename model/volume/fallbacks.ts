@@ -8,6 +8,7 @@ import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { getNodeName } from '../node/name.js';
 import { isForcingFailover } from './activity.js';
 import { findLatestBackupAge, type BackupAge } from './backup-age.js';
+import { isBackupReachable } from './built-in.js';
 import { isReturnedTrueCopy } from './copies.js';
 import type { VolumeRecordLookup } from './joint-backup.js';
 import { listMemberVolumes, type DataStoreMembership } from './membership.js';
@@ -118,8 +119,12 @@ export function findStandbyFallback(volume: Volume): (VolumeFallback & { nodeId:
   return clone ? { kind: 'standby', nodeId: clone.node_id, asOf: parseDataTime(clone.complete_until) } : undefined;
 }
 
-function findBackupFallback(volume: Volume, view: VolumeRecordLookup): VolumeFallback | undefined {
-  const age = findLatestBackupAge(volume, view);
+/** Returns the nodes that are down, and without which the volume's last backup cannot be read. */
+export const listAwaitedHolders = ({ backup_status: status, node_id }: Volume, { nodes }: NodeView): string[] =>
+  isBackupReachable(status, nodes) ? [] : status.holder_ids.filter((id) => id !== node_id && nodes.get(id));
+
+function findBackupFallback(volume: Volume, view: NodeView & VolumeRecordLookup): VolumeFallback | undefined {
+  const age = isBackupReachable(volume.backup_status, view.nodes) ? findLatestBackupAge(volume, view) : undefined;
   return age && { kind: 'backup', asOf: age.savedUntil, age };
 }
 

@@ -3,13 +3,14 @@ import { millisToNanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { findQuorumGroup } from '../../model/disruption/members.js';
 import { listStackData, describeMissingBackups, type StackDataLocation } from '../../model/stack/backup-coverage.js';
+import { isBuiltIn } from '../../model/volume/built-in.js';
 import { explainFreezeRisk } from '../../model/volume/freeze-tolerance.js';
 import { isFrequentSchedule } from '../../model/volume/frequent-schedule.js';
 import { selectBackupCompanions } from '../../model/volume/companion-policies.js';
 import { describeFreezeForecast, getMaxFreeze, getSharedMaxFreeze } from '../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
-import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
+import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import type { DeployPlan } from './operations.js';
 
 /**
@@ -22,6 +23,7 @@ export function describeBackupCoverage(
   existing: readonly Service[],
   volumes: readonly Volume[],
   projectPaths?: readonly string[],
+  cluster?: Cluster,
 ): { notes: string[]; warnings: Warning[] } {
   if (restores !== undefined) return { notes: [], warnings: [] };
   const plannedSpecByName = new Map(
@@ -29,7 +31,10 @@ export function describeBackupCoverage(
   );
   const plannedSpecs = [...plannedSpecByName.values()].flatMap((spec) => spec ?? []);
   const unplanned = existing.map(({ spec }) => spec).filter(({ name }) => !plannedSpecByName.has(name));
-  const data = listStackData([...unplanned, ...plannedSpecs], volumes).filter((item) => item.stack === stack);
+  // Default backups are no news in a plan, and `swarm status` names what they leave out.
+  const data = listStackData([...unplanned, ...plannedSpecs], volumes, cluster).filter(
+    (item) => item.stack === stack && !isBuiltIn(item.policy),
+  );
   /** `Infinity` is the maximum number of names to list. */
   const missingBackupLines = describeMissingBackups(data, Infinity, projectPaths);
   const policy = plannedSpecs[0]?.stack_backup;

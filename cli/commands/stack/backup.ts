@@ -1,8 +1,7 @@
 /**
  * `swarm stack backup`: has the leader store a "backup set", which is a point-in-time backup of a whole stack, and
  * follows its progress. It first tells the user about the downtimes: the services that the backup will stop briefly. A
- * backup set whose data has shrunk a lot is "suspect": it is stored, but does not count as good without --accept. The
- * key `x-backup` in the stack file configures the backups.
+ * backup set whose data has shrunk a lot is "suspect": it is stored, but does not count as good without --accept.
  */
 import { must } from '../../../lib/assert.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
@@ -21,7 +20,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 Stores a backup set: all volumes as of one moment, with the services, secrets, configs, project files and built images.
-The stack file needs x-backup at its top. By default, tasks with volumes stop for some seconds, except PostgreSQL's.
+It goes to the nodes, with a short freeze of the tasks that write, or to the target of the stack's x-backup.
 A set is partial if it lacks a volume that cannot be backed up, and suspect if one has shrunk to less than a quarter.
 Both are stored, but the exit code is 1.
 

@@ -47,7 +47,7 @@ interface Options {
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[stack]', 'list only the sets of this stack')
-    .option('--target <target>', 'The target to read (default: that of x-backup, or else all with a recovery key)')
+    .option('--target <target>', 'The target to read (default: that of the stack, or else all)')
     .option('--cluster <id>', 'Only sets that this cluster has made')
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
     .addOption(

@@ -44,7 +44,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--set <id>', 'The backup set, as "swarm stack backups" lists it (default: the last good one)')
     .addOption(new Option('--at <time>', 'The last good set up to this time').conflicts('set'))
     .option('--cluster <id>', 'The cluster that has made it, if several have sets of this stack')
-    .option('--target <target>', 'The target that has it (default: that of x-backup, or else all with a recovery key)')
+    .option('--target <target>', 'The target that has it (default: that of the stack, or else all)')
     .option('--as <name>', 'Restore a copy without routes, published ports, schedules, backups and egress')
     .addOption(new Option('--test', 'Restore such a copy, wait until it is healthy, and remove it').conflicts('as'))
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')

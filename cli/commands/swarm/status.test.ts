@@ -132,7 +132,7 @@ test('status: fifty volumes take a few lines, and --no-trunc and JSON have them 
   assert.deepEqual(out.split('\n').slice(2, 5), [
     'The loss of its host would cost a volume:',
     '  everything (no backup): v0, v1, v2, v3, v4 and 15 more',
-    '  32 minutes of writes (last backup): v20',
+    '  32 minutes of writes (backup): v20',
   ]);
   assert.equal(out.trimEnd().split('\n').length, 10);
   assert.equal((await fake.swarm(['status', '--no-trunc'])).out.match(/\bv\d+/g)?.length, 50);

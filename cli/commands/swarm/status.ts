@@ -27,7 +27,7 @@ export const addCommand: AddCommand = (command, app) => {
       `
 It shows what is wrong, since when, and what to do. Deploys, drains and holds are not problems.
 It names risks, such as data without a backup, which do not change the exit code.
-For each volume, it shows what the loss of its host would cost now.
+For each volume, it shows what the loss of its host would cost now, and where its backup is.
 The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only about itself.`,
     )
     .action(

@@ -48,7 +48,7 @@ export const addCommand: AddCommand = (command, app) => {
         'Restore to just before this release, as "swarm stack history" lists it',
       ).conflicts(['at', 'snapshot']),
     )
-    .option('--target <target>', 'The target that has it (default: that of x-backup)')
+    .option('--target <target>', 'The target that has it (default: that of the volume)')
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')

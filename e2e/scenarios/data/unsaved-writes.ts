@@ -9,7 +9,7 @@ import { Vault } from '../sets/vault.js';
 
 const VOLUME = 'keys_data';
 const KEYS_PER_WRITE = 50;
-const PROMISE = /(minute|minutes|seconds) of writes \(last backup\): keys_data/;
+const PROMISE = /(minute|minutes|seconds) of writes \(backup off site\): keys_data/;
 const ON_MANAGER = { placement: { constraints: ['node.hostname==h1'] }, update_config: { monitor: '1ms' } };
 
 const defineRedis = (method: string, ...flags: string[]): object => ({

@@ -68,7 +68,7 @@ test('two hosts: the site outlives the manager, and after its replacement the wo
 
   await chapter("without the worker, the manager's host serves the last backup by itself", async () => {
     await type('h3', 'swarm stack backup shop');
-    assert.match(await type('h3', 'swarm status'), /of writes \(last backup\): shop_data\n/);
+    assert.match(await type('h3', 'swarm status'), /of writes \(backup off site\): shop_data\n/);
     await sign('h3', 5);
     await lab.powerOff('h2');
     await until('the worker is down', async () => /node h2 is down/.test(await readStatus()), { everyMs: 5000 });

@@ -38,7 +38,7 @@ test('backup age: "volume use" starts a backup, which the next loss restores', a
   await useCopy(world, 'data', 'h1');
   assert.deepEqual(describeRisks(world), ['everything (the backups are of the data that it had before): data']);
   await world.pass(10 * SECOND);
-  assert.deepEqual(describeRisks(world), ['under a minute of writes (last backup): data']);
+  assert.deepEqual(describeRisks(world), ['under a minute of writes (backup off site): data']);
   await loseHost(world);
   assert.equal(world.nodes.data.get(`${world.runsOn}:data`), 'rows of h1');
   assert.deepEqual(world.nodes.good(), ['rows', 'rows of h2', 'rows of h1']);
@@ -139,14 +139,14 @@ test('backup age: a restore that leaves no split copy is reported for an hour', 
 
 test('backup age: nothing is promised for a Redis that never saves, until a backup has an append-only file', async () => {
   const world = await backedUp({ data: restoring(AFTER) });
-  const unknown = ['an unknown span of writes (its program keeps writes in memory): data'];
+  const unknown = ['an unknown span of writes (backup off site, but its program keeps writes in memory): data'];
   await changeContainer(world, { image: 'redis:7', args: ['--save', ''] });
   await world.backUp();
   assert.deepEqual(describeRisks(world), unknown);
   await changeContainer(world, { args: ['--appendonly', 'yes'] });
   assert.deepEqual(describeRisks(world), unknown);
   await world.backUp();
-  assert.deepEqual(describeRisks(world), ['under a minute of writes (last backup): data']);
+  assert.deepEqual(describeRisks(world), ['under a minute of writes (backup off site): data']);
 });
 
 test('backup age: data of unknown age is restored only without max_age, and the alert promises nothing', async () => {

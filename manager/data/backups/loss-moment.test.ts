@@ -33,7 +33,7 @@ test('one moment: both volumes return from their last round', async () => {
 test('one moment: a round in which one volume is suspect counts for neither, and status says so', async () => {
   const world = await afterGoodRound(5 * MINUTE, '');
   await world.backUp();
-  assert.deepEqual(describeRisks(world), ['5 minutes of writes (last backup): data, files']);
+  assert.deepEqual(describeRisks(world), ['5 minutes of writes (backup off site): data, files']);
   assert.deepEqual(await restoreBoth(world), ['rows', 'rows']);
   assert.match(describeProblems(world), /volume data is split: .* Later backups were skipped/);
 });
@@ -42,8 +42,8 @@ test('one moment: no volume gives up hours of writes for it', async () => {
   const world = await afterGoodRound(5 * HOUR, '');
   await world.backUp();
   assert.deepEqual(describeRisks(world), [
-    '5 hours of writes (last backup): files',
-    'under a minute of writes (last backup): data',
+    '5 hours of writes (backup off site): files',
+    'under a minute of writes (backup off site): data',
   ]);
   assert.deepEqual(await restoreBoth(world), ['more rows', 'rows']);
 });

@@ -119,9 +119,9 @@ test('status: says what the loss of its host would cost each volume, the worst f
   await world.cluster.store.update(() => edited.map((object) => ({ action: 'update', kind: 'volume', object })));
   assert.deepEqual(describeDataAtRisk(fetchHealth(world).data_at_risk, cluster.clock.now()), [
     'everything (no backup): bare',
-    '5 hours of writes (last backup): early',
-    '4 minutes of writes (last backup): late',
-    'under a minute of writes (WAL archive): wal',
+    '5 hours of writes (backup off site): early',
+    '4 minutes of writes (backup off site): late',
+    'under a minute of writes (WAL archive off site): wal',
     'nothing (synchronous standby): paired',
   ]);
   const { risks } = fetchHealth(world);

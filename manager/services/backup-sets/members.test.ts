@@ -233,7 +233,10 @@ test('shards are restored one by one', async () => {
   const world = await openBackedUp(makeReplicas(DUMP, { quorum: { disabled: true } }));
   await loseMember(world, 'kv-1');
   assert.equal(answerLoss(world).operation?.kind, 'restore');
-  assert.match(adviseOnLoss(world, world.cluster.volume('kv-1').node_id), /^restore .* "swarm volume restore kv-1"$/);
+  assert.match(
+    adviseOnLoss(world, world.cluster.volume('kv-1').node_id),
+    /^restore volume kv-1 with "swarm node restore /,
+  );
   assert.equal((await restoreMember(world)).operation?.kind, 'restore');
 });
 

@@ -35,6 +35,7 @@ export interface DataAtRiskInput {
   'saved_until'?: (string);
   'caveat'?: (string);
   'backup_at'?: (string);
+  'backup_place'?: (string);
 }
 
 export interface DataAtRisk {
@@ -44,4 +45,5 @@ export interface DataAtRisk {
   'saved_until': (string);
   'caveat': (string);
   'backup_at': (string);
+  'backup_place': (string);
 }
