@@ -3,6 +3,7 @@ import { createNodeCaller, type CallNode } from './access/tunnels/node-calls.js'
 import { TransferPacer } from './access/tunnels/pacer.js';
 import { withRepositoryRelay } from './access/tunnels/relay.js';
 import type { AgentServices } from './agent-services.js';
+import { withBuiltInTarget } from './data/backups/built-in/calls.js';
 import { withPasswordGuard } from './data/backups/password-guard.js';
 import { FilesetReplicator } from './data/filesets/fileset-replicator.js';
 import type { ManagerFoundation } from './foundation.js';
@@ -42,7 +43,10 @@ export function createNodeClients(
   const sources = new ImageSources({ store, clock, log, engines, callNode });
   return {
     // A simulation passes its own `callNode`, and has no connections through which restic's image could be inspected.
-    callNode: withPasswordGuard(store, options.callNode ?? withResticImage(sources, callNode)),
+    callNode: withPasswordGuard(
+      store,
+      withBuiltInTarget(store, options.callNode ?? withResticImage(sources, callNode)),
+    ),
     images,
     pulls: { engines, sources },
     filesets: new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log }),

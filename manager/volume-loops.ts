@@ -4,6 +4,7 @@ import { computeHeartbeatPeriod, MANAGER_LOSS_PERIODS } from './cluster/sessions
 import { ArchiveLoop } from './data/backups/archive/archive-loop.js';
 import { BackupScheduler } from './data/backups/backup-scheduler.js';
 import { createBackupProcedure } from './data/backups/backup.js';
+import { HolderLoop, RepositoryUpkeepLoop } from './data/backups/built-in/loops.js';
 import { LossRestorer } from './data/backups/loss-restorer.js';
 import { ManagersBackupLoop, type ManagersBackupOptions } from './data/backups/managers-backup.js';
 import { PrivateCopyCleaner } from './data/backups/private-copy-cleaner.js';
@@ -48,7 +49,7 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
    * are a volume's part in the backup or restore of a whole stack (a "backup set").
    */
   const procedures: VolumeProcedures = {
-    backup: createBackupProcedure(callNode),
+    backup: createBackupProcedure({ ...options, callNode }),
     restore: createRestoreProcedure({ ...options, callNode }),
     test: createRestoreTestProcedure({ ...options, callNode }),
     'set backup': createSetBackupProcedure(callNode),
@@ -67,6 +68,8 @@ export function createVolumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     new VolumeOperationLoop({ ...options, procedures }),
     new BackupScheduler(options),
     new PrivateCopyCleaner(options),
+    new RepositoryUpkeepLoop(options),
+    new HolderLoop(options),
     new ArchiveLoop(options),
     new StandbyLoop(options),
     new LossRestorer(options),

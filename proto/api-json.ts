@@ -77,6 +77,7 @@ const OMITTED_AT_ZERO = new Set([
   'backup_opt_out',
   'backup_key',
   'holder_ids',
+  'unsaved_at',
   'skip',
   'env_file_dialect',
   'recovery_keys',

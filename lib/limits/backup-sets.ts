@@ -5,6 +5,23 @@
 export const backupSetLimits = {
   /** The interval of default backups, and so what a lost host costs. It divides an hour. */
   default_backup_minutes: 15,
+  /** A repository that gets no more default backups stays for as long as their daily ones would have. */
+  retired_repository_ms: 7 * 24 * 3600_000,
+  /** How long default backups wait for a holder that is away, before they begin anew elsewhere. It may only reboot. */
+  holder_patience_ms: 5 * 60_000,
+  /** A holder reads the sizes of its files within this time. */
+  holder_answer_ms: 60_000,
+  /** The nodes that are asked for their room when a repository needs a holder. */
+  holder_candidates_max: 8,
+  /** Folders of one holder that get a record although the managers do not know them. A node may report any number. */
+  holder_unknown_max: 200,
+  /** The first and the longest wait before a skipped volume is tried again. An attempt may copy all of it. */
+  backup_skip_ms_min: 10 * 60_000,
+  backup_skip_ms_max: 6 * 3600_000,
+  /** Default backups that fail or are skipped raise an alert only after this time, since the next turn often succeeds. */
+  default_backup_grace_ms: 30 * 60_000,
+  /** A held repository is pruned once half a backup's size has been uploaded, and at least this much. */
+  held_prune_bytes_min: 16 * 2 ** 20,
   /** The most volumes in one backup set. Their records must fit into one raft transaction. */
   set_volumes_max: 100,
   /** Why a set lacks a volume. The stack's record has a reason for each volume of each set in its history. */

@@ -7,6 +7,7 @@ import { NamedTable, ObjectTable, type ReadonlyTable } from './object-table.js';
 import {
   CertificateTable,
   DatasetTable,
+  HeldRepositoryTable,
   ServiceRevisionTable,
   ServiceTable,
   StackObjectTable,
@@ -57,7 +58,7 @@ const KIND_TABLES = {
   stack_definition: { table: 'stackDefinitions', Table: StackObjectTable<objects.StackDefinition> },
   stack_follow: { table: 'stackFollows', Table: ObjectTable<objects.StackFollow> },
   dataset: { table: 'datasets', Table: DatasetTable },
-  held_repository: { table: 'heldRepositories', Table: StackObjectTable<objects.HeldRepository> },
+  held_repository: { table: 'heldRepositories', Table: HeldRepositoryTable },
 } as const;
 
 type KindTables = typeof KIND_TABLES;

@@ -123,6 +123,18 @@ export class DatasetTable extends ObjectTable<Dataset> {
   }
 }
 
+export class HeldRepositoryTable extends ObjectTable<HeldRepository> {
+  readonly #byVolume = this.addIndex(({ volume_id }) => `/${volume_id}`);
+  readonly #byNode = this.addIndex(({ node_id }) => node_id);
+
+  byVolume(volumeId: string): HeldRepository[] {
+    return [...this.#byVolume.get(`/${volumeId}`)];
+  }
+  byNode(nodeId: string): HeldRepository[] {
+    return [...this.#byNode.get(nodeId)];
+  }
+}
+
 export class CertificateTable extends ObjectTable<SiteCertificate> {
   readonly #byHost = this.addIndex((certificate) => certificate.host);
 
@@ -152,7 +164,7 @@ export class StackRevisionTable extends ObjectTable<StackRevision> {
   }
 }
 
-export class StackObjectTable<T extends HeldRepository | RemovedObject | StackDefinition> extends ObjectTable<T> {
+export class StackObjectTable<T extends RemovedObject | StackDefinition> extends ObjectTable<T> {
   readonly #byStack = this.addIndex((object) => object.stack);
 
   byStack(stack: string): T[] {

@@ -18,6 +18,7 @@ export interface BackupHealthInput {
 
 const TITLES: Record<BackupProblem['kind'], (subject: string) => string> = {
   failed: (subject) => `the backup of ${subject} has failed`,
+  removed: (subject) => `${subject} has lost its last backup`,
   overdue: (subject) => `the backup of ${subject} is overdue`,
   suspect: (subject) => `the last backup of ${subject} is suspect`,
   partial: (subject) => `the last backup of ${subject} is partial`,

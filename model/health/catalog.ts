@@ -93,6 +93,7 @@ const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], str
   backup_log_behind: 'the WAL of a database is not being archived',
   backup_suspect: 'the last backup of a stack or volume is empty, or much smaller than the last good one',
   backup_partial: 'the last backup set of a stack lacks a volume that could not be backed up',
+  backup_removed: 'a volume has lost its last default backup, usually to a full disk, and gets no new one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
   restore_test_failed: 'the test of a restore has failed',

@@ -263,6 +263,7 @@ const BACKUP_RULES = [
   { code: 'backup_log_behind', topic: 'log', severity: 'warning', waits: 1, find: createBackupRule('log not stored') },
   { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: createBackupRule('suspect') },
   { code: 'backup_partial', topic: 'partial', severity: 'warning', waits: 1, find: createBackupRule('partial') },
+  { code: 'backup_removed', topic: 'backup', severity: 'critical', waits: 0, find: createBackupRule('removed') },
   { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: createBackupRule('failed') },
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: createBackupRule('overdue') },
   { code: 'restore_test_failed', topic: 'test', severity: 'warning', waits: 1, find: createBackupRule('test failed') },

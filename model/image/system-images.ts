@@ -1,6 +1,6 @@
 /** The images that nodes run for the swarm itself: HAProxy (the reverse proxy) and restic. */
 import type { SystemImage } from '../../proto/gen/swarm/v1/SystemImage.js';
-import type { BackupTarget, Cluster, Service } from '../../proto/types.js';
+import type { BackupTarget, Cluster, HeldRepository, Service } from '../../proto/types.js';
 import { getProxyImage } from '../route/settings.js';
 import { DEFAULT_RESTIC_IMAGE } from '../volume/repository.js';
 
@@ -10,6 +10,7 @@ export interface SystemImageUsers {
   cluster(): Cluster | undefined;
   services: { values(): Iterable<Service> };
   backupTargets: { values(): Iterable<BackupTarget> };
+  heldRepositories: { values(): Iterable<HeldRepository> };
 }
 
 /**
@@ -23,6 +24,7 @@ export const findSystemImage = (cluster: Cluster | undefined, image: string): Sy
 export function listUsedSystemImages(view: SystemImageUsers): string[] {
   const hasRoutes = [...view.services.values()].some(({ spec }) => spec.routes.length > 0);
   const resticImages = Array.from(view.backupTargets.values(), ({ spec }) => spec.image || DEFAULT_RESTIC_IMAGE);
+  if ([...view.heldRepositories.values()].some(({ is_created }) => is_created)) resticImages.push(DEFAULT_RESTIC_IMAGE);
   return [...new Set(hasRoutes ? [getProxyImage(view.cluster()), ...resticImages] : resticImages)];
 }
 

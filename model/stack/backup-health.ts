@@ -9,6 +9,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, StackBackup, StackOperation, Task } from '../../proto/types.js';
 import { getBackupActivity } from '../volume/activity.js';
 import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
+import { isBuiltIn } from '../volume/built-in.js';
 import { truncateToSecond } from '../volume/spans.js';
 import { formatSuspectStackBackupAdvice } from './operation-text.js';
 import { explainMissingVolumes, formatMissingVolumes, formatPartialSetAdvice } from './partial-set.js';
@@ -19,13 +20,15 @@ import { findStackBackupPolicy } from './backup.js';
  * also not overdue during a restore. `id` is the stack's name.
  */
 export function listStackBackupProblems(
-  { id, status, operation, history, partial_set: partial }: StackBackup,
+  { id, created_at, status, operation, history, partial_set: partial }: StackBackup,
   services: readonly Service[],
   now: Millis,
   cluster: Cluster | undefined,
 ): BackupProblem[] {
   const policy = findStackBackupPolicy(services, cluster);
   if (!policy) return [];
+  // A skip is a risk, or a problem of its volume.
+  if (isBuiltIn(policy) && (status.skip || status.last_turn === '')) return [];
   const stack = shellQuote(id);
   const activity = getBackupActivity({ operation });
   const isScheduleActive = activity.kind !== 'blocked' && !services.every(({ stopped }) => stopped);
@@ -34,9 +37,10 @@ export function listStackBackupProblems(
   const freshness = partial ? { ...status, last_good_at: partial.time } : status;
   const problems: BackupProblem[] = listBackupStatusProblems(freshness, timing, now).map((problem) => ({
     ...problem,
+    ...(isBuiltIn(policy) && now < parseTime(created_at) + limits.default_backup_grace_ms && { isTransient: true }),
     advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
   }));
-  if (partial)
+  if (partial && !(partial.missing_volumes.length > 0 && partial.missing_volumes.every(({ is_skipped }) => is_skipped)))
     problems.push({
       kind: 'partial',
       text: `the last backup set is partial: ${explainMissingVolumes(partial).join('. ')}`,

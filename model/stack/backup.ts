@@ -50,7 +50,7 @@ export function findStackBackupPolicy(
   cluster: Cluster | undefined,
 ): StackBackupPolicy | undefined {
   const all = [...services];
-  const hasDefault = all.every(({ spec }) => wantsDefaultBackups(spec, cluster));
+  const hasDefault = makesDefaultBackups(cluster) && all.every(({ spec }) => wantsDefaultBackups(spec));
   return findWrittenBackupPolicy(all) ?? (all[0] && hasDefault ? buildDefaultPolicy(all[0].spec, []) : undefined);
 }
 
@@ -58,8 +58,12 @@ export function findStackBackupPolicy(
  * Like `findStackBackupPolicy`, as far as one service can tell, and with its excluded mounts. Default backups leave out
  * what has opted out, what has its own target, and what is labeled as a cache.
  */
-export function resolveStackBackup(spec: ServiceSpec, cluster: Cluster | undefined): StackBackupPolicy | undefined {
-  if (spec.stack_backup || !wantsDefaultBackups(spec, cluster)) return spec.stack_backup ?? undefined;
+export const resolveStackBackup = (spec: ServiceSpec, cluster: Cluster | undefined): StackBackupPolicy | undefined =>
+  makesDefaultBackups(cluster) ? findWantedBackupPolicy(spec) : (spec.stack_backup ?? undefined);
+
+/** The same for a swarm that makes default backups. */
+export function findWantedBackupPolicy(spec: ServiceSpec): StackBackupPolicy | undefined {
+  if (spec.stack_backup || !wantsDefaultBackups(spec)) return spec.stack_backup ?? undefined;
   const caches = spec.task_template.container_spec.mounts.filter(({ target }) => isCacheVolume(spec, target));
   const own = spec.volumes.filter(({ backup }) => backup);
   return buildDefaultPolicy(spec, [
@@ -68,12 +72,21 @@ export function resolveStackBackup(spec: ServiceSpec, cluster: Cluster | undefin
   ]);
 }
 
+/** Returns why a stack has no policy, and how it gets one. */
+export function explainMissingStackBackups(services: readonly Service[], cluster: Cluster | undefined): string {
+  if (services.some(({ spec }) => COPY_LABEL in spec.labels))
+    return `it is a copy of another stack. To back it up, ${ADD_STACK_BACKUP_ADVICE}`;
+  if (makesDefaultBackups(cluster)) return 'its stack file has "x-backup: false" at the top. Remove that, and deploy';
+  const command = cluster?.spec.default_backups_off ? 'swarm update --default-backups' : 'swarm upgrade';
+  return `the swarm makes no default backups. Use "${command}", or ${ADD_STACK_BACKUP_ADVICE}`;
+}
+
 export const makesDefaultBackups = (cluster: Cluster | undefined): boolean =>
   cluster !== undefined && cluster.feature_level > DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
 
 /** A copy of a stack has nothing that its original lacks. */
-const wantsDefaultBackups = ({ labels, backup_opt_out }: ServiceSpec, cluster: Cluster | undefined): boolean =>
-  makesDefaultBackups(cluster) && Boolean(labels[STACK_LABEL]) && !(COPY_LABEL in labels) && !backup_opt_out?.stack;
+const wantsDefaultBackups = ({ labels, backup_opt_out }: ServiceSpec): boolean =>
+  Boolean(labels[STACK_LABEL]) && !(COPY_LABEL in labels) && !backup_opt_out?.stack;
 
 /** The stack's name chooses its minutes, so that the stacks of a swarm do not all begin at once. */
 function buildDefaultPolicy({ labels }: ServiceSpec, excluded: string[]): StackBackupPolicy {

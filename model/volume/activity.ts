@@ -6,7 +6,8 @@
  * whose result is discarded.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import type { StackBackup, StackRevision, Volume, VolumeOperation } from '../../proto/types.js';
+import type { StackBackup, StackOperation, StackRevision, Volume, VolumeOperation } from '../../proto/types.js';
+import { isBuiltIn } from './built-in.js';
 
 /**
  * Each activity with its description for the manual, in the order of the columns of the conflict table. `x-on-loss:
@@ -23,6 +24,7 @@ export const ACTIVITIES = [
   ['automatic restore', 'the same by `x-on-loss: restore`'],
   ['adoption', 'a restore puts the data in place'],
   ['stack backup', 'a backup set is being made'],
+  ['default backup', 'the same by the schedule of default backups'],
   ['stack restore', '`stack restore`, while it stages the data'],
   ['stack adoption', 'the services are stopped, and the data of the set is put in place'],
   ['stack start', 'the restored services start'],
@@ -60,9 +62,14 @@ export function getVolumeActivity({ operation, standby }: Volume, view: StackBac
   }
 }
 
+/** Nobody has asked for such a set, so nothing waits for it. */
+export const isDefaultBackup = ({ kind, automatic, set }: StackOperation): boolean =>
+  kind === 'backup' && automatic && isBuiltIn(set);
+
 export function getStackActivity(record: StackBackup | undefined): DataActivity | undefined {
   if (!record?.operation) return undefined;
   const { kind, phase } = record.operation;
+  if (isDefaultBackup(record.operation)) return 'default backup';
   if (phase === 'replacing') return 'stack adoption';
   return kind === 'restore' && phase === 'starting' ? 'stack start' : `stack ${kind}`;
 }

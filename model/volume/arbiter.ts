@@ -46,39 +46,40 @@ const CONFLICT_TABLE = {
   //                            |  |  |  |  |  |  |  automatic restore
   //                            |  |  |  |  |  |  |  |  adoption
   //                            |  |  |  |  |  |  |  |  |  stack backup
-  //                            |  |  |  |  |  |  |  |  |  |  stack restore
-  //                            |  |  |  |  |  |  |  |  |  |  |  stack adoption
-  //                            |  |  |  |  |  |  |  |  |  |  |  |  stack start
-  //                            |  |  |  |  |  |  |  |  |  |  |  |  |  stack test
+  //                            |  |  |  |  |  |  |  |  |  |  default backup
+  //                            |  |  |  |  |  |  |  |  |  |  |  stack restore
+  //                            |  |  |  |  |  |  |  |  |  |  |  |  stack adoption
+  //                            |  |  |  |  |  |  |  |  |  |  |  |  |  stack start
+  //                            |  |  |  |  |  |  |  |  |  |  |  |  |  |  stack test
   // Requests of users
-  'backup':                    [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
-  'test':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
-  'move':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
-  'restore':                   [P, R, P, R, R, R, R, R, R, P, R, R, R, R],
-  'choice of another copy':    [P, R, P, R, R, R, R, R, R, R, R, R, R, R],
-  'choice of the true copy':   [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
-  'forced failover':           [P, P, P, P, R, R, R, P, R, P, R, R, R, R],
-  'copy':                      [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
-  'removal of a copy':         [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
-  'removal of the true copy':  [R, R, R, R, R, R, R, R, R, R, R, R, R, R],
-  'cancel':                    [P, P, P, P, P, R, P, P, R, P, P, R, P, P],
-  'run':                       [_, _, _, R, R, R, R, R, R, _, R, R, _, R],
-  'deploy':                    [_, _, _, _, _, _, _, _, _, _, R, R, _, R],
-  'removal of a service':      [_, _, _, _, _, _, _, _, _, _, _, R, _, _],
-  'drain':                     [W, P, P, W, W, W, W, W, W, W, W, W, W, W],
-  'reboot':                    [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
-  'recovery of the managers':  [P, P, P, P, P, P, P, P, P, P, P, P, P, P],
+  'backup':                    [R, R, P, R, R, R, R, R, R, R, P, R, R, R, R],
+  'test':                      [R, R, P, R, R, R, R, R, R, R, P, R, R, R, R],
+  'move':                      [R, R, P, R, R, R, R, R, R, R, P, R, R, R, R],
+  'restore':                   [P, R, P, R, R, R, R, R, R, P, P, R, R, R, R],
+  'choice of another copy':    [P, R, P, R, R, R, R, R, R, R, P, R, R, R, R],
+  'choice of the true copy':   [_, _, _, R, R, R, R, R, R, _, _, R, R, R, R],
+  'forced failover':           [P, P, P, P, R, R, R, P, R, P, P, R, R, R, R],
+  'copy':                      [_, _, _, R, R, R, R, R, R, _, _, R, R, R, R],
+  'removal of a copy':         [_, _, _, R, R, R, R, R, R, _, _, R, R, R, R],
+  'removal of the true copy':  [R, R, R, R, R, R, R, R, R, R, _, R, R, R, R],
+  'cancel':                    [P, P, P, P, P, R, P, P, R, P, P, P, R, P, P],
+  'run':                       [_, _, _, R, R, R, R, R, R, _, _, R, R, _, R],
+  'deploy':                    [_, _, _, _, _, _, _, _, _, _, _, R, R, _, R],
+  'removal of a service':      [_, _, _, _, _, _, _, _, _, _, _, _, R, _, _],
+  'drain':                     [W, P, P, W, W, W, W, W, W, W, P, W, W, W, W],
+  'reboot':                    [W, W, W, W, W, W, W, W, W, W, _, W, W, W, W],
+  'recovery of the managers':  [P, P, P, P, P, P, P, P, P, P, P, P, P, P, P],
   // Requests of the leader
-  'failover':                  [P, P, P, P, _, _, P, P, W, P, P, W, W, W],
-  'automatic restore':         [W, W, P, W, W, W, W, W, W, W, W, W, W, W],
-  'replacement of the data':   [P, P, P, P, P, R, P, P, R, P, P, R, R, R],
-  'scheduled backup':          [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
-  'urgent backup':             [W, W, P, W, W, W, W, W, W, W, W, W, W, W],
-  'scheduled test':            [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
-  'survey':                    [_, _, _, W, W, W, W, W, W, _, W, W, _, W],
-  'change of records':         [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
-  'advance of the slot':       [W, _, _, _, _, _, _, _, _, W, _, _, _, _],
-  'removal of WAL':            [_, W, W, _, _, _, W, W, W, _, W, W, _, W],
+  'failover':                  [P, P, P, P, _, _, P, P, W, P, P, P, W, W, W],
+  'automatic restore':         [W, W, P, W, W, W, W, W, W, W, P, W, W, W, W],
+  'replacement of the data':   [P, P, P, P, P, R, P, P, R, P, P, P, R, R, R],
+  'scheduled backup':          [W, W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'urgent backup':             [W, W, P, W, W, W, W, W, W, W, P, W, W, W, W],
+  'scheduled test':            [W, W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'survey':                    [_, _, _, W, W, W, W, W, W, _, _, W, W, _, W],
+  'change of records':         [W, W, W, W, W, W, W, W, W, W, _, W, W, W, W],
+  'advance of the slot':       [W, _, _, _, _, _, _, _, _, W, W, _, _, _, _],
+  'removal of WAL':            [_, W, W, _, _, _, W, W, W, _, _, W, W, _, W],
 } as const satisfies Record<string, TableRow<typeof ACTIVITIES>>;
 
 export type DataRequest = keyof typeof CONFLICT_TABLE;

@@ -24,7 +24,9 @@ export function computeBackupAge(volumes: readonly Volume[], takenAt: Millis): B
   const gap = volumes
     .flatMap(({ backup_status }) => backup_status.write_gap ?? [])
     .find(({ ended_at }) => ended_at === '' || takenAt < parseTime(ended_at));
-  return gap ? { takenAt, savedUntil: -Infinity, caveat: gap.cause } : { takenAt, savedUntil: takenAt };
+  const isUnsaved = volumes.some(({ backup_status }) => takenAt <= parseTime(backup_status.unsaved_at));
+  const caveat = gap?.cause ?? (isUnsaved ? 'memory' : undefined);
+  return caveat ? { takenAt, savedUntil: -Infinity, caveat } : { takenAt, savedUntil: takenAt };
 }
 
 /**

@@ -7,9 +7,10 @@
 import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
+import type { ArchiveStatus, BackupSkip, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { computeNextScheduledTime } from '../service/schedule.js';
 import { getBackupActivity, type BackupActivity } from './activity.js';
+import { isBuiltIn } from './built-in.js';
 import { isReturnedTrueCopy } from './copies.js';
 import { isFrequentSchedule } from './frequent-schedule.js';
 import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
@@ -19,6 +20,7 @@ import { formatSuspectBackupAdvice, describeSuspectBackup } from './suspect.js';
 export interface BackupProblem {
   kind:
     | 'failed'
+    | 'removed'
     | 'overdue'
     | 'suspect'
     | 'partial'
@@ -49,7 +51,12 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   const { policy, in_use, has_data, backup_status: status } = volume;
   if (!in_use) return [];
   const timing = { schedule: has_data ? (policy.backup?.schedule ?? '') : '', activity: getBackupActivity(volume) };
-  const problems = policy.backup ? listBackupStatusProblems(status, timing, now) : [];
+  const skip = isBuiltIn(policy.backup) ? status.skip : null;
+  const problems = skip
+    ? listSkipProblems(skip, status, now)
+    : policy.backup
+      ? listBackupStatusProblems(status, timing, now)
+      : [];
   // A suspect backup that is part of the backup of a whole stack is reported for the stack.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
     const text = `the last backup is suspect: ${describeSuspectBackup(status)}`;
@@ -65,6 +72,25 @@ export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volu
   // If the lost host has joined again, the advice on the split leads to its data, and a restore would give that up.
   const hasReturned = volume.copies.some((copy) => isReturnedTrueCopy(volume, copy));
   return status.restore_failure === '' || hasReturned ? problems : [toRestoreProblem(status, ref), ...problems];
+}
+
+/** Data that default backups have never had is only a risk. */
+function listSkipProblems(
+  { had_backup, since, message }: BackupSkip,
+  status: BackupStatus,
+  now: Millis,
+): BackupProblem[] {
+  if (!had_backup) return [];
+  const isTransient = status.last_good_at !== '' && now < parseTime(since) + limits.default_backup_grace_ms;
+  const advice = 'Remove the cause. If the data needs no backup, give the volume "x-backup: false"';
+  return [
+    {
+      kind: status.last_good_at === '' ? 'removed' : 'failed',
+      text: message,
+      advice,
+      ...(isTransient && { isTransient }),
+    },
+  ];
 }
 
 function toRestoreProblem({ restore_failure: cause, is_too_old }: BackupStatus, ref: string): BackupProblem {

@@ -9,6 +9,7 @@ import type { Cluster, OnLoss, Service, ServiceSpec, Task, Volume } from '../../
 import { isReproducibleVolume } from '../project/mounts.js';
 import { hasMounts, listAnonymousVolumeNames, listLocalVolumes } from '../service/local-volumes.js';
 import { isJob, getJobSize } from '../service/mode.js';
+import { isBuiltIn } from './built-in.js';
 import {
   isNamedBySlot,
   resolveNodeIndependentVolumeName,
@@ -139,7 +140,7 @@ export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volu
 /**
  * Returns the effective policy for a task that cannot run on the node with its volume: `wait` for that node, `restore`
  * a backup on another node, or start there with an `empty` volume. `inherit` means that the volume sets no policy.
- * It then waits, unless the swarm has chosen `empty` and the volume has no backups. A shared volume never gets `empty`:
+ * It then waits, unless the swarm has chosen `empty` and the volume has no `x-backup`. A shared volume never gets `empty`:
  * a task that left it would no longer see what the other tasks write. Neither does a volume with a PostgreSQL `standby`
  * server.
  */
@@ -149,5 +150,5 @@ export function resolveOnLossPolicy(
 ): Exclude<OnLoss, 'inherit'> {
   if ((policy.shared_by_tasks || policy.standby) && policy.on_loss !== 'restore') return 'wait';
   if (policy.on_loss !== 'inherit') return policy.on_loss;
-  return policy.backup || cluster?.spec.on_loss !== 'empty' ? 'wait' : 'empty';
+  return (policy.backup && !isBuiltIn(policy.backup)) || cluster?.spec.on_loss !== 'empty' ? 'wait' : 'empty';
 }

@@ -9,13 +9,13 @@ import { isReproducibleVolume } from '../project/mounts.js';
 import { formatSetting } from '../service/label-settings.js';
 import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
-import { getEffectiveVolumePolicy, isCoveredByStackBackup } from '../stack/backup.js';
+import { findWantedBackupPolicy, getEffectiveVolumePolicy } from '../stack/backup.js';
 import { getBackupMethod, runsCommands } from './methods/table.js';
 import { findUntrackedReason } from './policy.js';
 import { findUnmetStandbyRequirement } from './standby-requirements.js';
 
 export const lacksBackupsToRestore = (spec: ServiceSpec, { source, on_loss, backup }: VolumePolicy): boolean =>
-  on_loss === 'restore' && !backup && !isCoveredByStackBackup(spec, source);
+  on_loss === 'restore' && !backup && (findWantedBackupPolicy(spec)?.excluded.includes(source) ?? true);
 
 /**
  * Returns why the policy's backups cannot be made or restored, or undefined. Their commands run in a task of

@@ -2,6 +2,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { Volume } from '../../../proto/types.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import { listBoundServices } from '../../rules/volumes/find.js';
@@ -21,7 +22,8 @@ export function decideBackupAfterChoice(
   const { view, newId } = context;
   if (!volume.backup_status.is_backup_due) return {};
   const handled = withBackupStatus(volume, { is_backup_due: false });
-  if (!volume.policy.backup || !volume.in_use) return { next: handled };
+  // Default backups follow the choice with a set of the whole stack.
+  if (!volume.policy.backup || isBuiltIn(volume.policy.backup) || !volume.in_use) return { next: handled };
   if (!volumeAllows(view, volume, 'urgent backup')) return {};
   if (!hasSettled(view, volume) || !canBackUp(view, volume)) return { wait: POLL_INTERVAL };
   return { next: withOperation(context, handled, 'urgent backup', { id: newId(), kind: 'backup', automatic: true }) };

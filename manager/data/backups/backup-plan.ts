@@ -26,6 +26,7 @@ import { isOnLostNode } from '../../rules/tasks/task.js';
 import { formatStoredVolumeRef, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { findReceiver } from './archive/receiver.js';
+import { findAnyTarget } from './built-in/target.js';
 import { computeFreezeLimit } from './freeze-round.js';
 import { getMethodDriver } from './methods.js';
 import { isNodeUp, explainRestartObstacle } from './nodes.js';
@@ -65,7 +66,7 @@ function planDestination(view: StoreView, volume: Volume): Omit<BackupPlan, 'pas
   const reason = explainDoubtfulData(view, volume);
   if (reason !== undefined) throw createImpossibleError(volume, reason);
   if (getBackupMethod(policy).stopsTasks) checkStoppable(view, volume);
-  const target = view.backupTargets.byName(policy.target);
+  const target = findAnyTarget(view, policy.target);
   if (!target)
     throw createImpossibleError(
       volume,

@@ -12,15 +12,18 @@ import { must } from '../../../lib/assert.js';
 import { limits } from '../../../lib/limits.js';
 import { formatShortList } from '../../../lib/short-list.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { getMaxFreeze } from '../../../model/volume/methods/freeze.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import { shortenSnapshotId, describeSuspectBackup } from '../../../model/volume/suspect.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import { QuorumGate } from '../volumes/quorum-gate.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { checkStoppable, getMaxPause, isCommandTaskStarting, planBackup, getBackupTimeout } from './backup-plan.js';
+import { placeRepositories } from './built-in/place.js';
 import { FreezeRound, isRoundGivenUp } from './freeze-round.js';
 import { MultiVolumeBackup } from './multi-volume-backup.js';
 import { withResticPool } from './pool.js';
@@ -28,11 +31,20 @@ import { createBackupTimeLimit, withBackupStatus, withFailedBackup } from './rep
 import { saveMemory, withSaveResult } from './save-memory.js';
 import { VolumeBackup, type ConfirmedBackup } from './volume-backup.js';
 
-export const createBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
-  run: (operationRun) =>
-    withResticPool({ callNode, clock: operationRun.clock }, operationRun.operation.id, (pooled) =>
+export const createBackupProcedure = (
+  options: Pick<LoopOptions, 'store' | 'random'> & { callNode: CallNode },
+): VolumeProcedure => ({
+  run: async (operationRun) => {
+    const { callNode, store, random } = options;
+    const { clock, signal, volume, volumes } = operationRun;
+    if (isBuiltIn(volume.policy.backup)) {
+      const order = { stack: volume.stacks[0] ?? volume.creator, volumes, withSets: false, isScheduled: false };
+      await placeRepositories({ store, callNode, clock, random, signal }, order);
+    }
+    return withResticPool({ callNode, clock }, operationRun.operation.id, (pooled) =>
       (operationRun.volumes.length > 1 ? backUpTogether : backUp)(operationRun, pooled.callNode),
-    ),
+    );
+  },
   onFailure(volume, message, error) {
     const round = isRoundGivenUp(error) ? 'given_up' : 'stored';
     const status = withFailedBackup(volume.backup_status, message, round);

@@ -8,23 +8,40 @@ import { swarmError } from '../../../lib/errors.js';
 import { formatDockerBytes } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatShortList } from '../../../lib/short-list.js';
+import { BUILT_IN_TARGET, isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { findJointBackup, outweighsJointBackup } from '../../../model/volume/joint-backup.js';
 import type { RepositoryName } from '../../../model/volume/repository.js';
 import { truncateToSecond } from '../../../model/volume/spans.js';
 import { shortenSnapshotId } from '../../../model/volume/suspect.js';
+import { hasUsedTarget } from '../../../model/volume/target-passwords.js';
 import type { BackupChoice, BackupTarget, Volume, VolumeOperation } from '../../../proto/types.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import { formatStoredVolumeRef, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
+import { buildBuiltInTarget, resolveAnyTarget } from './built-in/target.js';
 import { getClusterId, isNewRepository } from './repository.js';
 
-/** Returns the named target, or else that of the volume's policy, or else the only one. */
+/**
+ * Returns the target of the volume's policy. After a change to or from default backups, the last good backup is in the
+ * former one until the next has ended.
+ */
+export function findLastTargetName(view: StoreView, volume: Volume): string | undefined {
+  const { policy, backup_status: status } = volume;
+  if (status.holder_ids.length > 0) return BUILT_IN_TARGET;
+  const hasFormerTarget = isBuiltIn(policy.backup) && (status.last_good_at !== '' || status.restored !== null);
+  const former = hasFormerTarget
+    ? [...view.backupTargets.values()].find((each) => hasUsedTarget(volume, each))
+    : undefined;
+  return former?.spec.name ?? policy.backup?.target;
+}
+
+/** Returns the named target, or else that of the volume, or else the only one. */
 export function resolveTarget(view: StoreView, volume: Volume | undefined, ref: string): BackupTarget {
-  const name = ref || volume?.policy.backup?.target;
-  if (name) return resolveBackupTarget(view, name);
+  const name = ref || (volume && findLastTargetName(view, volume));
+  if (name) return resolveAnyTarget(view, name);
   const [only, ...others] = view.backupTargets.values();
   if (only && others.length === 0) return only;
+  if (!only && view.heldRepositories.size > 0) return buildBuiltInTarget(view);
   const expected = only ? 'name one with --target' : 'create one with "swarm backup-target create"';
   throw swarmError('MISSING_FIELD', { field: 'the target of the backups', expected });
 }

@@ -6,6 +6,7 @@ import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { formatMillis } from '../../../lib/units.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { FreezeVolume } from '../../../model/volume/calls/freeze.js';
 import { writesToVolume } from '../../../model/volume/names.js';
 import type { Volume } from '../../../proto/types.js';
@@ -171,4 +172,8 @@ export class FreezeRound {
   }
 }
 
-const toFreezeVolume = ({ name, mark }: Volume): FreezeVolume => ({ name, mark });
+const toFreezeVolume = ({ policy, name, mark }: Volume): FreezeVolume => ({
+  ...(isBuiltIn(policy.backup) && { isBudgeted: true }),
+  name,
+  mark,
+});

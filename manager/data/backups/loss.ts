@@ -19,6 +19,7 @@ import { isBeingRestored } from '../../../model/volume/activity.js';
 import { getMaxRestoreAge, getRestoreWait } from '../../../model/volume/auto-restore.js';
 import { findLatestBackupAge } from '../../../model/volume/backup-age.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import { isBackupReachable } from '../../../model/volume/built-in.js';
 import { findCopyOnNode } from '../../../model/volume/copies.js';
 import { listFallbacks, listNodesWithNewerCopy } from '../../../model/volume/fallbacks.js';
 import type { Node, Volume, VolumeOperation } from '../../../proto/types.js';
@@ -28,6 +29,8 @@ import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreMoment, StoreView } from '../../store/types.js';
+import { findAnyTarget } from './built-in/target.js';
+import { findLastTargetName } from './choice.js';
 import { listTasksNeedingVolume, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
 import { withBackupStatus } from './repository.js';
 
@@ -278,11 +281,12 @@ function explainRejoinedCopy(view: StoreView, volume: Volume): string | undefine
  * the sentence.
  */
 function explainMissingBackup(view: StoreView, volume: Volume, subject: string): string | undefined {
-  const { policy, backup_status: status } = volume;
-  const target = status.restored?.target ?? policy.backup?.target;
+  const { backup_status: status } = volume;
+  const target = status.restored?.target ?? findLastTargetName(view, volume);
   if (target === undefined) return `${subject} has no x-backup`;
-  if (!view.backupTargets.byName(target)) return `${subject} has its backups in ${target}, and there is no such target`;
+  if (!findAnyTarget(view, target)) return `${subject} has its backups in ${target}, and there is no such target`;
   const age = findLatestBackupAge(volume);
   if (!age) return `${subject} has no good backup`;
+  if (!isBackupReachable(status, view.nodes)) return `${subject} has its backups on a node that is down`;
   return age.caveat === 'replaced' ? `${subject} has had no good backup since a user gave it other data` : undefined;
 }

@@ -4,6 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import type { Volume } from '../../../proto/types.js';
 import type { VolumeOperationRun } from '../volumes/run.js';
+import { findSkipReason, type SkipReason } from './built-in/skips.js';
 import type { VolumeBackup } from './volume-backup.js';
 
 /**
@@ -47,6 +48,8 @@ export const withVolumeContext = <Result>(volume: Volume, work: Promise<Result>)
 export class PartFailures {
   /** Why each volume was left out, by its id. */
   readonly reasons = new Map<string, string>();
+  /** Those of them that default backups skip from now on. */
+  readonly skips = new Map<string, SkipReason>();
   readonly #run: VolumeOperationRun;
 
   constructor(run: VolumeOperationRun) {
@@ -60,7 +63,10 @@ export class PartFailures {
   /** Leaves the volume out. Throws the error instead if it is not the volume's fault, or no other volume is left. */
   add(volume: Volume, error: unknown): void {
     const { volumes, operation } = this.#run;
-    const isVolumeFault = error instanceof SwarmError && VOLUME_FAULTS.some((code) => error.code === code);
+    const skip = findSkipReason(volume, error);
+    if (skip) this.skips.set(volume.id, skip);
+    const isVolumeFault =
+      skip !== undefined || (error instanceof SwarmError && VOLUME_FAULTS.some((code) => error.code === code));
     if (!isVolumeFault || this.reasons.size + 1 >= volumes.length) throw addVolumeContext(volume, error);
     // A backup set reports the reasons of all its volumes together.
     this.reasons.set(volume.id, getErrorMessage(operation.stack === '' ? error : addVolumeContext(volume, error)));

@@ -5,6 +5,7 @@
  * to read.
  */
 import { swarmError } from '../../../lib/errors.js';
+import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import type { NodeCallName, NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import {
   hasSamePassword,
@@ -23,7 +24,7 @@ export const withPasswordGuard =
   (store: Store, callNode: CallNode): CallNode =>
   async (nodeId, name, request, options) => {
     const spec = findRequestTarget(request);
-    if (spec && !isOrBecomesManager(store.view.nodes.get(nodeId))) {
+    if (spec && spec.name !== BUILT_IN_TARGET && !isOrBecomesManager(store.view.nodes.get(nodeId))) {
       const decide = (view: StoreView): StoreChange[] => buildDisclosureWrites(view, spec, nodeId);
       if (decide(store.view).length > 0) await store.update(decide);
     }

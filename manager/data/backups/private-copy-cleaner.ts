@@ -8,6 +8,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { getBackupMethod } from '../../../model/volume/methods/table.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -18,8 +19,14 @@ import type { StoreEventHandlers } from '../../store/watches.js';
 const RETRY_DELAY: Millis = 30_000;
 
 /** The data of a volume that no service uses does not change, so its private copy would only take space. */
-const needsPrivateCopy = (volume: Volume): boolean =>
-  Boolean(getBackupMethod(volume.policy.backup ?? {}).freezesTasks) && (volume.in_use || isBeingBackedUp(volume));
+function needsPrivateCopy(volume: Volume): boolean {
+  const { policy, in_use, backup_status: status } = volume;
+  // Default backups keep no copy of data that nobody has written, or that they skip.
+  const isCopied = !isBuiltIn(policy.backup) || (status.repository !== '' && !status.skip);
+  return (
+    Boolean(getBackupMethod(policy.backup ?? {}).freezesTasks) && ((in_use && isCopied) || isBeingBackedUp(volume))
+  );
+}
 
 const canBeCleaned = (node: Node): boolean => node.status.state === 'ready';
 

@@ -5,12 +5,15 @@ import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatMillis } from '../../../lib/units.js';
 import { runWithTimeout, type TimeLimit } from '../../../lib/timeout.js';
+import { BUILT_IN_TARGET } from '../../../model/volume/built-in.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
-import { formatRepositoryAddress } from '../../../model/volume/repository.js';
+import { formatRepositoryAddress, formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { buildDefaultRetention } from '../../../model/volume/retention.js';
 import type { BackupRetention, BackupStatus, BackupTarget, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
+import { listCurrentRepositories } from './built-in/records.js';
+import { isBuiltInRepository, toHeldRepository } from './built-in/target.js';
 
 const DEFAULT_RETENTION = { last: 3, daily: 7, weekly: 4, monthly: 6 };
 
@@ -21,14 +24,16 @@ export const getRetention = (keep: BackupRetention | null, schedule: string): Ba
 export const getClusterId = (view: StoreView): string => must(view.cluster(), 'the cluster').id;
 
 /** Returns the repository in which this cluster stores the backups of a volume. */
-export const getOwnRepository = (view: StoreView, { spec }: BackupTarget, volumeId: string): ResticRepository => ({
-  target: spec,
-  clusterId: getClusterId(view),
-  volumeId,
-});
+export function getOwnRepository(view: StoreView, { spec }: BackupTarget, volumeId: string): ResticRepository {
+  const [record] = spec.name === BUILT_IN_TARGET ? listCurrentRepositories(view, volumeId) : [];
+  return record ? toHeldRepository(view, record) : { target: spec, clusterId: getClusterId(view), volumeId };
+}
 
+/** The address in the built-in target stays the same when the holder changes. */
 export const getRepositoryAddress = (repository: ResticRepository): string =>
-  formatRepositoryAddress(repository.target.address, repository);
+  isBuiltInRepository(repository)
+    ? `${BUILT_IN_TARGET}/${formatRepositoryFolder(repository)}`
+    : formatRepositoryAddress(repository.target.address, repository);
 
 /**
  * Whether no backup has used this repository yet. Only the first backup may create a repository. A repository that is
@@ -74,6 +79,7 @@ export const withGoodBackup = (
   has_other_data: false,
   is_backup_due: false,
   suspect: null,
+  skip: null,
 });
 
 /** Records that the data was still as in the last good backup at the time `checked`. */
@@ -104,6 +110,7 @@ export const withSuspectBackup = (
 ): BackupStatus => ({
   ...status,
   suspect: { snapshot, bytes, began_at: formatRfc3339(began) },
+  skip: null,
   failure: '',
   given_up: '',
 });
@@ -148,6 +155,24 @@ export async function checkRepository(
   } catch (error) {
     caller.signal.throwIfAborted();
     return { found: {}, warnings: [`the repository was not checked: ${getErrorMessage(error)}`] };
+  }
+}
+
+/** A held repository shares a disk with tasks, so it must not keep expired data until its next check. */
+export const isPruneDue = ({ held }: ResticRepository, { unpruned_bytes, last_bytes }: BackupStatus): boolean =>
+  held !== undefined && unpruned_bytes >= Math.max(limits.held_prune_bytes_min, last_bytes / 2);
+
+/** Like `checkRepository`, but reads no data. */
+export async function pruneRepository(
+  { callNode, nodeId, signal }: RepositoryCaller,
+  repository: ResticRepository,
+): ReturnType<typeof checkRepository> {
+  try {
+    await callNode(nodeId, 'backup-prune', { repository, forget: [] }, { signal });
+    return { found: { unpruned_bytes: 0 }, warnings: [] };
+  } catch (error) {
+    signal.throwIfAborted();
+    return { found: {}, warnings: [`the repository was not pruned: ${getErrorMessage(error)}`] };
   }
 }
 

@@ -1,11 +1,13 @@
 /**
  * Gets what a program such as Redis keeps in memory into its volume, before a backup that stops no task. If the program
- * cannot be asked to save, the backup takes the method `stop`, since the program saves when it ends.
+ * cannot be asked to save, the backup takes the method `stop`, since the program saves when it ends. A default backup
+ * stores the files as they are instead.
  */
 import type { Millis } from '../../../lib/clock.js';
 import { MEMORY_SAVES_LEVEL } from '../../../model/features/levels.js';
 import { isRunningOrWaitingForPort } from '../../../model/task/readiness.js';
 import { withAnonymousVolumes } from '../../../model/volume/anonymous.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { resolveNodeIndependentVolumeName } from '../../../model/volume/names.js';
 import { findUnsavedProgram, type MemoryStoreProgram } from '../../../model/volume/write-gaps.js';
 import type { Task, Volume } from '../../../proto/types.js';
@@ -23,6 +25,8 @@ export interface MemorySave {
   savedAt?: Millis;
   /** Tells the user why the tasks must stop. */
   stopReason?: string;
+  /** A program has not saved, and a default backup stops no task for that. */
+  isUnsaved?: boolean;
 }
 
 interface SaveContext extends Pick<SingleVolumeRun, 'view' | 'clock' | 'signal'> {
@@ -36,6 +40,7 @@ export async function saveMemory(context: SaveContext, volume: Volume): Promise<
   const savedAt = clock.now();
   for (const { task, program } of writers) {
     const obstacle = await requestSave(context, volume, task, program);
+    if (obstacle !== '' && isBuiltIn(volume.policy.backup)) return { isUnsaved: true };
     if (obstacle !== '')
       return { stopReason: `${task.service_name} was stopped so that ${program.name} saves its memory: ${obstacle}` };
   }

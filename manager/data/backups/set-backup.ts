@@ -2,13 +2,14 @@
  * The procedure that backs up the volumes of a stack for a "backup set", as the stack file's key `x-backup` configures
  * it. A volume that is left out ends its operation as failed, while those of the others succeed.
  */
-import { swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { withOperationResult } from '../../rules/volumes/operation.js';
 import type { ProcedureResult, VolumeProcedure, VolumeOperationRun } from '../volumes/run.js';
 import { getBackupTimeout } from './backup-plan.js';
+import { isNeverFrozenInTime, withSkip } from './built-in/skips.js';
 import { isRoundGivenUp } from './freeze-round.js';
 import { MultiVolumeBackup, type MultiVolumeBackupOptions } from './multi-volume-backup.js';
 import { withResticPool } from './pool.js';
@@ -17,7 +18,7 @@ import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
   run: async (run) => {
     const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack), run.view.cluster());
-    if (!policy) throw swarmError('CANCELLED', { why: 'the stack no longer has x-backup' });
+    if (!policy) throw swarmError('CANCELLED', { why: 'the stack is no longer backed up' });
     return runWithTimeout(run.clock, createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal), (signal) =>
       withResticPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>
         backUpSetVolumes(run, { callNode: pooled.callNode, signal, maxPause: policy.max_pause }),
@@ -38,7 +39,14 @@ async function backUpSetVolumes(run: VolumeOperationRun, options: MultiVolumeBac
     baseSets: stackOperation.precedes_upgrade ? stackOperation.kept_sets : undefined,
     mayKeep: previous === '' ? undefined : ({ set }) => set?.id === previous,
   });
-  const parts = await backup.execute();
+  const parts = await backup.execute().catch(async (error: unknown) => {
+    if (isRoundGivenUp(error))
+      for (const { id: volumeId } of run.volumes.filter(isNeverFrozenInTime))
+        backup.failures.skips.set(volumeId, { cause: 'not_frozen', message: getErrorMessage(error) });
+    await recordSkips(run, backup);
+    throw error;
+  });
+  await recordSkips(run, backup);
   return {
     message: parts.some(({ confirmed }) => confirmed)
       ? `stored its part of the backup set ${id}`
@@ -52,4 +60,12 @@ async function backUpSetVolumes(run: VolumeOperationRun, options: MultiVolumeBac
       [...backup.failures.reasons].map(([volumeId, message]) => [volumeId, { state: 'failed', message }]),
     ),
   };
+}
+
+async function recordSkips(run: VolumeOperationRun, { failures: { skips } }: MultiVolumeBackup): Promise<void> {
+  if (skips.size === 0) return;
+  await run.update((volume) => {
+    const reason = skips.get(volume.id);
+    return reason ? withSkip(volume, reason, run.clock.now()) : volume;
+  });
 }

@@ -5,9 +5,10 @@
  * unless the user has passed `accept`.
  */
 import { must } from '../../../lib/assert.js';
-import { millisToNanos, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, millisToNanos, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { BackupSource, RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { findBaseForRestorePoint } from '../../../model/volume/restore-point.js';
@@ -35,6 +36,8 @@ import {
   getRetention,
   isCheckDue,
   isNewRepository,
+  isPruneDue,
+  pruneRepository,
   withBackupStatus,
   withGoodBackup,
   withRepository,
@@ -55,18 +58,25 @@ export class VolumeBackup {
   readonly #startedAt: Millis;
   /** A program has later writes only in its memory. */
   readonly #savedAt: Millis;
+  readonly #isUnsaved: boolean;
   #privateCopy: CapturedCopy | undefined;
   #lastPassResult: NodeCallResult<'backup-store'> | undefined;
   #addedBytes = 0;
   /** The good backups that the repository had before this one. */
   #earlierGoodBackups: StoredBackup[] = [];
 
-  constructor(run: SingleVolumeRun, plan: BackupPlan, callNode: CallNode, { savedAt, stopReason }: MemorySave = {}) {
+  constructor(
+    run: SingleVolumeRun,
+    plan: BackupPlan,
+    callNode: CallNode,
+    { savedAt, stopReason, isUnsaved = false }: MemorySave = {},
+  ) {
     this.run = run;
     this.plan = plan;
     this.#callNode = callNode;
     this.#startedAt = run.clock.now();
     this.#savedAt = savedAt ?? Infinity;
+    this.#isUnsaved = isUnsaved;
     if (stopReason !== undefined) this.warnings.push(stopReason);
   }
 
@@ -105,7 +115,10 @@ export class VolumeBackup {
     const { repository } = this.plan;
     if (status.content_id !== id || status.suspect || status.damage !== '' || isNewRepository(status, repository))
       return undefined;
-    const last = (await this.#callNode(nodeId, 'backup-list', { repository }, { signal })).backups.at(-1);
+    if (repository.held && !status.holder_ids.includes(repository.held.nodeId)) return undefined;
+    const last = (await this.#callNode(nodeId, 'backup-list', { repository, isOnlyHeld: true }, { signal })).backups.at(
+      -1,
+    );
     return last?.snapshot === status.last_snapshot && last.generation === generation ? last : undefined;
   }
 
@@ -121,7 +134,10 @@ export class VolumeBackup {
 
   /** Lets the backup that `findBackupOfCopy` has found count as one of now. */
   withUnchangedData(volume: Volume, { moment }: CapturedCopy): Volume {
-    return withBackupStatus(volume, withUnchangedData(volume.backup_status, Math.min(moment, this.#savedAt)));
+    return withBackupStatus(
+      volume,
+      this.#withUnsavedTime(withUnchangedData(volume.backup_status, Math.min(moment, this.#savedAt))),
+    );
   }
 
   /** Returns how a restore names a snapshot of this volume. `at` is the time up to which WAL is replayed on it. */
@@ -141,7 +157,8 @@ export class VolumeBackup {
     // the volume's record in the cluster store may be outdated after a restore of the managers, or describe another
     // target or method.
     this.#earlierGoodBackups =
-      backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
+      backups ??
+      (await this.#callNode(run.volume.node_id, 'backup-list', { repository, isForBackup: true }, { signal })).backups;
   }
 
   /**
@@ -187,9 +204,13 @@ export class VolumeBackup {
       : {
           ...withGoodBackup(this.#withUpload(volume.backup_status), backup, moment, contentId),
           empty_accepted: isEmptyBackup(backup),
+          holder_ids: this.plan.repository.held ? [this.plan.repository.held.nodeId] : [],
         };
     const last_freeze = millisToNanos(Math.ceil(pause)) || status.last_freeze;
-    const next = withBaseBackup(withBackupStatus(volume, { ...status, last_freeze }), backup.base);
+    const next = withBaseBackup(
+      withBackupStatus(volume, { ...this.#withUnsavedTime(status), last_freeze }),
+      backup.base,
+    );
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;
   }
 
@@ -197,10 +218,15 @@ export class VolumeBackup {
   async checkRepositoryIfDue(): Promise<Partial<BackupStatus>> {
     const { volume, clock, signal } = this.run;
     const { repository } = this.plan;
-    if (!isCheckDue(withRepository(volume.backup_status, repository), clock.now())) return {};
+    const isChecked = isCheckDue(withRepository(volume.backup_status, repository), clock.now());
+    if (!isChecked && !isPruneDue(repository, this.#withUpload(volume.backup_status))) return {};
     this.run.report({ step: 'checking the repository' });
     const caller = { callNode: this.#callNode, clock, signal, nodeId: volume.node_id };
-    const { found, warnings } = await checkRepository(caller, repository, volume.backup_status);
+    const { found, warnings } = await (isChecked ? checkRepository : pruneRepository)(
+      caller,
+      repository,
+      volume.backup_status,
+    );
     this.warnings.push(...warnings);
     return found;
   }
@@ -214,11 +240,17 @@ export class VolumeBackup {
       : isSuspectBackup(backup, good, volume.backup_status.empty_accepted);
     const last = good.findLast(({ kind }) => kind === backup.kind);
     if (!hasShrunk || !last) return hasShrunk;
-    if (last.generation !== volume.generation && resolveOnLossPolicy(volume, view.cluster()) === 'empty') return false;
+    // Default backups may outlast `stack rm --volumes`, and nobody must have to accept the next stack's first one.
+    const mayStartEmpty = isBuiltIn(policy) || resolveOnLossPolicy(volume, view.cluster()) === 'empty';
+    if (last.generation !== volume.generation && mayStartEmpty) return false;
     if (backup.kind !== 'files' || isEmptyBackup(backup)) return true;
     const measureWithoutLogs = async ({ snapshot, bytes }: MeasuredBackup): Promise<number> =>
       bytes - (await this.#callNode(volume.node_id, 'backup-measure-logs', { repository, snapshot }, { signal })).bytes;
     return !hasOnlyCompactedLogs({ before: await measureWithoutLogs(last), after: await measureWithoutLogs(backup) });
+  }
+
+  #withUnsavedTime(status: BackupStatus): BackupStatus {
+    return this.#isUnsaved ? { ...status, unsaved_at: formatRfc3339(this.run.clock.now()) } : status;
   }
 
   #withUpload(status: BackupStatus): BackupStatus {

@@ -12,12 +12,17 @@
  * - Never: changes which node's copy is the true copy for one of a record's `services`.
  */
 import { formatRfc3339 } from '../../../lib/clock.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { makesDefaultBackups } from '../../../model/stack/backup.js';
 import { listNodeIndependentVolumeNames } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
 import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
+
+const replacesDefaultBackups = (service: Service | undefined): boolean =>
+  Boolean(service?.spec.stack_backup ?? service?.spec.backup_opt_out?.stack);
 
 /** The loop's keys are volume names. */
 export class VolumeTracker extends KeyedLoop {
@@ -42,7 +47,15 @@ export class VolumeTracker extends KeyedLoop {
       const isNowUnused = event.action === 'update' && event.old.in_use && !in_use;
       if (isNowUnused && !this.options.store.view.nodes.get(node_id)) this.#enqueueLostVolumes();
     },
-    service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
+    service: (event) => {
+      const old = event.action === 'update' ? event.old : undefined;
+      this.#enqueueService(event.object, old);
+      if (replacesDefaultBackups(event.object) !== replacesDefaultBackups(old)) this.#enqueueStack(event.object);
+    },
+    cluster: (event) =>
+      event.action === 'update' &&
+      makesDefaultBackups(event.old) !== makesDefaultBackups(event.object) &&
+      this.enqueueAll(),
     stack_revision: ({ action, object }) => (action === 'remove' || object.removal) && this.#enqueueLostVolumes(),
     service_revision: ({ action }) => action === 'remove' && this.#enqueueLostVolumes(),
     removed_object: ({ action, object }) => action === 'remove' && object.service && this.#enqueueLostVolumes(),
@@ -54,6 +67,13 @@ export class VolumeTracker extends KeyedLoop {
         if (isOnNode(volume) || volume.copies.some(isOnNode)) this.enqueue(volume.name);
     },
   };
+  /** One service's `x-backup` decides whether the others get default backups. */
+  #enqueueStack({ spec }: Service): void {
+    const { services, tasks } = this.options.store.view;
+    for (const { id } of services.byStack(spec.labels[STACK_LABEL] ?? ''))
+      for (const task of tasks.byService(id)) this.#enqueueTaskVolumes(task);
+  }
+
   /** The record of data on a removed node may have lost its last specification, or its place within the limit. */
   #enqueueLostVolumes(): void {
     const { nodes, volumes } = this.options.store.view;

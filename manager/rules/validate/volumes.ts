@@ -9,7 +9,12 @@ import { limits } from '../../../lib/limits.js';
 import { suggestName } from '../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { computeNextScheduledTime } from '../../../model/service/schedule.js';
-import { buildInheritedPolicy, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import {
+  ADD_STACK_BACKUP_ADVICE,
+  buildInheritedPolicy,
+  explainMissingStackBackups,
+  makesDefaultBackups,
+} from '../../../model/stack/backup.js';
 import { findAutoRestoreProblem } from '../../../model/volume/auto-restore.js';
 import { findFreezeProblem } from '../../../model/volume/methods/freeze.js';
 import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
@@ -51,7 +56,21 @@ function findStackBackupProblem({ name, labels }: ServiceSpec, policy: StackBack
   return findSettingsProblem(inherited) ?? findMethodKeysProblem(inherited) ?? findFreezeProblem(inherited);
 }
 
-export function checkBackupTargets(view: StoreView, { volumes, stack_backup: stackBackup }: ServiceSpec): void {
+/** A service that relies on default backups can still be changed after they were turned off. */
+function checkDefaultBackups(view: StoreView, spec: ServiceSpec): void {
+  if (spec.stack_backup || makesDefaultBackups(view.cluster())) return;
+  const listRelying = ({ volumes }: ServiceSpec): string[] =>
+    volumes.filter(({ on_loss, backup }) => on_loss === 'restore' && !backup).map(({ source }) => source);
+  const stored = view.services.byName(spec.name)?.spec;
+  const before = stored && !stored.stack_backup ? listRelying(stored) : [];
+  const added = listRelying(spec).find((source) => !before.includes(source));
+  if (added !== undefined)
+    throw specError(`volume ${added}: "restore" needs backups, but ${explainMissingStackBackups([], view.cluster())}`);
+}
+
+export function checkBackupTargets(view: StoreView, spec: ServiceSpec): void {
+  const { volumes, stack_backup: stackBackup } = spec;
+  checkDefaultBackups(view, spec);
   for (const { source, backup } of volumes)
     if (backup)
       checkTargetUsableForVolumes(view, resolveTarget(view, `volume ${source}`, backup.target), `volume ${source}`);

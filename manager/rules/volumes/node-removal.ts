@@ -8,9 +8,12 @@ import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { getHostPathState, hasContent } from '../../../model/host-paths/entries.js';
 import { getNodeName } from '../../../model/node/name.js';
 import { mayStillWrite } from '../../../model/task/writing.js';
+import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { buildSlotTasks } from '../../../model/volume/policy.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
-import type { Node, Service } from '../../../proto/types.js';
+import type { Node, Service, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { withDatasets } from '../datasets/view.js';
 import { holdsData, HostPathPlacement } from './host-path-placement.js';
@@ -22,10 +25,37 @@ import { holdsData, HostPathPlacement } from './host-path-placement.js';
 export function checkRemovalConsent(view: StoreView, node: Node, request: RemoveNodeRequest): void {
   const { force, accept_data_risk: isAccepted = force } = request;
   if (isAccepted) return;
-  const [first, ...others] = [...describeWriters(view, node), ...describeFolders(view, node)];
+  const [first, ...others] = [
+    ...describeWriters(view, node),
+    ...describeFolders(view, node),
+    ...describeBackups(view, node),
+  ];
   if (first === undefined) return;
   const hint = request.accept_data_risk === undefined ? ['To remove the node anyway, use --force'] : [];
   throw swarmError('NODE_HAS_DATA', { why: [first, ...others.map(capitalize), ...hint].join('. ') });
+}
+
+/** The backups on a node that is gone count only where the data is lost too. Other data gets a new holder anyway. */
+function describeBackups(view: StoreView, node: Node): string[] {
+  const name = getNodeName(node);
+  const held = [...view.volumes.values()].filter(
+    ({ node_id, has_data, backup_status }) =>
+      has_data && node_id !== node.id && backup_status.holder_ids.includes(node.id),
+  );
+  const isLost = (volume: Volume): boolean =>
+    isTrueCopyLost(volume, view) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
+  const lost = held.filter(isLost);
+  const moving = held.filter(
+    (volume) => !isLost(volume) && volume.in_use && isBuiltIn(volume.policy.backup) && node.status.state === 'ready',
+  );
+  const describe = (volumes: readonly Volume[], rest: string): string[] =>
+    volumes.length === 0
+      ? []
+      : [`node ${name} has the last backup of ${formatShortList(volumes.map((volume) => volume.name))}${rest}`];
+  return [
+    ...describe(lost, ', which may be the only copy. First use "swarm node restore"'),
+    ...describe(moving, '. Drain the node, and a new backup is made on another within minutes'),
+  ];
 }
 
 function describeWriters(view: StoreView, node: Node): string[] {

@@ -5,12 +5,14 @@
 import { STACK_LABEL } from '../../../model/labels.js';
 import { listAnonymousVolumeNames, listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
-import { buildInheritedPolicy, isCoveredByStackBackup } from '../../../model/stack/backup.js';
+import { buildInheritedPolicy, findStackBackupPolicy, resolveStackBackup } from '../../../model/stack/backup.js';
 import { mergeAutoRestoreSettings } from '../../../model/volume/auto-restore.js';
 import { isSharedBy, resolveSharing } from '../../../model/volume/binding.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import { resolveNodeIndependentVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
-import type { OnLoss, Service, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
+import type { OnLoss, Service, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
 
 export interface VolumeConsumer {
   service: Service;
@@ -28,7 +30,7 @@ const ON_LOSS_BY_SAFETY: readonly OnLoss[] = ['wait', 'restore', 'empty'];
  * Returns the combined policy of all services that use the volume. A job's policy has the lowest priority, since the
  * commands of a backup cannot run in a job's tasks.
  */
-export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
+export function mergeVolumePolicies(view: StoreView, consumers: readonly VolumeConsumer[], name: string): VolumePolicy {
   const ordered = consumers.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
   const requested = ordered.flatMap(({ service, sample }) => {
     const spec = resolveSharing(service);
@@ -44,8 +46,8 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
         backup: backup && { ...backup, service: backup.service || spec.name },
       }));
   });
-  const [inherited = null] = listCoveringSpecs(ordered, name).flatMap((spec) =>
-    spec.stack_backup ? buildInheritedPolicy(spec.stack_backup, spec.name) : [],
+  const [inherited = null] = listCoverings(view, ordered, name).map(({ spec, policy }) =>
+    buildInheritedPolicy(policy, spec.name),
   );
   const onLoss = ON_LOSS_BY_SAFETY.find((choice) => requested.some(({ on_loss }) => on_loss === choice)) ?? 'inherit';
   return makeVolumePolicy({
@@ -58,18 +60,36 @@ export function mergeVolumePolicies(consumers: readonly VolumeConsumer[], name: 
 }
 
 /** Returns the stacks whose whole-stack backups (backup sets) include the volume. */
-export const listBackupSetStacks = (consumers: readonly VolumeConsumer[], name: string): string[] =>
-  [...new Set(listCoveringSpecs(consumers, name).flatMap(({ labels }) => labels[STACK_LABEL] ?? []))].sort();
+export const listBackupSetStacks = (view: StoreView, consumers: readonly VolumeConsumer[], name: string): string[] =>
+  [...new Set(listCoverings(view, consumers, name).flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []))].sort();
 
 /**
  * Returns the services whose stack's backups cover the volume. If any service writes to it, only writers count: a stack
- * that only reads must neither stop the writers nor restore older data over theirs.
+ * that only reads must neither stop the writers nor restore older data over theirs. Any `x-backup` of the volume
+ * replaces default backups, whose sets would otherwise use its method every few minutes.
  */
-function listCoveringSpecs(consumers: readonly VolumeConsumer[], name: string): ServiceSpec[] {
+function listCoverings(
+  view: StoreView,
+  consumers: readonly VolumeConsumer[],
+  name: string,
+): { spec: ServiceSpec; policy: StackBackupPolicy }[] {
   const writers = consumers.filter(({ sample }) => writesToVolume(sample, name));
-  const covers = ({ service: { spec }, sample }: VolumeConsumer): boolean =>
-    [...listLocalVolumes(spec.task_template), ...listAnonymousVolumeNames(sample)].some(
-      (source) => isCoveredByStackBackup(spec, source) && resolveNodeIndependentVolumeName(source, sample) === name,
+  const coverings = (writers.length > 0 ? writers : consumers).flatMap(({ service: { spec }, sample }) => {
+    const policy = resolveStackBackup(spec, view.cluster());
+    const isCovered = [...listLocalVolumes(spec.task_template), ...listAnonymousVolumeNames(sample)].some(
+      (source) => !policy?.excluded.includes(source) && resolveNodeIndependentVolumeName(source, sample) === name,
     );
-  return (writers.length > 0 ? writers : consumers).filter(covers).map(({ service }) => service.spec);
+    return policy && isCovered ? { spec, policy } : [];
+  });
+  const written = coverings.filter(({ policy }) => !isBuiltIn(policy));
+  const hasOwnBackups = consumers.some(({ service, sample }) =>
+    service.spec.volumes.some(
+      ({ source, backup }) => backup && resolveNodeIndependentVolumeName(source, sample) === name,
+    ),
+  );
+  if (written.length > 0 || hasOwnBackups) return written;
+  // A deploy may have left out a service, which then knows nothing of its stack's `x-backup`.
+  return coverings.filter(({ spec }) =>
+    isBuiltIn(findStackBackupPolicy(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), view.cluster())),
+  );
 }

@@ -388,7 +388,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
   );
   // A spec has no policy for a volume that it has dropped, but old tasks write to it for as long as the update waits.
   const isInAnySpec = mountingServices.some(({ isInSpec }) => isInSpec);
-  const policy = isInAnySpec ? mergeVolumePolicies(permittedServices, volume.name) : volume.policy;
+  const policy = isInAnySpec ? mergeVolumePolicies(view, permittedServices, volume.name) : volume.policy;
   const waitsForData = volume.has_data && resolveOnLossPolicy({ policy }, view.cluster()) !== 'empty';
   const bypassesTrueCopy = ({ service, tasks }: MountingService): boolean => {
     const desiredTasks = tasks.filter(isDesiredToRun);
@@ -410,7 +410,7 @@ function refreshRecord(view: StoreView, volume: Volume, allMountingServices: rea
     copies: isWritten ? copies.map(invalidateUserCopy) : copies,
     policy,
     creator,
-    stacks: listBackupSetStacks(permittedServices, volume.name),
+    stacks: listBackupSetStacks(view, permittedServices, volume.name),
     purposes: computePurposes(volume, mountingServices),
   };
 }

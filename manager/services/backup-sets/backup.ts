@@ -19,9 +19,12 @@ import { runWithTimeout } from '../../../lib/timeout.js';
 import { listRetainedUpgradeSets } from '../../../model/app-upgrade/sets.js';
 import { isRevisionHeldAtGate } from '../../../model/app-upgrade/state.js';
 import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
-import { getBackupSetRetention } from '../../../model/stack/backup.js';
+import { formatBackupSetRepositoryId, getBackupSetRetention } from '../../../model/stack/backup.js';
 import { formatMissingVolumes, isPartialSet } from '../../../model/stack/partial-set.js';
+import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
 import { formatRepositoryFolder } from '../../../model/volume/repository.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type {
@@ -34,6 +37,8 @@ import type {
   VolumeOperation,
 } from '../../../proto/types.js';
 import { withBackupSetPolicy, canBackUp, getBackupTimeout } from '../../data/backups/backup-plan.js';
+import { listCurrentHolders } from '../../data/backups/built-in/records.js';
+import { resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import {
   checkRepository,
   getClusterId,
@@ -46,12 +51,11 @@ import {
   withUnchangedData,
 } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { listStackServices } from '../deploys/stack.js';
 import { collectImages, packArtifacts } from './artifacts.js';
-import { getBackupSetRepository, listBackupSetsInRepository, toBackupSetTags } from './catalog.js';
+import { getBackupSetRepository, listBackupSetsInRepository, listSetDestinations, toBackupSetTags } from './catalog.js';
 import {
   collectObjects,
   toBackupSetVolume,
@@ -60,6 +64,7 @@ import {
   findCodeChange,
   planBackupSetVolumes,
 } from './contents.js';
+import { lacksRepository, prepareDefaultSet } from './default-set.js';
 import { recordFirstWrites } from './folders.js';
 import { BackupImageProgress } from './image-progress.js';
 import { isVolumeInDoubt } from './missing.js';
@@ -115,7 +120,7 @@ const listOwnVolumes = ({ set, volumes }: Pick<SetManifest, 'set' | 'volumes'>):
  */
 function listStoredSets({ view, caller, record }: StackOperationRun, set: BackupSet): Promise<BackupSet[]> {
   const repository = getBackupSetRepository(view, set);
-  return listBackupSetsInRepository(caller, repository).catch((error: unknown) => {
+  return listBackupSetsInRepository(caller, repository, { isForBackup: true }).catch((error: unknown) => {
     if (hasCode(error, 'REPOSITORY_MISSING') && isNewRepository(record.status, repository)) return [];
     throw error;
   });
@@ -142,7 +147,9 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
     ancestors: record.ancestors,
     fork_times: record.fork_times,
   });
-  const keptSets = await listStoredSets(execution, set);
+  // The built-in target may have to replace a repository first.
+  let keptSets = isBuiltIn(set) ? [] : await listStoredSets(execution, set);
+  const request = isDefaultBackup(execution.operation) ? 'scheduled backup' : 'urgent backup';
   const everyVolume = (test: (volume: Volume) => boolean) => () =>
     listBackupSetVolumes(view, stack).every((volume) => isVolumeInDoubt(view, volume) || test(volume));
   await execution.waitUntil(
@@ -151,17 +158,20 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
   );
   await recordFirstWrites(execution, listStackServices(view, stack));
   await execution.waitUntil(
-    everyVolume(
-      (volume) => !volumeAllows(view, volume, 'urgent backup') || canBackUp(view, withBackupSetPolicy(view, volume)),
-    ),
+    everyVolume((volume) => !volumeAllows(view, volume, request) || canBackUp(view, withBackupSetPolicy(view, volume))),
     limits.archive_patience_ms,
   );
   for (const deadline = execution.context.now + getBackupTimeout(policy); execution.isInPhase('preparing');) {
-    const areVolumesFree = everyVolume((volume) => volumeAllows(view, volume, 'urgent backup'));
+    const areVolumesFree = everyVolume((volume) => volumeAllows(view, volume, request));
     const isLate = !(await execution.waitUntil(areVolumesFree, Math.max(0, deadline - execution.context.now)));
+    if (isBuiltIn(set)) {
+      await prepareDefaultSet(execution);
+      keptSets = await listStoredSets(execution, set);
+    }
     await execution.advance(() => {
       if (!areVolumesFree() && !isLate) return {};
       const { sound: setVolumes, missing } = planBackupSetVolumes(view, stack);
+      if (isBuiltIn(set) && setVolumes.some((volume) => lacksRepository(view, volume))) return {};
       const volumes = setVolumes.map((volume) => toBackupSetVolume(view, volume));
       const previous =
         automatic && missing.length === 0 && isAsInLastSet(execution, volumes)
@@ -189,7 +199,7 @@ async function startVolumeBackups(execution: StackOperationRun): Promise<BackupS
           kept_sets: [...new Set(keptSets.flatMap((kept) => [kept.id, ...kept.base_sets]))],
         },
         changes: setVolumes.map((volume) =>
-          buildVolumeUpdate(withOperation(execution.context, withoutEarlierAttempt(volume), 'urgent backup', input)),
+          buildVolumeUpdate(withOperation(execution.context, withoutEarlierAttempt(volume), request, input)),
         ),
       };
     });
@@ -203,6 +213,7 @@ const isChangingServices = (revision: StackRevision): boolean =>
 /** Whether everything but the volumes' data is as in the last good set. */
 function isAsInLastSet({ view, stack, record: { status } }: StackOperationRun, volumes: readonly SetVolume[]): boolean {
   if (status.content_id === '' || status.suspect || status.damage !== '') return false;
+  if (status.holder_ids.join() !== listCurrentHolders(view, formatBackupSetRepositoryId(stack)).join()) return false;
   return status.content_id === computeSetContentId(view, stack, volumes);
 }
 
@@ -269,9 +280,10 @@ async function storeSet(
   const contentId = computeSetContentId(view, stack, volumes);
   const { images, warnings } = await collectImages(execution, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: getClusterLevel(view) };
-  const [key] = resolveBackupTarget(view, set.target).recovery_keys;
+  const [key] = resolveAnyTarget(view, set.target).recovery_keys;
   const encryptedManifest = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
-  const repository = getBackupSetRepository(view, set);
+  const repositories = listSetDestinations(view, set);
+  if (repositories.length === 0) throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'its repository is gone' });
   async function* writeArchive(): AsyncGenerator<Buffer> {
     yield* writeTar(async (add) => {
       await add({ name: MANIFEST_FILE, size: encryptedManifest.length, content: [encryptedManifest] });
@@ -279,40 +291,44 @@ async function storeSet(
       await packArtifacts(execution, manifest, add, progress);
     }) as AsyncIterable<Buffer>;
   }
-  const confirmed = await runWithTimeout(
-    clock,
-    createBackupTimeLimit('backup', getBackupTimeout(policy), execution.signal),
-    async (signal) => {
-      const tags = { node: formatNodeName(view, nodeId), generation: 0, set: toBackupSetTags(set) };
-      const request = {
-        ...tags,
-        repository,
-        create: isNewRepository(execution.record.status, repository),
-        source: { kind: 'set' } as const,
-      };
-      const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: writeArchive() });
-      // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
-      await execution.advance(() => ({ record: { status: withRepository(execution.record.status, repository) } }));
-      const upgradeSets = listRetainedUpgradeSets(execution.record, clock.now()).map(({ id }) => id);
-      const spared = [
-        ...listSparedSets([...storedSets, { ...set, snapshot }]),
-        ...storedSets.filter(({ id }) => upgradeSets.includes(id)),
-      ].map((each) => each.snapshot);
-      return callNode(
-        nodeId,
-        'backup-confirm',
-        { repository, snapshot, keep: getBackupSetRetention(policy), suspect: set.suspect, spared },
-        { signal },
-      );
-    },
-  );
+  const storeArchive = (repository: ResticRepository) =>
+    runWithTimeout(
+      clock,
+      createBackupTimeLimit('backup', getBackupTimeout(policy), execution.signal),
+      async (signal) => {
+        const tags = { node: formatNodeName(view, nodeId), generation: 0, set: toBackupSetTags(set) };
+        const request = {
+          ...tags,
+          repository,
+          create: isNewRepository(execution.record.status, repository),
+          source: { kind: 'set' } as const,
+        };
+        const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: writeArchive() });
+        // This write fails if another manager has become the leader, so a former leader never confirms a snapshot.
+        await execution.advance(() => ({ record: { status: withRepository(execution.record.status, repository) } }));
+        const upgradeSets = listRetainedUpgradeSets(execution.record, clock.now()).map(({ id }) => id);
+        const spared = [
+          ...listSparedSets([...storedSets, { ...set, snapshot }]),
+          ...storedSets.filter(({ id }) => upgradeSets.includes(id)),
+        ].map((each) => each.snapshot);
+        return callNode(
+          nodeId,
+          'backup-confirm',
+          { repository, snapshot, keep: getBackupSetRetention(policy), suspect: set.suspect, spared },
+          { signal },
+        );
+      },
+    );
+  const confirmWarnings: string[] = [];
+  for (const repository of repositories) confirmWarnings.push(...(await storeArchive(repository)).warnings);
   progress.end();
   const [summary, moment] = [{ snapshot: set.id, bytes: set.bytes }, parseTime(set.time)];
   const withResult = (status: BackupStatus): BackupStatus => {
     if (set.suspect) return withSuspectBackup(status, summary, moment);
     if (isPartialSet(set)) return { ...status, failure: '', given_up: '', suspect: null, content_id: '' };
     // A set that lacks an image must not keep later sets from being made.
-    return withGoodBackup(status, summary, moment, warnings.length > 0 ? '' : contentId);
+    const holder_ids = repositories.flatMap(({ held }) => held?.nodeId ?? []).sort();
+    return { ...withGoodBackup(status, summary, moment, warnings.length > 0 ? '' : contentId), holder_ids };
   };
   await execution.advance(() => ({
     record: { status: withResult(execution.record.status), partial_set: isPartialSet(set) ? set : null },
@@ -320,7 +336,7 @@ async function storeSet(
       set,
       progress: null,
       warnings: [
-        ...new Set([...execution.operation.warnings, ...chosenVersions.warnings, ...warnings, ...confirmed.warnings]),
+        ...new Set([...execution.operation.warnings, ...chosenVersions.warnings, ...warnings, ...confirmWarnings]),
       ],
     },
   }));
@@ -338,13 +354,12 @@ const formatVolumeList = (manifest: SetManifest): string =>
 async function checkRepositoryIfDue(execution: StackOperationRun): Promise<void> {
   const { status } = execution.record;
   if (!isCheckDue(status, execution.context.now)) return;
-  const { found: checkStatus, warnings } = await checkRepository(
-    execution.caller,
-    getBackupSetRepository(execution.view, execution.operation.set),
-    status,
-  );
-  await execution.advance(() => ({
-    record: { status: { ...execution.record.status, ...checkStatus } },
-    operation: { warnings: [...execution.operation.warnings, ...warnings] },
-  }));
+  for (const repository of listSetDestinations(execution.view, execution.operation.set)) {
+    const { found, warnings } = await checkRepository(execution.caller, repository, status);
+    await execution.advance(() => ({
+      record: { status: { ...execution.record.status, ...found } },
+      operation: { warnings: [...execution.operation.warnings, ...warnings] },
+    }));
+    if (found.damage) return;
+  }
 }

@@ -12,16 +12,18 @@ import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import {
+  findWrittenBackupPolicy,
   formatBackupSetRepositoryId,
   parseBackupSetRepositoryId,
-  findStackBackupPolicy,
 } from '../../../model/stack/backup.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { ResticRepository, BackupSetTags } from '../../../model/volume/calls/backup.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
 import type { BackupSet, BackupTarget } from '../../../proto/types.js';
+import { listCurrentRepositories } from '../../data/backups/built-in/records.js';
+import { listAllTargets, resolveAnyTarget, toHeldRepository } from '../../data/backups/built-in/target.js';
 import type { RepositoryCaller } from '../../data/backups/repository.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
@@ -32,10 +34,18 @@ export const getBackupSetRepository = (
   view: StoreView,
   { target, cluster_id, stack }: BackupSet,
 ): ResticRepository => ({
-  target: resolveBackupTarget(view, target).spec,
+  target: resolveAnyTarget(view, target).spec,
   clusterId: cluster_id,
   volumeId: formatBackupSetRepositoryId(stack),
 });
+
+/** Returns those to which a new set goes. The built-in target may keep it on two nodes. */
+export const listSetDestinations = (view: StoreView, set: BackupSet): ResticRepository[] =>
+  isBuiltIn(set)
+    ? listCurrentRepositories(view, formatBackupSetRepositoryId(set.stack)).map((record) =>
+        toHeldRepository(view, record),
+      )
+    : [getBackupSetRepository(view, set)];
 
 export const toBackupSetTags = ({
   id,
@@ -69,8 +79,9 @@ const parseForkTimes = (tag: string): BackupSet['fork_times'] =>
 export async function listBackupSetsInRepository(
   { callNode, nodeId, signal }: RepositoryCaller,
   repository: ResticRepository,
+  { isForBackup = false } = {},
 ): Promise<BackupSet[]> {
-  const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
+  const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true, isForBackup }, { signal });
   const location = {
     target: repository.target.name,
     cluster_id: repository.clusterId,
@@ -94,7 +105,7 @@ export async function listBackupSetsInRepository(
       missing_volumes: missing
         .split('+')
         .filter(Boolean)
-        .map((id) => ({ id, reason: '', backup_time: '' })),
+        .map((id) => ({ id, reason: '', backup_time: '', is_skipped: false })),
       base_sets: (tags['bases'] ?? '').split('+').filter(Boolean),
     };
   });
@@ -129,18 +140,18 @@ export async function listBackupSets(
 }
 
 /**
- * Returns the targets to search: the requested one, that of the stack's backup policy, or else all that have a recovery
+ * Returns the targets to search: the requested one, that of the stack's `x-backup`, or else all that have a recovery
  * key. Throws NOT_FOUND, MISSING_FIELD.
  */
 export function selectTargets(view: StoreView, { stack, target }: ListBackupSetsRequest): BackupTarget[] {
-  const targetName = target || findStackBackupPolicy(view.services.byStack(stack), view.cluster())?.target;
-  if (targetName) return [resolveBackupTarget(view, targetName)];
-  const allTargets = [...view.backupTargets.values()];
+  const targetName = target || findWrittenBackupPolicy(view.services.byStack(stack))?.target;
+  if (targetName) return [resolveAnyTarget(view, targetName)];
+  const allTargets = listAllTargets(view);
   if (allTargets.length === 0)
     throw swarmError('MISSING_FIELD', {
       field: 'the target of the backups',
       expected: 'create it with "swarm backup-target create"',
     });
-  const withKey = allTargets.filter(({ recovery_keys }) => recovery_keys.length > 0);
-  return withKey.length > 0 ? withKey : allTargets;
+  const hasKey = ({ recovery_keys }: BackupTarget): boolean => recovery_keys.length > 0;
+  return [...view.backupTargets.values()].some(hasKey) ? allTargets.filter(hasKey) : allTargets;
 }

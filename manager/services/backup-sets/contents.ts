@@ -9,13 +9,14 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { isSameTaskTemplate } from '../../../model/revision/version.js';
 import { listSecretRefs } from '../../../model/route/secrets.js';
 import { isMigration } from '../../../model/service/migration.js';
-import { findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { explainMissingStackBackups, findStackBackupPolicy } from '../../../model/stack/backup.js';
 import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { findBackupRefusal, withBackupSetPolicy } from '../../data/backups/backup-plan.js';
+import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import { listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -34,7 +35,7 @@ export function requireStackPolicy(view: StoreView, stack: string): StackBackupP
   if (services.length === 0) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
   const policy = findStackBackupPolicy(services, view.cluster());
   if (policy) return policy;
-  throw createBackupError(stack, 'add "x-backup: {to: TARGET}" at the top of its stack file, and deploy');
+  throw createBackupError(stack, explainMissingStackBackups(services, view.cluster()));
 }
 
 /**
@@ -82,8 +83,11 @@ export function planBackupSetVolumes(
 }
 
 /** Returns why the volume cannot be part of a set now, if it cannot. */
-export const findSetRefusal = (view: StoreView, volume: Volume): Error | undefined =>
-  findBackupRefusal(view, withBackupSetPolicy(view, volume));
+export function findSetRefusal(view: StoreView, volume: Volume): Error | undefined {
+  const skip = findActiveSkip(volume);
+  if (skip) return swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why: skip.message });
+  return findBackupRefusal(view, withBackupSetPolicy(view, volume));
+}
 
 /**
  * Describes a change of the stack's code after the time `since`, because of which the current code may not fit data

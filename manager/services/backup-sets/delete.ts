@@ -17,6 +17,7 @@ import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/Dele
 import type { DeleteStackBackupsResponse } from '../../../proto/gen/swarm/v1/DeleteStackBackupsResponse.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { BackupTargetSpec, Volume } from '../../../proto/types.js';
+import { listAllTargets, resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import {
   getRepositoryAddress,
   getClusterId,
@@ -25,7 +26,6 @@ import {
 } from '../../data/backups/repository.js';
 import { waitForStore } from '../../loops/wait-for-store.js';
 import { hasStack } from '../../rules/objects/tombstones.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import { formatNodeName } from '../../rules/volumes/find.js';
 import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
@@ -54,7 +54,7 @@ export async function deleteStackBackups(
   checkUnused(view, stack, []);
   const ownRepositories: FoundRepository[] = [];
   const keptNotes: string[] = [];
-  for (const { spec } of target === '' ? [...view.backupTargets.values()] : [resolveBackupTarget(view, target)]) {
+  for (const { spec } of target === '' ? listAllTargets(view) : [resolveAnyTarget(view, target)]) {
     const result = await searchTarget(view, caller, request, spec);
     ownRepositories.push(...result.found);
     keptNotes.push(...result.kept);

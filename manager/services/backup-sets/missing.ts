@@ -13,6 +13,7 @@ import { makeBackupChoice } from '../../../proto/blank.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { BackupChoice, BackupSet, SetVolume, Volume } from '../../../proto/types.js';
 import { findBlockingSplit } from '../../data/backups/backup-plan.js';
+import { findAnyTarget } from '../../data/backups/built-in/target.js';
 import { getOwnRepository, isNewRepository } from '../../data/backups/repository.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -24,6 +25,7 @@ export const toMissingVolume = (id: string, reason: string): MissingVolume => ({
   id,
   reason: truncateToBytes(reason, limits.set_missing_reason_bytes_max),
   backup_time: '',
+  is_skipped: false,
 });
 
 /**
@@ -55,7 +57,7 @@ export interface EarlierBackup extends Pick<SetVolume, 'backup' | 'bytes'> {
 export function findEarlierBackup(view: StoreView, volume: Volume, setTime: string): EarlierBackup | undefined {
   const { restored, last_good_at, last_bytes: bytes, archive } = volume.backup_status;
   if (restored) return { backup: restored, bytes, time: findRestoredTime(volume, restored) || setTime };
-  const target = view.backupTargets.byName(volume.policy.backup?.target ?? '');
+  const target = findAnyTarget(view, volume.policy.backup?.target ?? '');
   const repository = target && getOwnRepository(view, target, volume.id);
   if (!repository || last_good_at === '' || isNewRepository(volume.backup_status, repository)) return undefined;
   const location = { target: repository.target.name, cluster_id: repository.clusterId, volume_id: volume.id };

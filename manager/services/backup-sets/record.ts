@@ -9,14 +9,18 @@ import { truncateToBytes } from '../../../lib/truncate.js';
 import { generateBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
+import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { ensureStackAllows, buildPreemptedResult, type DataRequest } from '../../../model/volume/arbiter.js';
 import { appendToHistory } from '../../../model/volume/routine-backups.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
 import type { BackupStatus, StackBackup, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
+import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import { getClusterId, withFailedBackup } from '../../data/backups/repository.js';
 import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
+import { findCodeChange, listBackupSetVolumes } from './contents.js';
+import { withStackSkip } from './default-schedule.js';
 
 export type StackOperationResult = Pick<StackOperation, 'state' | 'message'>;
 
@@ -94,10 +98,12 @@ export function endStackOperation(
   const results = listVolumeBackupResults(view, record.operation);
   // From this, the scheduler learns whether the retry of a failed backup would stop the tasks for nothing.
   const paused = Math.max(0, ...results.map((each) => each.paused));
+  const state =
+    result.state === 'failed' && hasGivenWay(view, record.id, record.operation, results) ? 'cancelled' : result.state;
   const endedOperation = {
     ...withoutWorkingData(record.operation),
     paused,
-    state: result.state,
+    state,
     message,
     ended_at: formatRfc3339(now),
   };
@@ -107,10 +113,26 @@ export function endStackOperation(
     ? withFailedBackup(record.status, message, results[0]?.round ?? 'stored')
     : record.status;
   return [
-    writeStackRecord(view, { ...record, operation: next, history, status }),
+    writeStackRecord(view, { ...record, operation: next, history, status: withStackSkip(view, record.id, status) }),
     ...cancelVolumeOperations(moment, record.operation, message),
     ...recordTestResult(view, endedOperation),
   ];
+}
+
+/** A default backup has not failed if other work has ended it, or if it has skipped all volumes. */
+function hasGivenWay(
+  view: StoreView,
+  stack: string,
+  operation: StackOperation,
+  results: readonly VolumeOperation[],
+): boolean {
+  if (!isDefaultBackup(operation)) return false;
+  const volumes = listBackupSetVolumes(view, stack);
+  return (
+    results.some(({ state }) => state === 'cancelled') ||
+    volumes.every((volume) => findActiveSkip(volume)) ||
+    findCodeChange(view, stack, operation.requested_at) !== undefined
+  );
 }
 
 function listVolumeBackupResults(view: StoreView, { id, kind, volumes }: StackOperation): VolumeOperation[] {

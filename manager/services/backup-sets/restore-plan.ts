@@ -22,7 +22,7 @@ import { buildFirstSlotTask, listNamedVolumeSources, buildSlotTasks } from '../.
 import { listBackupAgeWarnings } from '../../../model/volume/backup-age.js';
 import { listRestoredHostnameWarnings } from '../../../model/warnings/hostnames.js';
 import type { Service, ServiceSpec, SetManifest, StackOperation } from '../../../proto/types.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
+import { resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import { buildServiceCreation, toValidatedSpec } from '../../rules/specs/service-writes.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import { withServiceContext } from '../../rules/validate/errors.js';
@@ -263,7 +263,7 @@ function checkServices({ view: stored, now }: ReconcileContext, stack: string, s
  * has data which no restore has put there.
  */
 function checkVolume(view: StoreView, stack: string, { source, record }: RestoredVolumePlacement): void {
-  resolveBackupTarget(view, source.backup.target);
+  resolveAnyTarget(view, source.backup.target);
   if (record.has_driver) throw createRestoreError(stack, `the volume ${record.name} exists with a driver or options`);
   if (
     stack.endsWith(formatRehearsalStackName('')) &&

@@ -4,6 +4,7 @@ import { findUnfinishedRestore } from '../../../model/stack/backup-health.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
 import type { SetVolume, StackOperation, VolumeOperation } from '../../../proto/types.js';
 import { withBackupSetPolicy } from '../../data/backups/backup-plan.js';
+import { findActiveSkip } from '../../data/backups/built-in/skips.js';
 import type { StoreView } from '../../store/types.js';
 import { listStackServices } from '../deploys/stack.js';
 import { toBackupSetVolume } from './contents.js';
@@ -71,11 +72,12 @@ export function collectVolumeResults(
 
 function findSubstitute(
   view: StoreView,
-  missing: MissingVolume,
+  lacked: MissingVolume,
   { dumped, time }: { dumped: readonly SetVolume[]; time: string },
 ): { missing: MissingVolume; entry?: SetVolume } {
-  const record = view.volumes.get(missing.id);
-  if (!record) return { missing };
+  const record = view.volumes.get(lacked.id);
+  if (!record) return { missing: lacked };
+  const missing = { ...lacked, is_skipped: findActiveSkip(record) !== undefined };
   const entry = toBackupSetVolume(view, record);
   const shared = findSharedDump(view, entry, dumped);
   const substitute = shared ? { ...shared, time } : findEarlierBackup(view, record, time);

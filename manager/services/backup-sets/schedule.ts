@@ -7,9 +7,11 @@
 import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { formatRehearsalStackName, findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { isDefaultBackup } from '../../../model/volume/activity.js';
 import { stackAllows } from '../../../model/volume/arbiter.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
 import type { MissingVolume } from '../../../proto/gen/swarm/v1/MissingVolume.js';
-import type { StackBackup, StackBackupPolicy } from '../../../proto/types.js';
+import type { StackBackup, StackBackupPolicy, StackOperation } from '../../../proto/types.js';
 import { getClusterId } from '../../data/backups/repository.js';
 import {
   BLOCKED_POLL_INTERVAL,
@@ -22,7 +24,20 @@ import { mayBeConvertingData } from '../../rules/tasks/first-start.js';
 import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { findSetRefusal } from './contents.js';
-import { beginStackOperation, getStackRecord, withBackupStatus, writeStackRecord } from './record.js';
+import {
+  computeExtraSetTime,
+  hasWrittenData,
+  isEverythingSkipped,
+  planSkipReview,
+  withStackSkip,
+} from './default-schedule.js';
+import {
+  beginStackOperation,
+  endStackOperation,
+  getStackRecord,
+  withBackupStatus,
+  writeStackRecord,
+} from './record.js';
 
 export interface BackupScheduleDecision {
   changes?: StoreChange[];
@@ -37,21 +52,44 @@ export interface BackupScheduleDecision {
 export function decideSchedules(context: ReconcileContext, stack: string): BackupScheduleDecision {
   const { view, now } = context;
   const services = [...view.services.byStack(stack)];
-  const policy = findStackBackupPolicy(services, view.cluster());
+  const effective = findStackBackupPolicy(services, view.cluster());
+  const policy = isBuiltIn(effective) && !hasWrittenData(view, stack) ? undefined : effective;
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [writeStackRecord(view, getStackRecord(view, stack))] } : {};
+  if (record.operation && isDefaultBackup(record.operation) && !isBuiltIn(policy))
+    return {
+      changes: endStackOperation(context, record, { state: 'cancelled', message: 'its stack no longer needs it' }),
+    };
   if (!stackAllows(record, 'scheduled backup')) return {};
   if (!policy) {
+    // Without a turn, no default backup is overdue.
+    if (effective && record.status.last_turn !== '')
+      return { changes: [writeStackRecord(view, withBackupStatus(record, { last_turn: '' }))] };
     const expiresAt = parseTime(record.history.at(-1)?.ended_at ?? '') + limits.set_result_kept_ms;
     return expiresAt > now
       ? { wait: computeWaitDuration(expiresAt, now) }
       : { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
   }
+  if (isBuiltIn(policy)) return decideDefaultBackup(context, record, policy);
   // The data of a stopped stack does not change, so its backup stays due until the stack is started.
   const backup = services.every(({ stopped }) => stopped) ? {} : decideBackup(context, record, policy);
   const test = backup.changes ? backup : decideTest(context, record, policy);
   const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
   return { ...test, wait: wait === Infinity ? undefined : wait };
+}
+
+/** A stopped stack is backed up too, for the writes before its stop. Its unchanged data costs next to nothing. */
+function decideDefaultBackup(
+  context: ReconcileContext,
+  record: StackBackup,
+  policy: StackBackupPolicy,
+): BackupScheduleDecision {
+  const { view } = context;
+  const reviews = planSkipReview(context, record.id, -Infinity);
+  const status = withStackSkip(view, record.id, record.status);
+  if (reviews.length > 0 || status !== record.status)
+    return { changes: [...reviews, writeStackRecord(view, { ...record, status })] };
+  return decideBackup(context, record, policy);
 }
 
 function decideBackup(
@@ -65,13 +103,18 @@ function decideBackup(
   const withFiringTimeRecorded = withBackupStatus(record, { last_turn: formatRfc3339(now) });
   if (runAt === undefined) return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
   const retryAt = computeSetRetryTime(view, record, policy, now);
-  const due = Math.max(Math.min(runAt, retryAt), computeGapEnd(record.history, now));
+  const extraAt = isBuiltIn(policy) ? computeExtraSetTime(view, record) : Infinity;
+  const due = Math.max(Math.min(runAt, retryAt, extraAt), computeGapEnd(record.history, now));
   // No event tells this loop that a missing volume has become sound.
-  const recheckAt = record.partial_set ? now + BLOCKED_POLL_INTERVAL : Infinity;
+  const recheckAt = record.partial_set?.missing_volumes.some(({ is_skipped }) => !is_skipped)
+    ? now + BLOCKED_POLL_INTERVAL
+    : Infinity;
   if (due > now) return { wait: computeWaitDuration(Math.min(due, recheckAt), now) };
+  if (isBuiltIn(policy) && isEverythingSkipped({ view, now }, record.id))
+    return { changes: [writeStackRecord(view, withFiringTimeRecorded)] };
   const [service] = view.services.byStack(record.id);
   if (service && mayBeConvertingData(service, view)) return { wait: BLOCKED_POLL_INTERVAL };
-  const input = { id: newId(), kind: 'backup', automatic: true } as const;
+  const input = { id: newId(), kind: 'backup', automatic: true, set: { target: policy.target } } as const;
   return {
     changes: beginStackOperation(
       { view, now },
@@ -82,7 +125,7 @@ function decideBackup(
   };
 }
 
-/** A partial set is retried like a failed one, but only once a volume that it lacks can be backed up. */
+/** A partial set is retried like a failed one, but only once a volume that it lacks can be backed up. So is a default one that has given way. */
 function computeSetRetryTime(view: StoreView, record: StackBackup, policy: StackBackupPolicy, now: Millis): Millis {
   const { id: stack, partial_set: partial, status } = record;
   const isSound = ({ id }: MissingVolume): boolean => {
@@ -90,7 +133,11 @@ function computeSetRetryTime(view: StoreView, record: StackBackup, policy: Stack
     return !volume?.stacks.includes(stack) || !findSetRefusal(view, volume);
   };
   const retriedId = partial?.missing_volumes.some(isSound) ? partial.id : undefined;
-  const history = record.history.map((past) => (past.id === retriedId ? { ...past, state: 'failed' as const } : past));
+  const hasGivenWay = (past: StackOperation): boolean =>
+    isDefaultBackup(past) && past.state === 'cancelled' && !past.cancelled;
+  const history = record.history.map((past) =>
+    past.id === retriedId || hasGivenWay(past) ? { ...past, state: 'failed' as const } : past,
+  );
   return computeBackupRetryTime(history, status, policy, now);
 }
 

@@ -9,9 +9,9 @@ import { readTarEntries, type TarEntry } from '../../../engine/archives/tar-entr
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { BackupSet, SetManifest } from '../../../proto/types.js';
+import { resolveAnyTarget } from '../../data/backups/built-in/target.js';
 import type { RepositoryCaller } from '../../data/backups/repository.js';
 import { getClusterLevel } from '../../rules/objects/levels.js';
-import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
 import { getBackupSetRepository } from './catalog.js';
 import { migrateManifest } from './migrations/manifest.js';
@@ -39,7 +39,7 @@ export async function readBackupSet<Result>(
     const manifest = await openManifest(
       await buffer(first.value.content),
       backupSet,
-      resolveBackupTarget(view, backupSet.target),
+      resolveAnyTarget(view, backupSet.target),
     );
     // The manifest's feature level says which options the version that wrote it knows. A cluster with a lower level
     // would silently drop some of them.

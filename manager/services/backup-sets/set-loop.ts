@@ -4,14 +4,20 @@
  *
  * - Owns: the `StackBackup` records.
  * - Watches: these records; services whose stack file has a top-level `x-backup`, the backup policy for the whole
- *   stack.
+ *   stack. For default backups: first writes, where volumes are, and which nodes can hold repositories.
  * - Writes: the operations of volumes. For a restore also networks, secrets, configs, the `stopped` flag of services,
  *   and a revision of the stack.
- * - Never: sets a timer or imports the code of the operations while no stack uses `x-backup`.
+ * - Never: sets a timer or imports the code of the operations while no stack has `x-backup` or written data.
  */
 import type { Millis } from '../../../lib/clock.js';
+import { hasChanged } from '../../../model/dataset/use.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { getStackActivity } from '../../../model/volume/activity.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import type { Node, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
+import type { StoreView } from '../../store/types.js';
 import type { StoreEventHandlers } from '../../store/watches.js';
 import { generateOperationId } from './record.js';
 import { decideSchedules } from './schedule.js';
@@ -20,6 +26,11 @@ import type { BackupSetOptions } from './stack-run.js';
 /** The agent on a new leader's node needs a moment to connect to the leader. */
 export const STARTUP_DELAY: Millis = 10_000;
 const REQUEUE_DELAY: Millis = 500;
+
+/** What decides whether a default backup is due before its turn. */
+const describePlace = ({ node_id, generation, has_data, stacks, backup_status }: Volume): string =>
+  [node_id, generation, has_data, backup_status.skip?.message, ...stacks].join();
+const describeHolder = (node: Node): string => [node.status.state, node.spec.availability, getNodeLevel(node)].join();
 
 /** The loop's keys are stack names. */
 export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
@@ -32,6 +43,13 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random } = this.options;
+    const decide = (view: StoreView) =>
+      decideSchedules({ view, now: clock.now(), newId: () => generateOperationId(random) }, stack);
+    // A default backup ends with its stack, whose volumes may be about to be removed.
+    if (getStackActivity(store.view.stackBackups.get(stack)) === 'default backup')
+      await store.update(
+        (view) => (getStackActivity(view.stackBackups.get(stack)) === 'default backup' && decide(view).changes) || [],
+      );
     const operation = store.view.stackBackups.get(stack)?.operation;
     const operationKey = `${operation?.id} ${operation?.cancelled}`;
     if (this.#jobOperations.get(stack) !== operationKey) await this.jobs.cancel(stack);
@@ -50,16 +68,14 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
       });
     }
     await store.update((view) => {
-      const { changes = [], wait } = decideSchedules(
-        { view, now: clock.now(), newId: () => generateOperationId(random) },
-        stack,
-      );
+      const { changes = [], wait } = decide(view);
       if (wait !== undefined) this.enqueueAfter(stack, wait);
       return changes;
     });
   }
   protected enqueueAll(): void {
-    const { services, stackBackups } = this.options.store.view;
+    const { services, stackBackups, volumes } = this.options.store.view;
+    for (const { stacks } of volumes.values()) for (const stack of stacks) this.enqueueAfter(stack, STARTUP_DELAY);
     for (const { id } of stackBackups.values()) this.enqueueAfter(id, STARTUP_DELAY);
     for (const { spec } of services.values())
       if (spec.stack_backup) this.enqueueAfter(spec.labels[STACK_LABEL] ?? '', STARTUP_DELAY);
@@ -69,6 +85,23 @@ export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
     service: ({ object: { spec } }) => {
       const stack = spec.labels[STACK_LABEL] ?? '';
       if (spec.stack_backup ?? this.options.store.view.stackBackups.get(stack)) this.enqueue(stack);
+    },
+    dataset: ({ object }) => {
+      const { view } = this.options.store;
+      for (const { stack } of object.uses.filter(hasChanged))
+        if (stack !== '' && !view.stackBackups.get(stack)?.status.last_turn) this.enqueue(stack);
+    },
+    volume: (event) => {
+      const old = event.action === 'update' ? event.old : undefined;
+      if (old && describePlace(old) === describePlace(event.object)) return;
+      for (const { policy, stacks } of [event.object, old ?? event.object])
+        if (isBuiltIn(policy.backup)) for (const stack of stacks) this.enqueue(stack);
+    },
+    held_repository: (event) =>
+      event.action === 'update' && event.old.stack !== event.object.stack && this.enqueue(event.old.stack),
+    node: (event) => {
+      if (event.action === 'update' && describeHolder(event.old) === describeHolder(event.object)) return;
+      for (const { id } of this.options.store.view.stackBackups.values()) this.enqueue(id);
     },
   };
 }

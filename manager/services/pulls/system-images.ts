@@ -15,6 +15,7 @@ import { raceWithAbort } from '../../../lib/timeout.js';
 import { getImageDigest } from '../../../model/image/reference.js';
 import { findSystemImage, listUsedSystemImages } from '../../../model/image/system-images.js';
 import { getProxyImage } from '../../../model/route/settings.js';
+import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { makeSystemImage } from '../../../proto/blank.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -54,6 +55,7 @@ export class SystemImageKeeper extends KeyedLoop<Options> {
         if (pin !== findSystemImage(event.old, image)?.pin) this.enqueue(image);
     },
     backup_target: () => this.#enqueueNew(),
+    held_repository: ({ object }) => object.is_created && this.#enqueue(DEFAULT_RESTIC_IMAGE),
     service: ({ object }) =>
       object.spec.routes.length > 0 && this.#enqueue(getProxyImage(this.options.store.view.cluster())),
     node: (event) =>

@@ -3,7 +3,7 @@
  * level for each spread preference; a branch is the set of nodes that share a label value.
  */
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import type { LabelReader } from '../scheduler/spread.js';
+import type { LabelReader } from '../../rules/placement/spread-labels.js';
 
 /** What the search for a better spread needs to know about a service. */
 export interface SpreadInput {

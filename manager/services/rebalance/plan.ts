@@ -11,8 +11,8 @@ import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
+import { createLabelReaders } from '../../rules/placement/spread-labels.js';
 import type { StoreView } from '../../store/types.js';
-import { createLabelReaders } from '../scheduler/spread.js';
 import { findNextMove } from './next-move.js';
 import { ProjectedPlacement } from './projected-placement.js';
 

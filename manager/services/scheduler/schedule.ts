@@ -21,6 +21,7 @@ import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { findOlderDataError, getDataFields } from '../../rules/datasets/admit.js';
 import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
+import { createLabelReaders } from '../../rules/placement/spread-labels.js';
 import { findStartObstacle } from '../../rules/placement/start-obstacle.js';
 import { listTmpfsPreferences } from '../../rules/placement/tmpfs-group.js';
 import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
@@ -31,14 +32,7 @@ import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
 import type { ClusterState, PendingTaskGroup } from './cluster-state.js';
 import { HoldReservations } from './hold-reservations.js';
 import { PredecessorTracker } from './predecessors.js';
-import {
-  avoidNodes,
-  openCandidates,
-  createLabelReaders,
-  buildSpreadTree,
-  type NodeCandidates,
-  type SpreadTree,
-} from './spread.js';
+import { avoidNodes, openCandidates, buildSpreadTree, type NodeCandidates, type SpreadTree } from './spread.js';
 
 /** The scheduler's decision about one task. */
 export interface SchedulingDecision {

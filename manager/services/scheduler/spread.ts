@@ -3,26 +3,10 @@
  * then over the nodes.
  */
 import { must } from '../../../lib/assert.js';
-import type { Node, Placement } from '../../../proto/types.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
+import type { LabelReader } from '../../rules/placement/spread-labels.js';
 import type { SpreadStats } from '../../rules/placement/task-counter.js';
 import { Heap } from './heap.js';
-
-export type LabelReader = (node: Node) => string;
-
-/**
- * Returns readers for the labels of the spread preferences, in order. Preferences of another form have no effect, as in
- * swarmkit.
- */
-export function createLabelReaders(placement: Placement | null): LabelReader[] {
-  return (placement?.preferences ?? []).flatMap(({ spread }) => {
-    const descriptor = spread?.spread_descriptor ?? '';
-    const [, labelSource = '', name = ''] = /^(node|engine)\.labels\.(.+)$/i.exec(descriptor) ?? [];
-    if (name === '') return [];
-    if (labelSource.toLowerCase() === 'node') return [(node: Node) => node.spec.labels[name] ?? ''];
-    return [(node: Node) => node.description?.engine.labels[name] ?? ''];
-  });
-}
 
 /**
  * The nodes as a tree, with one level for each spread preference. Below the last level, the nodes are ranked by load,

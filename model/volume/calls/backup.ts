@@ -227,7 +227,14 @@ export interface BackupCalls {
   };
   /** Returns the backups, oldest first. Suspect backups are only included on request. */
   'backup-list': {
-    request: PooledRequest & { repository: ResticRepository; withSuspect?: boolean };
+    request: PooledRequest & {
+      repository: ResticRepository;
+      withSuspect?: boolean;
+      /** For the built-in target: repositories that cannot be read are left out, since a new backup does not need them. */
+      isForBackup?: boolean;
+      /** For the built-in target: lists the repository in `held`, and not all that the volume has. */
+      isOnlyHeld?: boolean;
+    };
     result: { backups: StoredBackup[] };
   };
   /** Returns the size of the logs in a snapshot, as `LogSizeCounter` counts them. */

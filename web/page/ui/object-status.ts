@@ -94,6 +94,7 @@ export const RULE_LABELS: Record<string, string> = {
   backup_suspect: 'Backup suspect',
   backup_partial: 'Backup partial',
   backup_failed: 'Backup failed',
+  backup_removed: 'Backup removed',
   backup_overdue: 'Backup overdue',
   restore_test_failed: 'Test failed',
   restore_test_overdue: 'Test overdue',

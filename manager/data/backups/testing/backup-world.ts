@@ -14,6 +14,7 @@ import { NO_MONITORING, NO_PULLS } from '../../../testing/unused-dependencies.js
 import { VolumeStore } from '../../../testing/volumes.js';
 import { createVolumeLoops } from '../../../volume-loops.js';
 import { VolumeTracker } from '../../volumes/tracker.js';
+import { withBuiltInTarget } from '../built-in/calls.js';
 import { isNodeUp } from '../nodes.js';
 import { withPasswordGuard } from '../password-guard.js';
 import { BackupApi } from '../requests.js';
@@ -36,7 +37,10 @@ export class BackupWorld {
   private constructor(cluster: VolumeStore) {
     this.cluster = cluster;
     this.nodes = new FakeNodes(cluster.clock);
-    const options = { ...cluster.options, callNode: withPasswordGuard(cluster.store, this.nodes.call) };
+    const options = {
+      ...cluster.options,
+      callNode: withPasswordGuard(cluster.store, withBuiltInTarget(cluster.store, this.nodes.call)),
+    };
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
     const localManager = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };

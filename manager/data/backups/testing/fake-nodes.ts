@@ -14,7 +14,7 @@ export class FakeNodes {
   addedBytes = 0;
   /** By "NODE:VOLUME". */
   readonly data = new Map<string, string>();
-  /** By "CLUSTER/VOLUME". */
+  /** By "CLUSTER/VOLUME", or for a held one by "NODE:ID". */
   readonly repositories = new Map<string, Snapshot[]>();
   /** Those that a user has deleted. The index still has them. */
   readonly deleted = new Set<string>();
@@ -24,6 +24,8 @@ export class FakeNodes {
   /** The calls that a test answers itself. */
   more: Handlers = {};
   damage = '';
+  /** The bytes that the held repositories of each node may take. Each character of the data is one. */
+  readonly limits = new Map<string, number>();
   /** What a dump prints. */
   dump = 'rows '.repeat(100);
   readonly freezer: FakeFreezer;
@@ -73,8 +75,26 @@ export class FakeNodes {
     this.before = () => undefined;
   }
 
-  #open({ clusterId, volumeId }: ResticRepository, create = false): Snapshot[] {
-    const key = `${clusterId}/${volumeId}`;
+  #measure(node: string): NodeCallResult<'holder-measure'> {
+    const repositories = [...this.repositories]
+      .filter(([key]) => key.startsWith(`${node}:`))
+      .map(([key, snapshots]) => ({
+        id: key.slice(node.length + 1),
+        bytes: snapshots.map(({ data }) => data).join('').length,
+      }));
+    const [limitBytes, repositoryBytes] = [
+      this.limits.get(node) ?? 1e6,
+      repositories.reduce((sum, { bytes }) => sum + bytes, 0),
+    ];
+    const left = {
+      roomBytes: Math.max(0, limitBytes - repositoryBytes),
+      excessBytes: Math.max(0, repositoryBytes - limitBytes),
+    };
+    return { repositories, budget: { limitBytes, repositoryBytes, privateCopyBytes: 0, ...left } };
+  }
+
+  #open({ clusterId, volumeId, held }: ResticRepository, create = false): Snapshot[] {
+    const key = held ? `${held.nodeId}:${held.id}` : `${clusterId}/${volumeId}`;
     if (create && !this.repositories.has(key)) this.repositories.set(key, []);
     const snapshots = this.repositories.get(key);
     if (!snapshots) throw swarmError('REPOSITORY_MISSING', { address: key });
@@ -91,12 +111,21 @@ export class FakeNodes {
     'anonymous-volumes': () => ({ volumes: [] }),
     'freeze-refresh': (request, node) => this.freezer.refresh(request, node),
     'freeze-clean': (request, node) => this.freezer.clean(request, node),
+    'holder-measure': (_request, node) => this.#measure(node),
+    'holder-remove': ({ id }, node) => ({ wasThere: this.repositories.delete(`${node}:${id}`) }),
+    'backup-prune': ({ repository, forget }) => {
+      const snapshots = this.#open(repository);
+      snapshots.splice(0, Infinity, ...snapshots.filter(({ snapshot }) => !forget.includes(snapshot)));
+      return {};
+    },
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({
-      repositories: [...this.repositories.keys(), ...this.deleted].map((key) => {
-        const [clusterId = '', volumeId = ''] = key.split('/');
-        return { clusterId, volumeId };
-      }),
+      repositories: [...this.repositories.keys(), ...this.deleted]
+        .filter((key) => key.includes('/'))
+        .map((key) => {
+          const [clusterId = '', volumeId = ''] = key.split('/');
+          return { clusterId, volumeId };
+        }),
     }),
     'backup-store': ({ repository, create, source, generation, set }, node) => {
       const data =
@@ -107,6 +136,9 @@ export class FakeNodes {
           : source.kind === 'dump'
             ? this.dump
             : source.kind;
+      const { held } = repository;
+      if (held && data.length > this.#measure(held.nodeId).budget.roomBytes)
+        throw swarmError('HOLDER_FULL', { node: held.nodeId, detail: 'its share is used up' });
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
       const facts = { time: formatRfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
       const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };

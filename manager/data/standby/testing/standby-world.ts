@@ -77,7 +77,7 @@ export class StandbyWorld {
     const options = { ...cluster.options, ...NO_PULLS, callNode: this.nodes.call };
     this.volumes = new VolumeApi(options);
     this.backups = new BackupApi(options);
-    const procedures = { backup: createBackupProcedure(options.callNode), restore: createRestoreProcedure(options) };
+    const procedures = { backup: createBackupProcedure(options), restore: createRestoreProcedure(options) };
     const samples: Pick<HealthSamples, 'getHostSample'> = {
       getHostSample: (id) =>
         this.freeBytes.has(id)

@@ -5,6 +5,7 @@
  */
 import { getStackOperationName } from '../../../../model/stack/operation-text.js';
 import type { EntryType } from '../../../../model/timeline/types.js';
+import { isDefaultBackup } from '../../../../model/volume/activity.js';
 import { isRoutineBackup } from '../../../../model/volume/routine-backups.js';
 import type { StackOperation } from '../../../../proto/types.js';
 import type { DerivationContext, StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
@@ -27,7 +28,7 @@ export function deriveStackBackupEntries(
   };
   const old = event.action === 'update' ? event.old : undefined;
   const getsEntry = (candidate: StackOperation): boolean =>
-    !isRoutineBackup(candidate, history) ||
+    !(isDefaultBackup(candidate) ? candidate.state !== 'failed' : isRoutineBackup(candidate, history)) ||
     [...view.volumes.values()].some((volume) => volume.stacks.includes(id) && backupStopsTasks(volume));
   const ended = history.filter((past) => !old?.history.some((known) => known.id === past.id) && getsEntry(past));
   return [

@@ -2,6 +2,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { buffer } from 'node:stream/consumers';
 import { generateId } from '../../../../lib/id.js';
+import { NO_SAMPLES } from '../../../../model/health/problem.js';
 import { CONVERTS_DATA_LABEL, STACK_LABEL } from '../../../../model/labels.js';
 import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -12,6 +13,8 @@ import { getCodec } from '../../../../proto/messages.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
 import type { ServiceSpec } from '../../../../proto/types.js';
 import { createBackupProcedure } from '../../../data/backups/backup.js';
+import { withBuiltInTarget } from '../../../data/backups/built-in/calls.js';
+import { HolderLoop, RepositoryUpkeepLoop } from '../../../data/backups/built-in/loops.js';
 import { createSetBackupProcedure } from '../../../data/backups/set-backup.js';
 import { createSetRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
@@ -63,9 +66,15 @@ export class SetWorld {
       has: (ref: FilesetRef) => this.filesets.has(getFilesetKey(ref)),
     };
     const filesets = { disk, replicate: () => Promise.resolve() } as unknown as BackupSetOptions['filesets'];
-    const options = { ...cluster.options, filesets, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
+    const options = {
+      ...cluster.options,
+      filesets,
+      cache: this.cache,
+      callNode: withBuiltInTarget(cluster.store, this.nodes.call),
+      nodeId: 'h1',
+    };
     const procedures = {
-      backup: createBackupProcedure(options.callNode),
+      backup: createBackupProcedure(options),
       'set backup': createSetBackupProcedure(options.callNode),
       'set restore': createSetRestoreProcedure({ ...options, ...NO_PULLS }),
     };
@@ -73,6 +82,8 @@ export class SetWorld {
     this.loops = [
       new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop(options),
+      new RepositoryUpkeepLoop(options),
+      new HolderLoop({ ...options, samples: NO_SAMPLES }),
       new Deployer({ ...options, ...NO_TRAFFIC }),
       new Allocator(options),
     ];

@@ -27,6 +27,7 @@ export interface BackupSkipInput {
   'message'?: (string);
   'since'?: (string);
   'retry_at'?: (string);
+  'had_backup'?: (boolean);
 }
 
 export interface BackupSkip {
@@ -34,4 +35,5 @@ export interface BackupSkip {
   'message': (string);
   'since': (string);
   'retry_at': (string);
+  'had_backup': (boolean);
 }

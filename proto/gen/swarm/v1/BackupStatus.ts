@@ -40,6 +40,7 @@ export interface BackupStatusInput {
   'automatic_restore'?: (_swarm_v1_AutomaticRestoreInput | null);
   'holder_ids'?: (string)[];
   'skip'?: (_swarm_v1_BackupSkipInput | null);
+  'unsaved_at'?: (string);
 }
 
 export interface BackupStatus {
@@ -74,4 +75,5 @@ export interface BackupStatus {
   'automatic_restore': (_swarm_v1_AutomaticRestore | null);
   'holder_ids': (string)[];
   'skip': (_swarm_v1_BackupSkip | null);
+  'unsaved_at': (string);
 }

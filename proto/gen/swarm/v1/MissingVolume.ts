@@ -5,10 +5,12 @@ export interface MissingVolumeInput {
   'id'?: (string);
   'reason'?: (string);
   'backup_time'?: (string);
+  'is_skipped'?: (boolean);
 }
 
 export interface MissingVolume {
   'id': (string);
   'reason': (string);
   'backup_time': (string);
+  'is_skipped': (boolean);
 }

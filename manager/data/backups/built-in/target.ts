@@ -1,0 +1,49 @@
+/** The built-in target in the form of any other, and its keys. It is not stored, so no user can see or remove it. */
+import { createHmac } from 'node:crypto';
+import { makesDefaultBackups } from '../../../../model/stack/backup.js';
+import { BUILT_IN_TARGET } from '../../../../model/volume/built-in.js';
+import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
+import { makeBackupTarget } from '../../../../proto/objects.js';
+import type { BackupTarget, HeldRepository } from '../../../../proto/types.js';
+import { resolveBackupTarget } from '../../../rules/objects/resolve.js';
+import type { StoreView } from '../../../store/types.js';
+
+const deriveSecret = (view: StoreView, purpose: string): string =>
+  createHmac('sha256', view.cluster()?.backup_key ?? '')
+    .update(purpose)
+    .digest('base64url');
+
+/** It has no password, since each of its repositories has its own. */
+export const buildBuiltInTarget = (view: StoreView): BackupTarget =>
+  makeBackupTarget({
+    id: BUILT_IN_TARGET,
+    spec: { name: BUILT_IN_TARGET, address: BUILT_IN_TARGET },
+    recovery_keys: [deriveSecret(view, 'backup sets')],
+  });
+
+/** Finds a user's target, or the built-in one. */
+export const findAnyTarget = (view: StoreView, name: string): BackupTarget | undefined =>
+  name === BUILT_IN_TARGET ? buildBuiltInTarget(view) : view.backupTargets.byName(name);
+
+/** Returns the users' targets, and the built-in one if it has backups or may get some. */
+export const listAllTargets = (view: StoreView): BackupTarget[] => [
+  ...view.backupTargets.values(),
+  ...(makesDefaultBackups(view.cluster()) || view.heldRepositories.size > 0 ? [buildBuiltInTarget(view)] : []),
+];
+
+/** Throws NOT_FOUND. */
+export const resolveAnyTarget = (view: StoreView, ref: string): BackupTarget =>
+  ref === BUILT_IN_TARGET ? buildBuiltInTarget(view) : resolveBackupTarget(view, ref);
+
+export const isBuiltInRepository = ({ target }: ResticRepository): boolean => target.name === BUILT_IN_TARGET;
+
+/** Returns the repository as a node needs it: with its holder, and with the one password that opens it. */
+export function toHeldRepository(view: StoreView, { id, node_id, volume_id }: HeldRepository): ResticRepository {
+  const credentials = { password: deriveSecret(view, `repository ${id}`) };
+  return {
+    target: makeBackupTarget({ spec: { ...buildBuiltInTarget(view).spec, credentials } }).spec,
+    clusterId: view.cluster()?.id ?? '',
+    volumeId: volume_id,
+    held: { id, nodeId: node_id },
+  };
+}

@@ -1,0 +1,78 @@
+/** Decides how long a held repository stays, and which one gives way when a holder lacks room. Pure. */
+import { formatRfc3339, parseTime, type Millis } from '../../../../lib/clock.js';
+import { limits } from '../../../../lib/limits.js';
+import { listRetainedUpgradeSets } from '../../../../model/app-upgrade/sets.js';
+import { findStackBackupPolicy, parseBackupSetRepositoryId } from '../../../../model/stack/backup.js';
+import { isBeingBackedUp, isBeingRestored } from '../../../../model/volume/activity.js';
+import { resolveOnLossPolicy } from '../../../../model/volume/binding.js';
+import { isBuiltIn } from '../../../../model/volume/built-in.js';
+import { isTrueCopyLost } from '../../../../model/volume/fallbacks.js';
+import type { HeldRepository } from '../../../../proto/types.js';
+import type { StoreChange, StoreView } from '../../../store/types.js';
+import { buildSubjectWrites, hasLastGoodBackup, NO_SUBJECT, toDiscarded } from './records.js';
+
+/** Returns the policy by which the subject is backed up now. */
+function findPolicy(view: StoreView, subject: string): { target: string } | undefined {
+  const stack = parseBackupSetRepositoryId(subject);
+  if (stack !== undefined)
+    return view.stackBackups.get(stack) && findStackBackupPolicy(view.services.byStack(stack), view.cluster());
+  const volume = view.volumes.get(subject);
+  return (volume?.has_data && (volume.in_use || isBeingBackedUp(volume)) && volume.policy.backup) || undefined;
+}
+
+/** Whether the repository may have all that is left of a volume: its node is lost, and nobody has given it up. */
+export function mayBeOnlyCopy(view: StoreView, record: HeldRepository): boolean {
+  const volume = view.volumes.get(record.volume_id);
+  if (!volume || !record.last_good) return false;
+  if (isBeingRestored(volume)) return true;
+  const isAwaited = volume.has_data && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
+  return isAwaited && isTrueCopyLost(volume, view) && hasLastGoodBackup(view, record);
+}
+
+/** A former repository has the last good backup until the new one, or the stack's own target, has a later one. */
+const isNeeded = (view: StoreView, record: HeldRepository): boolean =>
+  mayBeOnlyCopy(view, record) || (hasLastGoodBackup(view, record) && findPolicy(view, record.volume_id) !== undefined);
+
+/** A retired repository stays for as long as its last backups would have. */
+function computeExpiry(view: StoreView, record: HeldRepository, now: Millis): Millis {
+  if (record.retired_at === '' || isNeeded(view, record)) return Infinity;
+  if (record.volume_id !== NO_SUBJECT && !record.is_created) return now;
+  const stackRecord = view.stackBackups.get(record.stack);
+  const hasUpgradeSets = stackRecord !== undefined && listRetainedUpgradeSets(stackRecord, now).length > 0;
+  return parseTime(record.retired_at) + (hasUpgradeSets ? limits.upgrade_set_kept_ms : limits.retired_repository_ms);
+}
+
+/** Returns the writes that are due for the repositories of one subject. */
+export function planUpkeep(view: StoreView, subject: string, now: Millis): StoreChange[] {
+  const hasEnded = subject !== NO_SUBJECT && !isBuiltIn(findPolicy(view, subject));
+  const records = view.heldRepositories
+    .byVolume(subject)
+    .filter(({ node_id }) => view.nodes.get(node_id))
+    .map((record) => (hasEnded ? { ...record, retired_at: record.retired_at || formatRfc3339(now) } : record))
+    .map((record) => (computeExpiry(view, record, now) <= now ? toDiscarded(record) : record));
+  return buildSubjectWrites(view, subject, records);
+}
+
+export const isDiscarded = ({ volume_id, retired_at }: HeldRepository): boolean =>
+  volume_id === NO_SUBJECT && retired_at === '';
+
+/** The repositories of a holder in the order in which they give way. Within a group, the largest comes first. */
+export interface GivingWayOrder {
+  /** A later backup is elsewhere, or the data is no longer backed up. */
+  dispensable: HeldRepository[];
+  /** These first lose their older backups, and only then their last good one. */
+  needed: HeldRepository[];
+}
+
+/** What may be the only copy of a volume never gives way. */
+export function orderForGivingWay(view: StoreView, nodeId: string): GivingWayOrder {
+  const records = view.heldRepositories
+    .byNode(nodeId)
+    .filter((record) => !isDiscarded(record) && !mayBeOnlyCopy(view, record))
+    .sort((a, b) => b.bytes - a.bytes);
+  const isDispensable = (record: HeldRepository): boolean => record.retired_at !== '' && !isNeeded(view, record);
+  return {
+    dispensable: records.filter(isDispensable),
+    needed: records.filter((record) => !isDispensable(record) && record.is_created),
+  };
+}

@@ -1,0 +1,74 @@
+/** What the schedule of default backups has beyond any other. Pure. */
+import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
+import { hasChanged, listUses } from '../../../model/dataset/use.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { isBuiltIn } from '../../../model/volume/built-in.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { BackupStatus, StackBackup, Volume } from '../../../proto/types.js';
+import { isMisplaced, listHolderRequests, supportsDefaultBackups } from '../../data/backups/built-in/holders.js';
+import { findActiveSkip, withSkip } from '../../data/backups/built-in/skips.js';
+import { withBackupStatus } from '../../data/backups/repository.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
+import type { StoreChange, StoreMoment, StoreView } from '../../store/types.js';
+import { listBackupSetVolumes } from './contents.js';
+
+/** Lets a database finish its first start, and a move or a restore settle. */
+const EXTRA_SET_DELAY: Millis = MINUTE;
+
+/** Whether a task has changed a file that the stack's sets would have. Until then, the stack costs nothing. */
+export function hasWrittenData(view: StoreView, stack: string): boolean {
+  const changed = listUses(view.datasets.byStack(stack)).filter(hasChanged);
+  if (changed.length === 0 && !view.stackBackups.get(stack)) return false;
+  return listBackupSetVolumes(view, stack).some(
+    ({ name, backup_status: status }) =>
+      status.last_good_at !== '' || status.restored !== null || changed.some(({ volume }) => volume === name),
+  );
+}
+
+/**
+ * Returns when a set is due before its next turn, since some data has no repository in a good place, or has been
+ * replaced. There is one such set between two turns, since no node may have room for a better place.
+ */
+export function computeExtraSetTime(view: StoreView, { id, status, history }: StackBackup): Millis {
+  const attempts = history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= status.last_turn);
+  if (attempts.length >= 2) return Infinity;
+  const volumes = listBackupSetVolumes(view, id).filter((volume) => !findActiveSkip(volume));
+  const isDue =
+    volumes.some(({ backup_status }) => backup_status.has_other_data) ||
+    (volumes.length > 0 && listHolderRequests(view, id, volumes, true).some((request) => isMisplaced(view, request)));
+  const last = Math.max(parseTime(status.last_turn), ...history.slice(-1).map(({ ended_at }) => parseTime(ended_at)));
+  return isDue ? last + EXTRA_SET_DELAY : Infinity;
+}
+
+/** Whether a scheduled set would leave out all volumes. */
+export const isEverythingSkipped = ({ view, now }: StoreMoment, stack: string): boolean =>
+  listBackupSetVolumes(view, stack).every((volume) => findActiveSkip(withSkipReviewed({ view, now }, volume, now)));
+
+/** Returns the writes that bring the volumes' skips up to date. Those that are due by `retriesUntil` are tried again. */
+export const planSkipReview = (moment: StoreMoment, stack: string, retriesUntil: Millis): StoreChange[] =>
+  listBackupSetVolumes(moment.view, stack).flatMap((volume) => {
+    const next = withSkipReviewed(moment, volume, retriesUntil);
+    return next === volume ? [] : buildVolumeUpdate(next);
+  });
+
+function withSkipReviewed({ view, now }: StoreMoment, volume: Volume, retriesUntil: Millis): Volume {
+  const [node, { skip }] = [view.nodes.get(volume.node_id), volume.backup_status];
+  if (!isBuiltIn(volume.policy.backup)) return volume;
+  if (node && !supportsDefaultBackups(node)) {
+    const message = `${volume.name} is on ${getNodeName(node)}, which runs an older version of swarm-ts. Use "swarm upgrade"`;
+    return skip?.message === message ? volume : withSkip(volume, { cause: 'old_node', message }, now);
+  }
+  if (skip?.cause === 'old_node') return withBackupStatus(volume, { skip: null });
+  const isDue = skip !== null && parseTime(skip.retry_at) <= retriesUntil;
+  return isDue ? withBackupStatus(volume, { skip: { ...skip, retry_at: '' } }) : volume;
+}
+
+/** A stack is skipped if all its volumes are. That explains why its last set has failed. */
+export function withStackSkip(view: StoreView, stack: string, status: BackupStatus): BackupStatus {
+  const skips = listBackupSetVolumes(view, stack).map(({ policy, backup_status }) =>
+    isBuiltIn(policy.backup) ? backup_status.skip : null,
+  );
+  const skip = skips.includes(null) ? null : (skips[0] ?? null);
+  const next = skip ? { ...status, skip, failure: '', given_up: '' } : { ...status, skip };
+  return isSameMessage(next, status) ? status : next;
+}
