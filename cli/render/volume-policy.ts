@@ -9,7 +9,11 @@ import type { BackupPolicy, ServiceSpec, StackBackupPolicy, VolumePolicy } from 
  * one copy), `x-standby`, `x-on-loss` (what to do if the volume's node is lost; 'inherit' means the default) and
  * `x-backup`.
  */
-export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: ServiceSpec): string[] {
+export function formatVolumePolicies({
+  volumes,
+  stack_backup: stackBackup,
+  backup_opt_out: optOut,
+}: ServiceSpec): string[] {
   const formatVolume = (policy: VolumePolicy): string[] => [
     `${policy.source}:`,
     ...formatVolumeSettings(policy, Boolean(stackBackup)),
@@ -17,6 +21,7 @@ export function formatVolumePolicies({ volumes, stack_backup: stackBackup }: Ser
   const volumeLines = volumes.flatMap(formatVolume).map((line) => ` ${line}`);
   return [
     ...(stackBackup ? formatStackBackup(stackBackup) : []),
+    ...(optOut ? [`No Backup:	${optOut.stack ? 'the whole stack' : optOut.sources.join(', ')}`] : []),
     ...(volumeLines.length > 0 ? ['Volumes:', ...volumeLines] : []),
   ];
 }

@@ -5,13 +5,13 @@
  * stack file. If it `isTemplate`, its variables are not interpolated, so checks that need their values are skipped.
  */
 import { suggestWord } from '../../lib/suggestion.js';
-import { ADD_STACK_BACKUP_ADVICE } from '../../model/stack/backup.js';
 import { getBackupMethod } from '../../model/volume/methods/table.js';
 import { SHARED_NEVER_EMPTY } from '../../model/volume/policy.js';
 import { findUnmetStandbyRequirement } from '../../model/volume/standby-requirements.js';
 import { createWarning, type Warning } from '../../model/warnings/warning.js';
 import { convertEntrypoint } from '../convert/container.js';
 import { hasOverlayNetwork, hasSingleReplica } from '../convert/postgres-volumes.js';
+import { optsOutOfBackups } from '../convert/stack-backup.js';
 import { fillPlainValues } from '../convert/variables.js';
 import {
   explainUntrackedVolume,
@@ -65,14 +65,9 @@ function checkStandby(project: Project, key: string, { addProblem, warn }: Probl
   if (reason !== undefined) addProblem('VALUE', path, `the volume cannot have a standby: ${reason}`);
 }
 
-/**
- * Returns why the top-level `x-backup` (`project.backup`, the backup of the whole stack) does not cover the volume, or
- * undefined if it does.
- */
-function explainMissingStackBackup({ backup, volumes }: Project, key: string): string | undefined {
-  if (volumes[key]?.['x-backup'] === false) return 'remove "x-backup: false"';
-  return backup ? undefined : ADD_STACK_BACKUP_ADVICE;
-}
+/** Returns why the backups of the whole stack do not cover the volume, or undefined if they do. */
+const explainMissingStackBackup = (project: Project, key: string): string | undefined =>
+  project.volumes[key]?.['x-backup'] === false || optsOutOfBackups(project) ? 'remove "x-backup: false"' : undefined;
 
 /**
  * A backup's commands run in a task of one service. Checks that this service is named or is the only candidate, and

@@ -30,7 +30,12 @@ import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
 import { findPreDeployOwner, withPreDeploy } from './pre-deploy.js';
 import { endsOnSuccessByDefault, findRunOnceServices } from './runs-once.js';
-import { convertStackBackup, listInferredBackupVolumes, withStackDefaults } from './stack-backup.js';
+import {
+  convertBackupOptOut,
+  convertStackBackup,
+  listInferredBackupVolumes,
+  withStackDefaults,
+} from './stack-backup.js';
 import { withStoredVariables } from './variables.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import { getNetworkOwnerKey } from '../schema/networks.js';
@@ -154,6 +159,7 @@ function convertService(
     routes: convertRoutes(service, project, stack),
     volumes: convertVolumePolicies(names.key, project, stack),
     stack_backup: convertStackBackup(service, project, stack),
+    backup_opt_out: convertBackupOptOut(service, project, stack),
     ...(project.source.envFileDialect === 'compose' && { env_file_dialect: convertEnvFileDialect(service) }),
   };
 }

@@ -44,6 +44,7 @@ export function withPreDeploy(service: ServiceSpecInput, command: string[]): Ser
     mode: { replicated_job: {} },
     depends_on,
     stack_backup: service.stack_backup ?? null,
+    backup_opt_out: service.backup_opt_out ?? null,
     task_template: buildCompanionTemplate(service.task_template ?? {}, command),
   } satisfies ServiceSpecInput;
   return [

@@ -9,7 +9,9 @@
 import { getBackupSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
 import type { StackBackupPolicyInput } from '../../proto/gen/swarm/v1/StackBackupPolicy.js';
+import type { BackupOptOut } from '../../proto/types.js';
 import type { Project } from '../project.js';
+import { isNo } from '../schema/read.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { BackupConfig } from '../schema/volume-policy.js';
 import { getClusterVolumeName } from './mounts.js';
@@ -27,7 +29,6 @@ export function convertStackBackup(
   if (!project.backup) return null;
   const { to = '', schedule = '@daily', test_schedule = '', keep = null, max_pause = 0, timeout = 0 } = project.backup;
   const { method = 'unset', max_freeze = 0 } = project.backup;
-  const optedOut = listVolumeKeys(service).filter((key) => project.volumes[key]?.['x-backup'] === false);
   return {
     target: to,
     schedule: normalizeSchedule(schedule),
@@ -37,8 +38,26 @@ export function convertStackBackup(
     max_freeze,
     timeout,
     test_schedule: normalizeSchedule(test_schedule),
-    excluded: [...new Set(optedOut.map((key) => getClusterVolumeName(key, project, stack)))].sort(),
+    excluded: listOptedOutVolumes(service, project, stack),
   };
+}
+
+function listOptedOutVolumes(service: ServiceConfig, project: Project, stack: string): string[] {
+  const optedOut = listVolumeKeys(service).filter((key) => project.volumes[key]?.['x-backup'] === false);
+  return [...new Set(optedOut.map((key) => getClusterVolumeName(key, project, stack)))].sort();
+}
+
+/** Whether the files have `x-backup: false` at the top. A variable gives it as text. */
+export function optsOutOfBackups({ extensions: { 'x-backup': value } }: Project): boolean {
+  return value === false || (typeof value === 'string' && isNo(value));
+}
+
+/** Returns what the service leaves out of the default backups, or null if they cover all of it or are replaced. */
+export function convertBackupOptOut(service: ServiceConfig, project: Project, stack: string): BackupOptOut | null {
+  if (project.backup) return null;
+  if (optsOutOfBackups(project)) return { stack: true, sources: [] };
+  const sources = listOptedOutVolumes(service, project, stack);
+  return sources.length > 0 ? { stack: false, sources } : null;
 }
 
 /**

@@ -78,7 +78,7 @@ export function listOperationEffects(
     effects.push({ kind: 'note', text: 'is not run again, since it has not changed' });
   if (spec && action !== 'create' && !isJob(spec)) effects.push(...listSharedNetworkEffects(spec, impacts));
   const changesOnlyPolicies =
-    action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));
+    action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup|BackupOptOut)/.test(field));
   if (changesOnlyPolicies && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
   return spec ? [...effects, ...listPolicyEffects(spec, operation.current?.spec)] : effects;
 }

@@ -60,7 +60,7 @@ const volumeKeys = extensible({
   labels: field(mapOrPairs(''), 'Labels of the volume.'),
   'x-backup': field(
     backup,
-    'Backs up the volume to a target, encrypted, and only what is new. `false` leaves it out of the top-level `x-backup`.',
+    'Backs up the volume to a target, encrypted, and only what is new. `false` leaves it out of the backups of its stack.',
   ),
   'x-folder': field(
     projectFolder,

@@ -11,6 +11,8 @@ import type { Service } from '../../../proto/types.js';
 import { fetchStackHistory } from '../../../client/history.js';
 import { listStackObjects, removeStackObjects, type StackObjects } from '../../../client/stack/remove.js';
 import { waitForTasksToStop } from '../../../client/wait.js';
+import { DAY } from '../../../lib/clock.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import type { App } from '../../app.js';
 import { createClusterContext } from '../../cluster-client.js';
@@ -20,6 +22,7 @@ import { confirm, isInteractive } from '../../confirm.js';
 import { createYesOption } from '../../flags/scripting.js';
 import { runForEach, type AddCommand } from '../shared.js';
 import { validateStackName } from '../../../model/stack/name.js';
+import { listVolumes } from '../volume/records.js';
 import { suggestSimilarStack } from './load.js';
 import { findStackVolumes, removeVolumeCopies } from './rm-volumes.js';
 
@@ -29,13 +32,16 @@ interface Options {
   volumes?: boolean;
 }
 
+const KEPT_DAYS = formatCount(limits.retired_repository_ms / DAY, 'day');
+
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack...>').addHelpText(
     'after',
     `
 Removes a stack's services, secrets, configs and networks. Volumes stay. Each service stops before the services that it depends on.
 For ${limits.removal_kept_hours} hours, "swarm stack rollback" brings the stack back. --purge and --volumes need the role admin, ask on a
-terminal, and also work for a stack that is removed already. External volumes, those of other stacks, and backups always stay.
+terminal, and also work for a stack that is removed already. External volumes, those of other stacks, and backups in a target always
+stay. Default backups stay for ${KEPT_DAYS}.
 
 Examples:
   swarm stack rm --detach=false shop
@@ -107,7 +113,7 @@ async function purgeStack(
     ? await findStackVolumes(app, stack, specs)
     : {};
   const volumeNames = [...new Set(volumeCopies.map(({ name }) => name))];
-  io.err(joinLines(keptVolumeNotes));
+  io.err(joinLines([...keptVolumeNotes, ...(await describeRemainingBackups(app, stack, volumeNames))]));
   const { variables } = volumes ? await cluster.listStackVariables({ stack }) : NO_VARIABLES;
   if (specs.length + objects.resources.length + volumeNames.length + variables.length === 0)
     await reportNothingFound(app, stack);
@@ -128,6 +134,20 @@ async function purgeStack(
   if (code === exitCodes.done) await cluster.purgeStack({ stack, with_variables: volumes === true });
   else io.err(`Stack ${stack} is not purged yet.\n`);
   return code;
+}
+
+/** Says what happens to the default backups of the volumes that are about to be deleted. */
+async function describeRemainingBackups(app: App, stack: string, volumeNames: readonly string[]): Promise<string[]> {
+  const volumes = volumeNames.length > 0 ? await listVolumes(app) : [];
+  const held = volumes.filter(
+    ({ name, backup_status }) => volumeNames.includes(name) && backup_status.holder_ids.length > 0,
+  );
+  if (held.length === 0) return [];
+  const names = formatShortList([...new Set(held.map(({ name }) => name))]);
+  return [
+    `The default backups of ${names} stay on the nodes for ${KEPT_DAYS}, and are then deleted. ` +
+      `To delete them sooner: swarm stack backups --delete ${shellQuote(stack)}`,
+  ];
 }
 
 async function reportNothingFound(app: App, stack: string): Promise<ExitCode> {

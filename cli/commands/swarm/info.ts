@@ -41,6 +41,8 @@ interface ClusterSettings {
   feature_level: number;
   /** What a task does if the node with its volume is lost: wait, or start elsewhere with an empty volume. */
   on_loss: 'wait' | 'empty';
+  /** Omitted while they are on. */
+  default_backups?: false;
   /** How long nodes may be unreachable, as text for display. Omitted if it is not set. */
   down_after?: string;
   /** How long the nodes store the logs of tasks, as text for display. */
@@ -71,6 +73,7 @@ async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise
       ...(plainPairs.length > 0 && { unencrypted: formatShortList(plainPairs.map(formatNodePair).sort()) }),
       on_loss: cluster.spec.on_loss === 'empty' ? 'empty' : 'wait',
       ...(cluster.spec.down_after ? { down_after: formatDuration(cluster.spec.down_after) } : {}),
+      ...(cluster.spec.default_backups_off === true && { default_backups: false as const }),
       keep_logs: formatLogRetention(cluster.spec.log_retention),
     };
   } catch (error) {
@@ -134,6 +137,7 @@ function formatSettingLines(settings: ClusterSettings | undefined): string[] {
     ` Feature Level: ${settings.feature_level}`,
     ` On Loss: ${settings.on_loss}`,
     ...(settings.down_after ? [` Down After: ${settings.down_after}`] : []),
+    ...(settings.default_backups === false ? [' Default Backups: off'] : []),
     ` Keep Logs: ${settings.keep_logs}`,
     ` Encryption: ${settings.encryption}${settings.unencrypted ? `, but not between ${settings.unencrypted}` : ''}`,
     ` Default Address Pool: ${settings.default_addr_pool.join('  ')}`,

@@ -232,6 +232,9 @@ export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinitio
       spec.on_loss = word;
     },
   ),
+  boolFlag('--default-backups', 'Back up the stacks without x-backup to the nodes (default true)', (spec, value) => {
+    spec.default_backups_off = !value;
+  }),
   textFlag(
     '--keep-logs <duration|off>',
     'How long nodes keep the log lines of their tasks. "off" also removes those that they have (default 14d)',
