@@ -10,8 +10,8 @@ import { normalizeMountTarget } from '../../model/volume/anonymous.js';
 import { findMemoryStore } from '../../model/volume/write-gaps.js';
 import type { AnonymousMount } from '../../proto/gen/swarm/v1/AnonymousMount.js';
 import type { ContainerSpec } from '../../proto/types.js';
-import { inspectTaskVolumes, type TaskAnonymousVolume, type TaskContainerVolumes } from './task-volumes.js';
-import { measureWrites } from './written.js';
+import { inspectTaskVolumes, type TaskAnonymousVolume } from './task-volumes.js';
+import { measureWrites, type ContainerLifetime } from './written.js';
 
 /** The delay between two checks is at least this many times the duration of one, so that they keep no disk busy. */
 const DELAY_FACTOR = 100;
@@ -24,8 +24,27 @@ export interface AnonymousWatchTarget {
   onWritten: (volumes: AnonymousMount[]) => void;
 }
 
+type WatchedContainer = ContainerLifetime & { anonymous: readonly TaskAnonymousVolume[] };
+
+/** The watcher's access to the engine and the disk. */
+export interface AnonymousVolumeProbe {
+  inspect(containerId: string): Promise<WatchedContainer | undefined>;
+  hasData(volume: TaskAnonymousVolume, lifetime: ContainerLifetime, spec: ContainerSpec): Promise<boolean>;
+}
+
+export const createAnonymousVolumeProbe = (client: Pick<EngineClient, 'find'>): AnonymousVolumeProbe => ({
+  inspect: (containerId) => inspectTaskVolumes(client, containerId),
+  async hasData({ folder, target }, lifetime, spec) {
+    // Redis without an append-only file is a cache, although it saves a snapshot now and then. A configuration file may
+    // have turned that file on, which the command does not show.
+    if (findMemoryStore(spec, target)?.isRedis)
+      return (await readdir(folder)).some((name) => /^appendonly|\.aof$/.test(name));
+    return (await measureWrites(folder, lifetime, (bytes) => bytes > 0)).isWritten;
+  },
+});
+
 interface AnonymousWatchDeps {
-  client: Pick<EngineClient, 'find'>;
+  probe: AnonymousVolumeProbe;
   clock: Clock;
   log: Log;
 }
@@ -35,7 +54,7 @@ export class AnonymousWriteWatcher {
   readonly #target: AnonymousWatchTarget;
   readonly #worker: BackgroundWorker;
   #containerId = '';
-  #inspected: TaskContainerVolumes | undefined;
+  #inspected: WatchedContainer | undefined;
   #written: readonly AnonymousMount[];
 
   constructor(deps: AnonymousWatchDeps, target: AnonymousWatchTarget) {
@@ -58,10 +77,10 @@ export class AnonymousWriteWatcher {
   /** Checks the volumes once. Never rejects: a volume that is missed is still retained for some days. */
   async check(containerId: string): Promise<void> {
     try {
-      const task = (this.#inspected ??= await inspectTaskVolumes(this.#deps.client, containerId));
+      const task = (this.#inspected ??= await this.#deps.probe.inspect(containerId));
       if (!task) return;
       for (const volume of this.#listUnwritten(task)) {
-        const hasData = await this.#hasData(volume, task);
+        const hasData = await this.#deps.probe.hasData(volume, task, this.#target.container);
         // The check at the container's exit may overlap with a periodic one.
         if (!hasData || !this.#listUnwritten(task).includes(volume)) continue;
         this.#written = [...this.#written, { name: volume.name, target: normalizeMountTarget(volume.target) }];
@@ -73,17 +92,10 @@ export class AnonymousWriteWatcher {
     }
   }
 
-  #listUnwritten({ anonymous }: TaskContainerVolumes): TaskAnonymousVolume[] {
+  #listUnwritten({ anonymous }: WatchedContainer): TaskAnonymousVolume[] {
     return anonymous
       .slice(0, limits.task_anonymous_volumes_max)
       .filter(({ name }) => !this.#written.some((volume) => volume.name === name));
-  }
-  /** Redis without an append-only file is a cache, although it saves a snapshot now and then. */
-  async #hasData({ folder, target }: TaskAnonymousVolume, task: TaskContainerVolumes): Promise<boolean> {
-    // A configuration file may have turned the append-only file on, which the command does not show.
-    if (findMemoryStore(this.#target.container, target)?.isRedis)
-      return (await readdir(folder)).some((name) => /^appendonly|\.aof$/.test(name));
-    return (await measureWrites(folder, task, (bytes) => bytes > 0)).isWritten;
   }
   async #run(): Promise<NextRun> {
     const { clock } = this.#deps;

@@ -23,7 +23,7 @@ import {
   selectRetainedVolumes,
   type RetainedVolume,
 } from '../../model/volume/anonymous.js';
-import { AnonymousWriteWatcher, type AnonymousWatchTarget } from './anonymous-watch.js';
+import { AnonymousWriteWatcher, createAnonymousVolumeProbe, type AnonymousWatchTarget } from './anonymous-watch.js';
 import type { VolumeEngine } from './engine.js';
 import { hasMark } from './marks.js';
 import { inspectTaskVolumes } from './task-volumes.js';
@@ -65,7 +65,7 @@ export class VolumeRetainer {
 
   watchWrites(target: AnonymousWatchTarget): AnonymousWriteWatcher {
     const { engine, clock, log } = this.#options;
-    return new AnonymousWriteWatcher({ client: engine.client, clock, log }, target);
+    return new AnonymousWriteWatcher({ probe: createAnonymousVolumeProbe(engine.client), clock, log }, target);
   }
 
   /**
