@@ -25,6 +25,12 @@ export const APP_VERSIONS = 3;
 
 export const getAppImage = ({ app }: Images, version: number): string => app.replace(/\d+$/, String(version));
 
+/** The app under a tag that moves. No host has it from the start. */
+export const MOVING_IMAGE = 'registry.test/acme/app:stable';
+
+export const getAppVersion = ({ image, env }: ContainerRun): number =>
+  Number(env['VERSION'] ?? /:(\d+)$/.exec(image)?.[1] ?? 1);
+
 export const listLaterAppImages = (images: Images): { name: string; version: number }[] =>
   Array.from({ length: APP_VERSIONS - 1 }, (_, index) => ({
     name: getAppImage(images, index + 2),
@@ -135,6 +141,33 @@ export interface ContainerRun {
   readonly exitCode?: number;
 }
 
+export interface Registry {
+  /** Lets MOVING_IMAGE name the image of the app that has these variables. */
+  publish(variables: Readonly<Record<string, string>>): void;
+}
+
+/** A run of the command that the leader starts for a commit. Its output is the log of `swarm stack follow`. */
+export interface CommitDeploy {
+  readonly commit: string;
+  readonly host: string;
+  readonly start: number;
+  /** Unset while it runs. */
+  readonly end?: number;
+  readonly outcome: Outcome;
+  readonly chunks: readonly { readonly at: number; readonly text: string }[];
+  /** The flags of `stack deploy` for what was approved, and for what it asks. */
+  readonly acceptedFlags: readonly string[];
+  readonly missingFlags: readonly string[];
+}
+
+export interface GitRepository {
+  readonly url: string;
+  /** Gives its one branch a commit with these files, and returns the id. */
+  push(files: Readonly<Record<string, string>>): string;
+  /** Returns all so far, oldest first. */
+  listDeploys(): readonly CommitDeploy[];
+}
+
 /** It begins with a swarm of all hosts, and the images on every host. */
 export interface Backend {
   readonly clock: Clock;
@@ -145,6 +178,9 @@ export interface Backend {
   readonly hasSubpaths: boolean;
   /** Whether `swarm node reboot` works. */
   readonly canReboot: boolean;
+  /** Without these, no image updates itself, and the operator deploys by hand. */
+  readonly registry?: Registry;
+  readonly repository?: GitRepository;
 
   getAddress(host: string): string;
   /** As `mkdir -p`, with write access for all. */

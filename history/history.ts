@@ -35,6 +35,8 @@ export type Effect =
 export interface Intent {
   /** Set if the command is harmless: without a fault, it must succeed as it is typed, and have these effects. */
   readonly expects?: readonly Effect[] | undefined;
+  /** Set if the command only looks at the effects of a push or a new image, which were asked for at this time. */
+  readonly requestedAt?: Millis | undefined;
   /** It is the first thing that `status` has advised for a problem. */
   readonly isAdvised?: boolean | undefined;
 }
@@ -45,6 +47,8 @@ export interface CommandRecord extends Interval, Intent {
   readonly args: readonly string[];
   /** Of a deploy: its stack file, which is JSON. */
   readonly stackFile?: string | undefined;
+  /** Set if the leader has run it for a commit. `args` are then those of a deploy by hand that does the same. */
+  readonly commit?: { readonly id: string; readonly hasEnded: boolean; readonly missingFlags: readonly string[] };
   /** To every question that it has asked. */
   readonly answer: 'y' | 'n';
   readonly outcome: Outcome;
@@ -98,8 +102,6 @@ export interface History {
   readonly hosts: readonly string[];
   /** The hosts that were managers at the start. */
   readonly managers: readonly string[];
-  /** The swarm has begun on the previous release. */
-  readonly isOutdated?: boolean;
   readonly sites: readonly Site[];
   /** In the order of their starts, like the calls. */
   readonly commands: readonly CommandRecord[];

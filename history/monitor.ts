@@ -29,7 +29,7 @@ export function parseStatus(output: string, at: Millis): StatusReport | undefine
   const { Time, Troubles = [], UnderWay = [], DataAtRisk = [] } = status;
   return {
     at,
-    isBusy: UnderWay.length > 0,
+    isBusy: UnderWay.some((work) => !work.includes(' does not follow branch ')),
     problems: Troubles.flatMap(({ Problems = [] }) =>
       Problems.map(({ Rule, Labels = {} }) => ({ rule: Rule, labels: Labels })),
     ),

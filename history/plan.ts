@@ -2,11 +2,11 @@
 import { MINUTE, SECOND, type Millis } from '../lib/clock.js';
 import { Dice } from '../sim/dice.js';
 import { APP_VERSIONS, FAULT_TYPES, type Fault, type Topology } from './backend.js';
-import { canBeUpgraded } from './operator/app-upgrades.js';
 import { COMMANDS } from './operator/commands.js';
 import { HOME, type OperatorPlan } from './operator/operator.js';
 import { EDITS, type EditName } from './project/edits.js';
-import { drawNamingTraits, drawProject, STORE_MEMBERS, type Project } from './project/project.js';
+import { canBeUpgraded, drawNamingTraits, drawProject, STORE_MEMBERS, type Project } from './project/project.js';
+import { TRAITS, type TraitName } from './project/traits.js';
 
 /**
  * The operator draws a command when its turn has come, since that depends on what earlier commands have done. Each step
@@ -48,7 +48,7 @@ export interface PlanOptions {
 
 const COMMAND_STEPS = 8;
 /** Beyond all seeds that are searched. */
-const APP_UPGRADE_STREAM = 2 ** 30;
+const [TRAIT_STREAM, APP_UPGRADE_STREAM] = [2 ** 29, 2 ** 30];
 /** Some faults end before a node counts as down, and some after. */
 const DURATIONS = [2, 10, 25, 50, 50].map((seconds) => seconds * SECOND);
 /** A volume with `x-on-loss: empty` waits for a minute, and one with `restore` for three. */
@@ -60,12 +60,19 @@ const OUTAGE_TYPES: readonly Fault['type'][] = [
 /** After the loss of a host, these could leave the swarm without a quorum for ever. */
 const MANAGER_COMMANDS = ['node promote', 'leave'];
 
+/** The commands without which a trait would have little effect. */
+const TRAIT_WEIGHTS: Partial<Record<TraitName, Plan['weights']>> = {
+  replicas: { 'service scale': 2 },
+  push: { 'stack deploy': 5 },
+};
+
 type UnnumberedStep = Omit<CommandStep, 'number'> | Omit<FaultStep, 'number'>;
 
 /** Returns the names that `only` accepts. */
 export const listVocabulary = (): string[] => [
   ...Object.keys(COMMANDS),
   ...FAULT_TYPES,
+  ...Object.keys(TRAITS),
   'outage',
   'lost-host',
   'upgrade',
@@ -128,13 +135,32 @@ function drawUpgrades(dice: Dice, { hosts }: Topology): Omit<CommandStep, 'numbe
   return [hosts.slice(0, count), hosts.slice(count)].map((upgrades) => ({ seed: dice.int(2 ** 31), upgrades }));
 }
 
-/** These have a random source of their own, so that they change no other draw. */
-function withAppUpgrades(seed: number, steps: readonly UnnumberedStep[], only: PlanOptions['only']): UnnumberedStep[] {
+/** Traits have a random source of their own, so that they change no other draw. */
+function withTraits(seed: number, drawn: Project, only: PlanOptions['only']): [Project, TraitName[]] {
+  const dice = new Dice(seed + TRAIT_STREAM);
+  const names: TraitName[] = [];
+  let project = drawn;
+  for (const name of Object.keys(TRAITS) as TraitName[]) {
+    const isThrown = dice.chance(TRAITS[name].share);
+    const changed = (only?.includes(name) ?? isThrown) ? TRAITS[name].add(project, dice) : undefined;
+    if (changed) names.push(name);
+    project = changed ?? project;
+  }
+  return [project, names];
+}
+
+/** So do these. An image that updates itself always gets some. */
+function withAppUpgrades(
+  seed: number,
+  steps: readonly UnnumberedStep[],
+  only: PlanOptions['only'],
+  isNeeded: boolean,
+): UnnumberedStep[] {
   const dice = new Dice(seed + APP_UPGRADE_STREAM);
   const isThrown = dice.chance(300);
   const all = [...steps];
   for (
-    let count = (only?.includes('app upgrade') ?? isThrown) ? dice.between(1, APP_VERSIONS - 1) : 0;
+    let count = isNeeded || (only?.includes('app upgrade') ?? isThrown) ? dice.between(1, APP_VERSIONS - 1) : 0;
     count > 0;
     count--
   )
@@ -155,7 +181,8 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
   };
   const topology = { ...drawTopology(dice), isOutdated: isDrawn('upgrade', 150) };
   const edits = (Object.keys(EDITS) as EditName[]).filter((name) => dice.chance(EDITS[name].share));
-  const project = drawNamingTraits(dice, drawProject(dice, topology), edits.includes('renameService'));
+  const plain = drawNamingTraits(dice, drawProject(dice, topology), edits.includes('renameService'));
+  const [project, traits] = withTraits(seed, plain, only);
   const commands = Object.entries(COMMANDS).filter(([name, { share }]) => isDrawn(name, share));
 
   // An automatic restore needs a long fault, so most projects that ask for one get that.
@@ -181,19 +208,23 @@ export function drawPlan(seed: number, { only, steps: kept }: PlanOptions = {}):
 
   const weights = commands
     .filter(([name]) => outage?.duration !== Infinity || !MANAGER_COMMANDS.includes(name))
+    // Only the managers' state says whose an anonymous volume is.
+    .filter(([name]) => !traits.includes('anonymous volume') || name !== 'leave')
     .map(([name, { weight = 1 }]) => [name, weight] as const);
   const mayUpgradeApp = project.services.some(canBeUpgraded);
-  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only) : steps).map((step, index) => ({
-    ...step,
-    number: index + 1,
-  }));
+  const numbered = (mayUpgradeApp ? withAppUpgrades(seed, steps, only, traits.includes('auto update')) : steps).map(
+    (step, index) => ({
+      ...step,
+      number: index + 1,
+    }),
+  );
   return {
     seed,
     topology,
     project,
-    edits,
+    edits: traits.includes('replicas') ? [...new Set([...edits, 'changeReplicas' as const])] : edits,
     mayLoseManager: mayLoseManager(topology, outage),
-    weights: Object.fromEntries(weights),
+    weights: Object.fromEntries([...weights, ...traits.flatMap((name) => Object.entries(TRAIT_WEIGHTS[name] ?? {}))]),
     steps: numbered.filter(({ number }) => kept?.includes(number) ?? true),
   };
 }

@@ -85,6 +85,7 @@ export async function playPlan(
     await observers;
     const recovery = { start: recoveryStart, end: clock.now() };
     await clients.audit();
+    operator.noteCommitDeploys();
     const { commands, edits, absences } = operator;
     const calls = clients.calls.toSorted((a, b) => a.start - b.start);
     const runs = await backend.listRuns();
@@ -92,7 +93,6 @@ export async function playPlan(
       start,
       hosts: plan.topology.hosts,
       managers: plan.topology.hosts.slice(0, plan.topology.managers),
-      isOutdated: plan.topology.isOutdated ?? false,
       sites: clients.sites,
       commands,
       edits,

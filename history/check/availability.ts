@@ -1,7 +1,8 @@
 /** Without a fault, a request fails only if the operator was told so, or has asked for it. */
 import { isDeepStrictEqual } from 'node:util';
+import { EXIT_CONVERTED } from '../../e2e/history/app/numbers.js';
 import { SECOND, type Millis } from '../../lib/clock.js';
-import type { ContainerRun } from '../backend.js';
+import { MOVING_IMAGE, type ContainerRun } from '../backend.js';
 import {
   getOutput,
   type CallRecord,
@@ -118,8 +119,17 @@ export class SiteTimeline {
           .map((command) => limit(this.#extendStop(service, command), this.#findStartDeadline(service, command))),
       ),
       ...this.#listUnawaitedStarts(),
+      ...this.#listAutomaticUpdates(),
       ...this.#listAnnouncements().map((line) => ({ ...line, start: line.start + line.hold - TOLERANCE })),
     ].filter((excuse) => excuse.start <= excuse.end);
+  }
+
+  /** With `x-auto-update`, the stack file asks for each such restart, and for the backup before it. */
+  #listAutomaticUpdates(): Interval[] {
+    const runs = listSiteRuns(this.#history, this.#site, 'SITE').filter(({ image }) => image.startsWith(MOVING_IMAGE));
+    return runs
+      .filter((run, index) => index > 0 && run.image !== runs[index - 1]?.image)
+      .map(({ start }) => limit({ start: start - RESTART_TIME, end: this.#findRecovery(start) }, start + RESTART_TIME));
   }
 
   /** With `service_started`, the stack file asks that the site go on to a new database before that is initialized. */
@@ -236,7 +246,7 @@ export class SiteTimeline {
   }
 
   /**
-   * It has a defect or is too old for its data, or a rollback of its service alone has made it call a service that the
+   * It has a defect, fails once or is too old for its data, or a rollback of its service alone has made it call a service that the
    * operator has removed.
    */
   #isBroken(container: ContainerRun): boolean {
@@ -256,7 +266,8 @@ export class SiteTimeline {
     );
     const isRemoved = (name: string | undefined): boolean =>
       name !== undefined && sameVersion.some((first) => isRemovedSince(first, `${this.#site.stack}_${name}`));
-    return 'DEFECT' in env || hasMetNewerData(container) || [env['DATABASE_HOST'], env['API_HOST']].some(isRemoved);
+    const hasFailed = hasMetNewerData(container) || container.exitCode === EXIT_CONVERTED;
+    return 'DEFECT' in env || hasFailed || [env['DATABASE_HOST'], env['API_HOST']].some(isRemoved);
   }
 
   #listServices(role: 'SITE' | 'NEEDED_BY'): string[] {

@@ -175,14 +175,24 @@ test('history checker: a rollback of one service may give it another subpath of 
     ...{ id: service, host, service, image: 'app:1', command: [], env: {}, start: 0 },
     mounts: [{ source: 'files', target: '/data', isReadOnly: true, directory: `${host}:volume/files/${subpath}` }],
   });
-  const judgeViewer = (host: string, subpath: string): string[] =>
+  const judgeViewer = (host: string, subpath: string, { worker = 'new', deployAt = 50 } = {}): string[] =>
     judge({
-      runs: [database('a', 'h1:volume/db1', 0), mount('shop_app', 'h1', 'new'), mount('shop_viewer', host, subpath)],
-      commands: [command(100, 'service rollback shop_viewer', '  volumes[/data].volume.subpath: new -> old')],
+      runs: [
+        database('a', 'h1:volume/db1', 0),
+        mount('shop_app', 'h1', 'new'),
+        mount('shop_worker', 'h1', worker),
+        mount('shop_viewer', host, subpath),
+      ],
+      commands: [
+        command(100, 'service rollback shop_viewer', '  volumes[/data].volume.subpath: new -> old'),
+        command(deployAt, 'stack deploy shop'),
+      ].sort((a, b) => a.start - b.start),
     });
   assert.deepEqual(judgeViewer('h1', 'old'), []);
   assert.deepEqual(judgeViewer('h1', 'other'), ['separated volume']);
   assert.deepEqual(judgeViewer('h2', 'old'), ['separated volume']);
+  assert.deepEqual(judgeViewer('h1', 'old', { worker: 'other' }), ['separated volume']);
+  assert.deepEqual(judgeViewer('h1', 'old', { deployAt: 150 }), ['separated volume']);
 });
 
 test('history checker: a request fails only with a fault, a line that names its site, or a stop that was asked for', () => {
@@ -238,41 +248,23 @@ test('history checker: an automatic rollback and the advice must bring the site 
   ]);
 });
 
-test('history checker: a rollback may return to a broken release only after a warning, or if its errors went unseen', () => {
-  const warning = 'Warning: revision 3 of stack shop has not finished, so a failure may return to revision 2';
-  const broken = (RELEASE: string, from: number, to: number): ContainerRun => ({
+test('history checker: a rollback must not return to a broken release, whatever the deploys have said', () => {
+  const broken = (from: number, to: number): ContainerRun => ({
     ...database(`web${from}`, '', from, to),
-    ...{ service: 'shop_blog', env: { SITE: 'blog', DEFECT: 'errors', RELEASE }, mounts: [] },
+    ...{ service: 'shop_blog', env: { SITE: 'blog', DEFECT: 'errors', RELEASE: '2' }, mounts: [] },
   });
-  const staysDown = (notice: string, ...later: ContainerRun[]): boolean => {
-    const output = `${notice}\nRolling back stack shop: returning to revision 2\nStack shop is back at revision 2 (stored as revision 5)`;
-    const commands = [
-      command(100, 'stack deploy shop', output, { outcome: 'failed' }),
-      command(200, 'stack deploy shop'),
-    ];
-    const runs = [database('a', 'h1:volume/db1', 0), broken('2', 50, 80), ...later];
-    return judge({ commands, runs }, failBetween(101, 202)).includes('failed rollback');
-  };
-  assert.equal(staysDown(warning, broken('2', 104, 202)), false);
-  assert.equal(staysDown('', broken('2', 104, 202)), true);
-  assert.equal(staysDown(warning.replace('revision 2', 'revision 1'), broken('2', 104, 202)), true);
-  assert.equal(staysDown(warning, broken('4', 102, 202)), true);
-  assert.equal(staysDown(warning), true);
-
-  const staysDownAfter = (result: string): boolean => {
-    const rollback =
-      'Rolling back stack shop: returning to revision 2\nStack shop is back at revision 2 (stored as revision 5)';
-    const commands = [
-      command(52, 'stack deploy shop', result),
-      command(100, 'stack deploy shop', rollback, { outcome: 'failed' }),
-      command(200, 'stack deploy shop'),
-    ];
-    const runs = [database('a', 'h1:volume/db1', 0), broken('2', 50, 80), broken('2', 104, 202)];
-    return judge({ commands, runs }, failBetween(101, 202)).includes('failed rollback');
-  };
-  assert.equal(staysDownAfter('Stack shop is deployed as revision 2'), false);
-  assert.equal(staysDownAfter('Stack shop is deployed as revision 1'), true);
-  assert.equal(staysDownAfter('Warning: shop_blog answers worse\nStack shop is deployed as revision 2'), true);
+  const output = [
+    'Warning: revision 3 of stack shop has not finished, so a failure may return to revision 2',
+    'Rolling back stack shop: returning to revision 2',
+    'Stack shop is back at revision 2 (stored as revision 5)',
+  ];
+  const commands = [
+    command(52, 'stack deploy shop', 'Stack shop is deployed as revision 2'),
+    command(100, 'stack deploy shop', output.join('\n'), { outcome: 'failed' }),
+    command(200, 'stack deploy shop'),
+  ];
+  const runs = [database('a', 'h1:volume/db1', 0), broken(50, 80), broken(104, 202)];
+  assert.ok(judge({ commands, runs }, failBetween(101, 202)).includes('failed rollback'));
 });
 
 test('history checker: it shares no code with the product but general utilities', () => {

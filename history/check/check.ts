@@ -8,7 +8,7 @@ import { checkQuestions } from './questions.js';
 import { checkFailovers, checkFirstDeploy, checkRecovery, checkRollbacks } from './recovery.js';
 import { checkRehearsals } from './rehearsals.js';
 import { checkDisplacements, checkSharedVolumes, checkSingleServers } from './servers.js';
-import { checkVersions } from './versions.js';
+import { checkOffers, checkVersions } from './versions.js';
 import type { Violation } from './violation.js';
 
 const HISTORY_CHECKS = [
@@ -20,6 +20,7 @@ const HISTORY_CHECKS = [
   checkBackups,
   checkSuspectBackups,
   checkRehearsals,
+  checkOffers,
 ];
 const SITE_CHECKS = [
   checkDurability,

@@ -184,7 +184,8 @@ function listStorageEdits(history: History, site: Site, servers: readonly Contai
         hasName(text, newStorage.name),
       ),
     );
-    return wasRunning && !isNamed
+    const leavesAnonymousData = deploys.some(({ args }) => args.includes('--accept=anonymous-data'));
+    return wasRunning && !isNamed && !leavesAnonymousData
       ? []
       : { start: last.start, end: last.start, allows, isUnfinished: true, isExplicit: true };
   });

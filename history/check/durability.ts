@@ -21,6 +21,7 @@ import {
   UNFINISHED_WORK_TIME,
 } from './facts.js';
 import { findBrokenPromise, findHarmfulAdvice, wasGivenUpWhileAway, type BrokenPromise } from './promises.js';
+import { mergeReplicas } from './replicas.js';
 import { listUnpreventableSharing } from './servers.js';
 import type { Violation } from './violation.js';
 
@@ -67,7 +68,7 @@ export function checkReads({ calls, sites }: History, site: Site): Violation[] {
 }
 
 export function checkDurability(history: History, site: Site): Violation[] {
-  const runs = new Map<string | undefined, ContainerRun>(history.runs.map((run) => [run.id, run]));
+  const runs = new Map<string | undefined, ContainerRun>(mergeReplicas(history.runs).map((run) => [run.id, run]));
   const answers = history.calls
     .filter((call) => call.site === site.name && call.outcome === 'ok')
     .map((call) => ({ ...call, run: runs.get(call.server) }));

@@ -7,19 +7,21 @@ import type { Violation } from './violation.js';
 
 /** After a fault, or work that a command has left to the managers, `status` must have said that all is well again. */
 function isUndisturbed({ faults, commands, reports }: History, command: CommandRecord): boolean {
+  const start = command.requestedAt ?? command.start;
   const unfinished = commands.filter(
-    (each) => each.start < command.start && !isRefused(each) && (isUnfinished(each) || changesSwarm(each)),
+    (each) => each.start < start && !isRefused(each) && (isUnfinished(each) || changesSwarm(each)),
   );
   const disturbedUntil = Math.max(
-    ...faults.filter(({ start }) => start <= command.end).map(({ end }) => end + AFTERMATH),
+    ...faults.filter((fault) => fault.start <= command.end).map(({ end }) => end + AFTERMATH),
     ...unfinished.map(({ end }) => end),
   );
   if (disturbedUntil === -Infinity) return true;
-  const report = reports.findLast(({ at }) => at <= command.start);
+  const report = reports.findLast(({ at }) => at <= start);
   return report !== undefined && report.at > disturbedUntil && report.problems.length === 0 && !report.isBusy;
 }
 
-function hasEffect(history: History, { start }: CommandRecord, effect: Effect, at: Millis): boolean {
+function hasEffect(history: History, command: CommandRecord, effect: Effect, at: Millis): boolean {
+  const start = command.requestedAt ?? command.start;
   if (effect.type === 'move') {
     const listHosts = (time: Millis): string[] =>
       listRunning(history, time)

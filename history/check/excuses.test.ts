@@ -1,7 +1,7 @@
 /** For each excuse of the checker: a history that it accepts, and one beyond its limit that it still rejects. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ContainerRun } from '../backend.js';
+import { MOVING_IMAGE, type ContainerRun } from '../backend.js';
 import type { CommandRecord, History } from '../history.js';
 import {
   command,
@@ -23,6 +23,24 @@ function assertDeadline(parts: Partial<History>, from: number, deadline: number)
   assert.deepEqual(judge(parts, failBetween(from, deadline)), []);
   assert.deepEqual(judge(parts, failBetween(from, deadline + 5)), UNANNOUNCED);
 }
+
+test('history excuses: an automatic update excuses an outage for a minute after the start of the new image', () => {
+  const listRuns = (digest: string): ContainerRun[] => [
+    database('a', ON_H1, 0),
+    ...[database('1', '', 0, 100), database(digest, '', 102)].map((run) => ({
+      ...run,
+      ...{
+        id: `web-${run.start}`,
+        service: 'shop_blog',
+        image: `${MOVING_IMAGE}@${run.id}`,
+        env: { SITE: 'blog' },
+        mounts: [],
+      },
+    })),
+  ];
+  assertDeadline({ runs: listRuns('2') }, 101, 162);
+  assert.deepEqual(judge({ runs: listRuns('1') }, failBetween(101, 105)), UNANNOUNCED);
+});
 
 test('history excuses: a fault excuses an outage for a minute after its end', () => {
   const faults = [fault('stall-daemon', 100, 102, 'h2')];

@@ -91,8 +91,9 @@ export function listSeparations({ faults, absences, managers }: History, host: s
   return merged;
 }
 
+/** `stack follow` changes services only through the deploys of commits, which have records of their own. */
 export const isReadOnly = (command: CommandRecord): boolean =>
-  /^(status|node ls|join-token)/.test(formatCommand(command));
+  /^(status|node ls|join-token|service ps|stack follow)/.test(formatCommand(command));
 
 export const isBackup = (command: CommandRecord): boolean => /^(stack|volume) backup /.test(formatCommand(command));
 

@@ -34,6 +34,53 @@ test('history checker: a restore returns what was confirmed before its backup be
   assert.deepEqual(judgeRestore({ commands: [command(50, 'volume backup shop_db1', '', FAILED), RESTORE] }, 20), []);
 });
 
+test('history checker: the way back from an upgrade gives up no more than status has said', () => {
+  const line = 'stack restore --set abc --allow-partial shop';
+  const judgeOffer = (loss: string, seconds: number): string[] => {
+    const status = command(
+      95,
+      'status',
+      `use "swarm ${line}". The set lacks a volume. That gives up ${loss} of writes`,
+    );
+    return judgeRestore({ commands: [status, command(100, line)] }, seconds);
+  };
+  assert.deepEqual(judgeOffer('84 seconds', 11), []);
+  assert.deepEqual(judgeOffer('84 seconds', 10), ['false promise']);
+  assert.deepEqual(judgeOffer('under a minute', 35), []);
+  assert.deepEqual(judgeOffer('under a minute', 34), ['false promise']);
+  assert.deepEqual(judgeOffer('an unknown span', 0), []);
+});
+
+test('history checker: a standby has what was confirmed before it began, and what status has counted on', () => {
+  const standby = { ...database('s', '', 30, 101, 'h2'), service: 'swarm-standby-x', env: {}, mounts: [] };
+  const runs = [database('a', ON_H1, 0, 102), standby, database('b', ON_H2, 102, undefined, 'h2')];
+  const judgePromotion = (seconds: number, reports: StatusReport[] = []): string[] =>
+    judge(
+      { runs, reports, commands: [command(100, 'volume use --standby shop_db1')] },
+      { contents: { b: range(0, seconds) } },
+    );
+  assert.deepEqual(judgePromotion(30), []);
+  assert.deepEqual(judgePromotion(0), ['incomplete restore']);
+  const reports = [reportRisk(70, 'standby', 60), reportRisk(95, 'backup', 10)];
+  assert.deepEqual(judgePromotion(60, reports), []);
+  assert.deepEqual(judgePromotion(59, reports), ['false promise']);
+});
+
+test('history checker: replicas that start in turn after a restore are one server, but not those on another copy', () => {
+  const judgeReplica = (directory: string): string[] => {
+    const runs = [database('a', ON_H1, 0, 102), database('b', ON_H1, 110), database('c', directory, 112)].map((run) =>
+      withSqlite(run),
+    );
+    const pickServer = (second: number): string => (second < 102 ? 'a' : second < 112 || second % 2 ? 'b' : 'c');
+    const answer = (second: number) =>
+      second >= 102 && second < 112 ? ({ outcome: 'failed', status: 503 } as const) : undefined;
+    const rules = judge({ runs, commands: [RESTORE] }, { pickServer, answer, contents: { c: range(0, 50) } });
+    return rules.filter((rule) => rule !== 'unannounced failures');
+  };
+  assert.deepEqual(judgeReplica(ON_H1), []);
+  assert.deepEqual(judgeReplica(ON_H2), ['lost numbers']);
+});
+
 test('history checker: a restore to a time owes what was confirmed before it, whatever is saved since', () => {
   const reports = [reportRisk(95, 'wal', 90)];
   const restore = command(100, 'volume restore --at 1970-01-01T00:00:20Z --yes shop_db1');

@@ -1,5 +1,5 @@
 /** The limits of a consent: which numbers must survive although the operator has accepted a loss. */
-import type { Millis } from '../../lib/clock.js';
+import { MINUTE, SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun } from '../backend.js';
 import {
   getOutput,
@@ -41,6 +41,7 @@ export interface BrokenPromise {
 }
 
 const RESTORED_SET = /: backup set \S+ of (\S+)/;
+const OFFERED_SET = /--set (\w+)[^"]*".*\. That gives up (?:under a minute|(\d+) (second|minute)s?) of writes/g;
 
 /** Returns undefined if the consent covers the loss of the number. */
 export function findBrokenPromise(history: History, consent: Consent, number: OwedNumber): BrokenPromise | undefined {
@@ -54,7 +55,30 @@ export function findBrokenPromise(history: History, consent: Consent, number: Ow
     const saved = `${fallback.volume} was saved until ${formatTime(history, promise.savedUntil)}`;
     return { rule: 'false promise', reason: `status said at ${formatTime(history, promise.at)} that ${saved}` };
   }
+  const offer = findOffer(history, consent.command);
+  if (offer && number.heldSince < offer.savedUntil) {
+    const loss = `the writes since ${formatTime(history, offer.savedUntil)} at most`;
+    return {
+      rule: 'false promise',
+      reason: `status said at ${formatTime(history, offer.at)} that this gives up ${loss}`,
+    };
+  }
   return undefined;
+}
+
+/** Returns what `status` has last said that the restore of this set gives up. It rounds that time. */
+function findOffer(
+  { commands }: History,
+  restore: CommandRecord | undefined,
+): { at: Millis; savedUntil: Millis } | undefined {
+  const offers = commands
+    .filter(({ args, end }) => args[0] === 'status' && end <= (restore?.start ?? -Infinity))
+    .flatMap((status) => [...getOutput(status).matchAll(OFFERED_SET)].map((match) => ({ at: status.start, match })));
+  const offer = offers.findLast(({ match: [, id = ''] }) => restore?.args.includes(id));
+  if (!offer) return undefined;
+  const [, , count, unit] = offer.match;
+  const span = count === undefined ? MINUTE : (Number(count) + 0.5) * (unit === 'minute' ? MINUTE : SECOND);
+  return { at: offer.at, savedUntil: offer.at - span };
 }
 
 /**
@@ -75,9 +99,13 @@ function findRequestedTime(command: CommandRecord | undefined): Millis | undefin
   return Number.isNaN(time) ? undefined : time;
 }
 
-/** Returns a time at or before which the restored backup began. */
-function findBackupStart({ commands }: History, { start, command }: Consent, fallback: Fallback): Millis {
-  if (fallback.source === 'standby') return -Infinity;
+/** Returns a time at or before which the restored backup began. A standby begins as a clone of all the data. */
+function findBackupStart({ commands, runs }: History, { start, command }: Consent, fallback: Fallback): Millis {
+  if (fallback.source === 'standby')
+    return Math.min(
+      start,
+      ...runs.filter(({ service }) => service.startsWith('swarm-standby-')).map((run) => run.start),
+    );
   const requestedTime = findRequestedTime(command);
   if (requestedTime !== undefined) return requestedTime;
   const { stack, volume, oldest = -Infinity } = fallback;
@@ -98,14 +126,15 @@ function findPromise(
   { volume, source }: Fallback,
   server: ContainerRun | undefined,
 ): { at: Millis; savedUntil: Millis } | undefined {
-  const isListed = (risk: VolumeRisk): boolean => risk.volume === volume;
+  // A standby keeps what it had when `status` has last counted on it.
+  const isListed = (risk: VolumeRisk): boolean =>
+    risk.volume === volume && (source !== 'standby' || ['standby', 'synchronous'].includes(risk.protection));
   const report = reports.findLast(({ at, risks }) => at <= start && risks.some(isListed));
   const risk = report?.risks.find(isListed);
   if (!report || !risk || findRequestedTime(command) !== undefined) return undefined;
   const { at } = report;
   const savedUntil = risk.protection === 'synchronous' ? at : (risk.savedUntil ?? -Infinity);
-  if (risk.protection === 'backup' || risk.protection === 'wal')
-    return source === 'standby' ? undefined : { at, savedUntil };
+  if (source === 'standby' || risk.protection === 'backup' || risk.protection === 'wal') return { at, savedUntil };
   // The promise is about the loss of one host, and a second fault may take the standby too.
   const hasSecondFault = faults.some(
     (fault) => fault.host !== server?.host && overlaps(fault, { start: at - AFTERMATH, end: start }),

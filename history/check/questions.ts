@@ -7,12 +7,17 @@ const EMPTY_DATA_FLAG = '--accept-empty-data';
 
 const readText = (command: CommandRecord): string => getOutput(command).replaceAll(/\s+/g, ' ');
 const asksForFlag = (command: CommandRecord, flag: string): boolean =>
-  isRefused(command) && readText(command).includes(`run swarm with ${flag}`);
+  isRefused(command) &&
+  (command.commit?.missingFlags.includes(flag) ?? readText(command).includes(`run swarm with ${flag}`));
 
 /** Returns the refusal that the command's flag answers, or "". The operator adds one flag after each refusal. */
 export function readAnsweredQuestion({ commands }: History, command: CommandRecord, flag: string): string {
   const position = command.args.indexOf(flag);
-  const question = position < 0 ? undefined : commands[commands.indexOf(command) - (command.args.length - position)];
+  if (position < 0) return '';
+  const earlier = commands.slice(0, commands.indexOf(command));
+  const question = command.commit
+    ? earlier.findLast((each) => each.commit?.id === command.commit?.id && asksForFlag(each, flag))
+    : earlier.at(position - command.args.length);
   return question ? readText(question) : '';
 }
 

@@ -1,7 +1,7 @@
 /** The rules on getting back to a site that serves. */
 import { SECOND, type Millis } from '../../lib/clock.js';
 import type { ContainerRun, RunMount } from '../backend.js';
-import { getOutput, type CommandRecord, type History, type Site } from '../history.js';
+import { getOutput, type History, type Site } from '../history.js';
 import { hasDirectory } from './consents.js';
 import {
   AFTERMATH,
@@ -27,7 +27,6 @@ const NEWER_DATA = /(?:has since used|would run without its data at \S+ which st
 /** The same, if the earlier directory was never written. A deploy's own warnings use these words too. */
 const LEFT_DATA =
   /(?:The data stays|They stay) in the (?:volume|folder) (\S+)(?=.*To go back without the later writes)/g;
-const SKIPS_UNFINISHED = /^Warning: revision \d+ of stack \S+ has not finished, .* return to revision (\d+)$/m;
 const NODE_CHANGE = /^node (update|promote|demote) /;
 
 export const AUTOMATIC_ROLLBACK = /^Rolling back stack |service rolled back|update rolled back/m;
@@ -46,29 +45,6 @@ function wouldLoseData({ calls, runs }: History, output: string): boolean {
   const hasWritten = (run: ContainerRun): boolean =>
     isPostgres(run) || calls.some(({ server, request }) => server === run.id && request.type === 'add');
   return runs.some((run) => newer.some((name) => hasDirectory(run, name)) && hasWritten(run));
-}
-
-/** Simulated proxies count no requests, so a release that only answers with errors may have passed as a good one. */
-function hasPassedWithErrors(history: History, site: Site, revision: string): boolean {
-  const deploy = history.commands.find((each) =>
-    getOutput(each).split('\n').includes(`Stack ${site.stack} is deployed as revision ${revision}`),
-  );
-  if (!deploy || getOutput(deploy).includes('answers worse')) return false;
-  return listSiteRuns(history, site, 'SITE').some(
-    (run) => run.env.DEFECT === 'errors' && overlaps(getLife(run), { start: deploy.end, end: deploy.end }),
-  );
-}
-
-/** Whether a rollback has rightly returned to a release that was broken before the deploy. */
-function hasReturnedToDefect(history: History, site: Site, command: CommandRecord, deadline: Millis): boolean {
-  const output = getOutput(command);
-  const target = /is back at revision (\d+) /.exec(output)?.[1];
-  if (target === undefined) return false;
-  if (SKIPS_UNFINISHED.exec(output)?.[1] !== target && !hasPassedWithErrors(history, site, target)) return false;
-  const broken = listSiteRuns(history, site, 'SITE').filter((run) => 'DEFECT' in run.env);
-  const former = broken.filter((run) => getLife(run).start < command.start).map((run) => run.env.RELEASE);
-  const current = broken.filter((run) => overlaps(getLife(run), { start: deadline - STEADY_TIME, end: deadline }));
-  return current.length > 0 && current.every((run) => former.includes(run.env.RELEASE));
 }
 
 function isWellAt(history: History, site: Site, end: Millis): boolean {
@@ -98,7 +74,6 @@ export function checkRollbacks(history: History, site: Site): Violation[] {
     );
     if (!hasWaited || hasFault || isTooOld || wouldLoseData(history, output)) return [];
     if (!isWellAt(history, site, start) || isWellAt(history, site, deadline)) return [];
-    if (hasReturnedToDefect(history, site, command, deadline)) return [];
     return { rule: 'failed rollback', site, at: deadline, output, message: `${site.name} stays down:\n${output}` };
   });
 }

@@ -127,12 +127,18 @@ export function checkDisplacements(history: History): Violation[] {
 const isRedisOnTmpfs = ({ image, command }: ContainerRun, { directory, isReadOnly }: RunMount): boolean =>
   image.startsWith('redis:') && command.length === 0 && !isReadOnly && /^[^:]+:tmpfs\//.test(directory);
 
-/** Whether a rollback of the service alone has said that it returns to the subpath that the mount has. */
-const hasRolledBackSubpath = (commands: readonly CommandRecord[], service: string, mount: RunMount): boolean =>
-  commands
+/** Whether the last change of the service was a rollback of it alone, which has named the subpath that the mount has. */
+function hasRolledBackSubpath(commands: readonly CommandRecord[], service: string, mount: RunMount): boolean {
+  const stack = service.slice(0, service.indexOf('_'));
+  const last = commands.findLastIndex(
+    (command) => command.args[1] === 'deploy' && command.args.includes(stack) && !isUnfinished(command),
+  );
+  return commands
+    .slice(last + 1)
     .filter((command) => formatCommand(command).startsWith('service rollback ') && command.args.includes(service))
     .flatMap((command) => [...getOutput(command).matchAll(/\.volume\.subpath: \S+ -> (\S+)$/gm)])
     .some(([, subpath]) => mount.directory.endsWith(`/${mount.source}/${subpath}`));
+}
 
 /** In the end, the containers that mount one volume see the same files, unless a command has said which does not. */
 export function checkSharedVolumes({ runs, recovery, commands }: History): Violation[] {
@@ -145,9 +151,10 @@ export function checkSharedVolumes({ runs, recovery, commands }: History): Viola
     .flatMap((run) => run.mounts.map((mount) => ({ ...mount, service: run.service, run })))
     .filter(({ service, source }) => !isAnnounced(service, source));
   return [...Map.groupBy(mounts, ({ source }) => source)].flatMap(([source, users]) => {
-    const comparesHosts = users.some((user) => hasRolledBackSubpath(commands, user.service, user));
-    const locate = ({ directory }: RunMount): string => (comparesHosts ? directory.replace(/\/.*/, '') : directory);
-    const directories = [...new Set(users.map(locate))];
+    // The subpath that the operator has asked for must be in the same copy of the volume as that of the others.
+    const others = users.filter((user) => !hasRolledBackSubpath(commands, user.service, user));
+    const hosts = new Set(users.map(({ directory }) => directory.replace(/\/.*/, '')));
+    const directories = [...new Set((hosts.size > 1 ? users : others).map(({ directory }) => directory))];
     const services = [...new Set(users.map(({ service }) => service))];
     if (source.startsWith('/') || directories.length < 2 || services.length < 2) return [];
     if (users.every((user) => isRedisOnTmpfs(user.run, user))) return [];

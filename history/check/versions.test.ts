@@ -26,6 +26,16 @@ test('history check: an older version meets newer data only if the operator has 
   assert.deepEqual(judgeOlderStart(upgrade(100, 2), accept(140)), []);
 });
 
+test('history check: status offers no way back once the sites have worked for five minutes', () => {
+  const judgeOffer = (at: number): string[] =>
+    judge({
+      commands: [command(at, 'status', '  To go back, use "swarm stack restore --set abc shop"')],
+      runs: [database('a', 'h1:volume/db1', 0), app(2, 20, 21)],
+    });
+  assert.deepEqual(judgeOffer(330), []);
+  assert.deepEqual(judgeOffer(340), ['false alarm']);
+});
+
 test('history check: the way back from an upgrade has each number from before its set', () => {
   const restore = command(200, 'stack restore --set abc shop', 'shop: backup set abc of 1970-01-01T00:01:40Z');
   const runs = [database('a', 'h1:volume/db1', 0, 201), database('b', 'h1:volume/db1', 201)];

@@ -1,6 +1,7 @@
 /** No older version of the app starts on data that a newer one has converted, unless the operator has accepted that. */
-import type { ContainerRun } from '../backend.js';
-import type { CommandRecord, History, Site } from '../history.js';
+import { MINUTE, type Millis } from '../../lib/clock.js';
+import { getAppVersion, type ContainerRun } from '../backend.js';
+import { getOutput, type CommandRecord, type History, type Site } from '../history.js';
 import {
   describeRun,
   findData,
@@ -9,14 +10,29 @@ import {
   hasMetNewerData,
   isRefused,
   listSiteRuns,
+  overlaps,
 } from './facts.js';
 import type { Violation } from './violation.js';
 
-interface StackFile {
-  readonly services: Readonly<Record<string, { deploy?: { update_config?: { failure_action?: string } } }>>;
-}
+/** The manual says that the offer of a way back ends when the service has worked for so long. */
+export const OFFER_TIME: Millis = 5 * MINUTE;
+/** For a container that has started to pass its checks. */
+const SLACK: Millis = MINUTE / 4;
 
-const getVersion = ({ image }: ContainerRun): number => Number(/:(\d+)/.exec(image)?.[1] ?? 1);
+/** A restore gives up writes, so `status` does not go on offering one for a stack that works. */
+export function checkOffers({ commands, calls, runs, faults }: History): Violation[] {
+  return commands.flatMap((command): Violation[] => {
+    const [offer] = /"swarm stack restore --set [^"]+"/.exec(getOutput(command)) ?? [];
+    if (command.args[0] !== 'status' || offer === undefined) return [];
+    const lately = { start: command.start - OFFER_TIME - SLACK, end: command.end };
+    const isSteady =
+      !runs.some(
+        (run) => 'SITE' in run.env && [run.start, run.end ?? 0].some((at) => overlaps({ start: at, end: at }, lately)),
+      ) && ![...faults, ...calls.filter(({ outcome }) => outcome !== 'ok')].some((each) => overlaps(each, lately));
+    const message = `status offers ${offer}, though all sites have worked for minutes:\n${getOutput(command)}`;
+    return isSteady ? [{ rule: 'false alarm', at: command.end, message, command }] : [];
+  });
+}
 
 export function checkVersions(history: History, site: Site): Violation[] {
   const run = listSiteRuns(history, site, 'SITE').find(
@@ -27,9 +43,11 @@ export function checkVersions(history: History, site: Site): Violation[] {
   return [{ rule: 'older version', at: run.start, message, site }];
 }
 
-function isUnasked({ runs, commands, isOutdated = false }: History, { stack, key }: Site, run: ContainerRun): boolean {
+function isUnasked({ runs, commands }: History, { stack, key }: Site, run: ContainerRun): boolean {
   const newer = runs
-    .filter((other) => other.env['SITE'] === key && other.start <= run.start && getVersion(other) > getVersion(run))
+    .filter(
+      (other) => other.env['SITE'] === key && other.start <= run.start && getAppVersion(other) > getAppVersion(run),
+    )
     .sort((a, b) => a.start - b.start);
   const last = newer.at(-1);
   // The operator has let another service, such as that of a second stack, use this data.
@@ -41,25 +59,15 @@ function isUnasked({ runs, commands, isOutdated = false }: History, { stack, key
   // No set has a host folder, and the upgrade has asked about that.
   if (isRestored && !findData(run)?.directory.includes(':volume/')) return false;
   // A set may be from a time when the operator had accepted the older version.
-  const since = isRestored ? -Infinity : (upgrade?.start ?? -Infinity);
-  const name = run.service.slice(stack.length + 1);
-  // The previous release takes any request for a rollback as consent.
-  const isConsent = (command: CommandRecord): boolean =>
-    (command.start >= since && command.args.includes('--accept=earlier-image')) ||
-    (isOutdated && (hasWrittenRollback(command, name) || (command.start >= since && asksForRollback(command))));
+  const upgradedAt = upgrade?.start ?? newer.find(({ image }) => image === last.image)?.start ?? -Infinity;
+  const since = isRestored ? -Infinity : upgradedAt;
+  const isConsent = ({ end, args }: CommandRecord): boolean => end >= since && args.includes('--accept=earlier-image');
   return !ofStack.some(isConsent) && !taken.some((command) => command.start >= since && returnsToEarlierState(command));
 }
 
 const givesImage = ({ args, stackFile = '' }: CommandRecord, { image }: ContainerRun): boolean =>
   args.includes(image) || stackFile.includes(`"${image}"`);
 
-const asksForRollback = (command: CommandRecord): boolean =>
-  /^(stack|service) rollback |--rollback-on-failure/.test(formatCommand(command));
-
 /** These change only the data or only the specifications, so the operator has chosen how they fit together. */
 const returnsToEarlierState = (command: CommandRecord): boolean =>
   foundsSwarm(command) || /^volume (restore|use) |^node restore/.test(formatCommand(command));
-
-const hasWrittenRollback = ({ stackFile }: CommandRecord, service: string): boolean =>
-  stackFile !== undefined &&
-  (JSON.parse(stackFile) as StackFile).services[service]?.deploy?.update_config?.failure_action === 'rollback';

@@ -26,7 +26,13 @@ export type Violation = Base &
     | { readonly rule: 'damaged database'; readonly site: Site; readonly server: ContainerRun | undefined }
     | { readonly rule: 'invented numbers' | 'no failover' | 'older version'; readonly site: Site }
     | {
-        readonly rule: 'needless refusal' | 'needless question' | 'no effect' | 'no backup' | 'false suspicion';
+        readonly rule:
+          | 'needless refusal'
+          | 'needless question'
+          | 'no effect'
+          | 'no backup'
+          | 'false suspicion'
+          | 'false alarm';
         readonly command: CommandRecord;
       }
     | { readonly rule: 'missed schedule'; readonly volume: string }

@@ -3,10 +3,11 @@ import { getOutput } from '../history.js';
 import { MAIN_STACK } from '../project/stack-file.js';
 import { join, removeNode } from './hosts.js';
 import type { Operator } from './operator.js';
+import { push } from './pushes.js';
 
 /** With an operand or a flag. Without one, the text only names a command. */
 const COMMAND = /"swarm ((?:node|route|service|stack|task|volume) [\w-]+ [^"]+)"/g;
-const READ_ONLY = /^\S+ (ps|why|inspect|history|backups|ls|logs|diff|plan) |--dry-run/;
+const READ_ONLY = /^\S+ (ps|why|inspect|history|backups|ls|logs|diff|plan) |--dry-run|^stack follow .*--log/;
 /** These need a choice that only a person can make, such as a file's name. */
 const HAS_PLACEHOLDER = /\b(?!NODE\b)[A-Z]{3,}\b|^volume cp /;
 const REDEPLOY = /deploy the current file of stack (\S+) again/gi;
@@ -55,6 +56,8 @@ export async function applyRemedy(operator: Operator, line: string): Promise<voi
     await operator.deploy(stack, words.filter((word) => word.startsWith('--')).join(' '), { accepts: true });
     return;
   }
+  // The commit that has failed or waits may no longer be what the file says.
+  if (line.startsWith('stack follow ')) return void (await push(operator, { accepts: true }));
   if (line.startsWith('node rm ')) {
     const [rows, words] = [await operator.listNodes(), line.split(' ')];
     for (const row of rows.filter(({ id, host }) => words.includes(id) || words.includes(host)))

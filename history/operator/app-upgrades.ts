@@ -1,18 +1,20 @@
 /** The operator gives a site the next version of its image. Afterwards, they may take the way back, or try to roll back. */
-import { SECOND, sleep } from '../../lib/clock.js';
+import { SECOND, sleep, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
-import { APP_VERSIONS } from '../backend.js';
+import { APP_VERSIONS, getAppVersion } from '../backend.js';
+import { OFFER_TIME } from '../check/versions.js';
 import { getOutput, type CommandRecord } from '../history.js';
 import { repairRelease } from '../project/edits.js';
-import { listStorage, type Service } from '../project/project.js';
+import { canBeUpgraded, listStorage, type Service } from '../project/project.js';
 import { findFolder, getImage, MAIN_STACK } from '../project/stack-file.js';
 import { applyRemedy, isUpgradeRestore, readRemedies } from './advice.js';
 import { hasStack } from './commands.js';
-import { formatService, isInOrder, listReleaseEffects } from './expectations.js';
+import { describeContainers, formatService, isInOrder, listReleaseEffects } from './expectations.js';
 import type { Operator } from './operator.js';
+import { drawPush, push } from './pushes.js';
 
-export const canBeUpgraded = ({ id, savesAtStop }: Service): boolean =>
-  id === 'blog' || (id === 'notes' && !savesAtStop);
+/** The check of `x-auto-update` is due every minute, and a backup may come first. */
+const AUTO_UPDATE_TIME: Millis = 150 * SECOND;
 
 /** No set has the folders of hosts, so an upgrade may ask about them. A copy gets them read-only, or not at all. */
 const isInSets = (service: Service): boolean => listStorage(service).every((storage) => !findFolder(storage));
@@ -21,27 +23,68 @@ export async function upgradeApp(operator: Operator, dice: Dice): Promise<void> 
   const [before, wasInOrder] = [operator.project, isInOrder(operator)];
   const sites = before.services.filter((each) => canBeUpgraded(each) && (each.version ?? 1) < APP_VERSIONS);
   if (!hasStack(operator) || sites.length === 0) return;
-  const site = dice.pick(sites);
+  const site = sites.find(({ updatesItself }) => updatesItself) ?? dice.pick(sites);
   const defect = dice.chance(600) ? dice.pick(['exit', 'exit', 'exit-later'] as const) : undefined;
-  const next = { ...site, version: (site.version ?? 1) + 1, release: site.release + 1, defect };
+  const failsOnce = !defect && site.id === 'notes' && dice.chance(400);
+  const { updatesItself = false } = site;
+  // An image that updates itself changes nothing in the file.
+  const release = site.release + Number(!updatesItself);
+  const next = {
+    ...site,
+    version: (site.version ?? 1) + 1,
+    release,
+    defect,
+    failsOnce,
+    isDefectInImage: updatesItself,
+  };
   const services = (repairRelease(before)?.project ?? before).services.map((each) =>
     each.id === site.id ? next : each,
   );
-  const description = `${site.name}: version ${next.version} of its image${defect ? `, with the defect ${defect}` : ''}`;
+  const flaw = defect ? `, with the defect ${defect}` : failsOnce ? ', whose first start fails' : '';
+  const description = `${site.name}: version ${next.version} of its image${flaw}`;
   operator.edit({ project: { ...before, services }, description });
   const skip = dice.chance(100) ? '--no-backup' : '';
-  const rehearses = skip === '' && before.backup === 'stack' && dice.chance(500);
-  const isHarmless = wasInOrder && !defect && (before.backup !== 'stack' || before.services.every(isInSets));
+  const rehearses = skip === '' && before.backup === 'stack' && dice.chance(500) && !updatesItself;
+  const isHarmless = wasInOrder && flaw === '' && (before.backup !== 'stack' || before.services.every(isInSets));
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
   const flags = `--prune ${rehearses ? '--rehearse' : skip} ${dice.chance(400) ? '--rollback-on-failure' : ''}`;
-  const { outcome } = await (dice.chance(300)
-    ? updateImage(operator, next, skip)
-    : operator.deploy(MAIN_STACK, flags, { accepts: dice.chance(700), expects }));
+  const bringImage = async (): Promise<boolean> => {
+    if (updatesItself && dice.chance(750)) return waitForImage(operator, next, isHarmless);
+    if (!updatesItself && dice.chance(300)) return (await updateImage(operator, next, skip)).outcome === 'ok';
+    const [options, pushing] = [{ accepts: dice.chance(700), expects }, drawPush(operator, dice)];
+    const record = await (pushing
+      ? push(operator, { ...options, ...pushing })
+      : operator.deploy(MAIN_STACK, flags, options));
+    return record?.outcome === 'ok';
+  };
+  const hasSucceeded = await bringImage();
+  if (failsOnce && dice.chance(500)) {
+    await sleep(operator.backend.clock, OFFER_TIME + 30 * SECOND);
+    return void (await operator.run('status'));
+  }
   if (dice.chance(400)) return tryEarlierImage(operator, dice, site);
-  if (outcome === 'ok' || !dice.chance(800)) return;
+  if (hasSucceeded || !dice.chance(800)) return;
   await sleep(operator.backend.clock, dice.pick([0, 10, 40]) * SECOND);
   const wayBack = (await readRemedies(operator)).find(isUpgradeRestore);
   if (wayBack !== undefined) await applyRemedy(operator, wayBack);
+}
+
+/** Returns whether the managers have given the service a version that works. */
+async function waitForImage(operator: Operator, service: Service, isHarmless: boolean): Promise<boolean> {
+  const { backend } = operator;
+  const [name, requestedAt] = [formatService(service), backend.clock.now()];
+  const hasStarted = async (): Promise<boolean> =>
+    (await backend.listRuns()).some(
+      (run) => run.service === name && run.start >= requestedAt && getAppVersion(run) === service.version,
+    );
+  while (backend.clock.now() < requestedAt + AUTO_UPDATE_TIME && !(await hasStarted()))
+    await sleep(backend.clock, SECOND);
+  // Each replica is watched for a while.
+  await sleep(backend.clock, 20 * SECOND * service.replicas);
+  const effects = describeContainers(service, { env: { VERSION: String(service.version) } });
+  await operator.run(`service ps ${name}`, { expects: isHarmless ? effects : undefined, requestedAt });
+  operator.isFileDeployed = isHarmless && (await hasStarted());
+  return !service.defect && (await hasStarted());
 }
 
 /** If the swarm asks, the operator mostly restores the set that it offers. They accept only a rollback. */
@@ -64,8 +107,12 @@ async function tryEarlierImage(operator: Operator, dice: Dice, earlier: Service)
 }
 
 function updateImage(operator: Operator, service: Service, flags: string): Promise<CommandRecord> {
-  const { release, defect } = service;
-  const variables = `--env-add RELEASE=${release} ${defect ? `--env-add DEFECT=${defect}` : '--env-rm DEFECT'}`;
+  const { release, defect, failsOnce } = service;
+  const variables = [
+    `--env-add RELEASE=${release}`,
+    defect ? `--env-add DEFECT=${defect}` : '--env-rm DEFECT',
+    failsOnce ? '--env-add EXITS_AFTER_CONVERSION=1' : '--env-rm EXITS_AFTER_CONVERSION',
+  ].join(' ');
   const image = `--no-resolve-image --image ${getImage(service, operator.backend.images)}`;
   return operator.runWithConsent(`service update ${image} ${variables} ${flags} ${formatService(service)}`, true);
 }

@@ -3,14 +3,15 @@ import type { Dice } from '../../sim/dice.js';
 import { AUTOMATIC_ROLLBACK, ROLLBACK_TIME } from '../check/recovery.js';
 import { getOutput, type CommandRecord, type Effect } from '../history.js';
 import { applyEdit, EDITS, repairRelease } from '../project/edits.js';
-import type { Service } from '../project/project.js';
+import { canShareData, type Service } from '../project/project.js';
 import { findFolder, getImage, listSites, listVolumeNames } from '../project/stack-file.js';
 import { MAIN_STACK, SECOND_STACK, VARIABLE } from '../project/stack-file.js';
 import { applyRemedy, readRemedies } from './advice.js';
 import { describeContainers, expectEffects, formatService, isInOrder } from './expectations.js';
 import { listMoveEffects, listReleaseEffects, listRollbackEffects, listVariableEffects } from './expectations.js';
 import { backUpManagers, init, isHomeNode, join, leave, removeNode, restoreManagers } from './hosts.js';
-import { HOME, type Operator } from './operator.js';
+import { COMMIT_FLAGS, HOME, type Operator } from './operator.js';
+import { drawPush, push } from './pushes.js';
 
 export interface CommandKind {
   /** In how many of a thousand seeds it is drawn. */
@@ -34,8 +35,10 @@ const hasRun = ({ commands }: Operator, pattern: RegExp): boolean =>
 
 const flag = (dice: Dice, share: number, text: string): string => (dice.chance(share) ? text : '');
 const drawAnswer = (dice: Dice): { answer: 'y' | 'n' } => ({ answer: dice.chance(700) ? 'y' : 'n' });
-const listVolumes = ({ project }: Operator): string[] =>
-  project.services.flatMap((service) => listVolumeNames(service, MAIN_STACK));
+const listVolumes = ({ project, anonymousVolumes }: Operator): string[] => [
+  ...project.services.flatMap((service) => listVolumeNames(service, MAIN_STACK)),
+  ...anonymousVolumes,
+];
 const pickVolume = (operator: Operator, dice: Dice): string => dice.pick(listVolumes(operator));
 const pickService = ({ project }: Operator, dice: Dice): Service => dice.pick(project.services);
 
@@ -70,19 +73,26 @@ async function deploy(operator: Operator, dice: Dice): Promise<void> {
   }
   const { services } = operator.project;
   const canConvert = services.some(({ storage }) => storage?.type === 'existing project folder');
-  const flags = [
-    flag(dice, 600, '--prune'),
-    flag(dice, 600, '--rollback-on-failure'),
-    flag(dice, 100, '--detach'),
-    flag(dice, canConvert ? 400 : 0, '--convert-folders'),
-  ];
+  const pushing = drawPush(operator, dice);
+  const flags = pushing
+    ? COMMIT_FLAGS
+    : [
+        flag(dice, 600, '--prune'),
+        flag(dice, 600, '--rollback-on-failure'),
+        flag(dice, 100, '--detach'),
+        flag(dice, canConvert ? 400 : 0, '--convert-folders'),
+      ];
   risks.delete('none');
   if (flags.includes('--prune')) risks.delete('orphan');
   // No rollback undoes a conversion, so it is refused together with --rollback-on-failure.
   const isHarmless =
     wasInOrder && risks.size === 0 && !flags.includes('--detach') && !flags.includes('--convert-folders');
   const expects = isHarmless ? listReleaseEffects(before, operator.project) : undefined;
-  const record = await operator.deploy(MAIN_STACK, flags.join(' '), { accepts: dice.chance(700), expects });
+  const options = { accepts: dice.chance(700), expects };
+  const record = await (pushing
+    ? push(operator, { ...options, ...pushing })
+    : operator.deploy(MAIN_STACK, flags.join(' '), options));
+  if (!record) return;
   if (isHarmless) operator.harmlessDeploy = { record, before };
   if (record.outcome === 'failed' && AUTOMATIC_ROLLBACK.test(getOutput(record)))
     await operator.waitUntilSteady(ROLLBACK_TIME);
@@ -104,8 +114,29 @@ function createService(operator: Operator, dice: Dice): Promise<unknown> {
   return runWithUndo(operator, line, `service rm ${EXTRA_SERVICE}`);
 }
 
-/** Only a service without data can have more replicas, unless the swarm knows that it is a database. */
+/** The replicas must share the data. If they cannot, the swarm must keep the others from serving, or refuse. */
+async function scaleWithData(operator: Operator, dice: Dice, service: Service): Promise<void> {
+  const [name, replicas] = [formatService(service), dice.pick([1, 2, 3].filter((count) => count !== service.replicas))];
+  const undoing = `service scale ${name}=${service.replicas}`;
+  if (canShareData(service))
+    return runWithUndo(
+      operator,
+      `service scale ${name}=${replicas}`,
+      undoing,
+      describeContainers(service, { count: replicas }),
+    );
+  if (dice.chance(600)) return runWithUndo(operator, `service scale --detach ${name}=${replicas}`, undoing);
+  const { project } = operator;
+  const services = project.services.map((each) => (each === service ? { ...each, replicas } : each));
+  operator.edit({ project: { ...project, services }, description: `${service.name}: replicas: ${replicas}` });
+  if ((await operator.deploy(MAIN_STACK, '--prune --detach')).outcome !== 'failed') operator.undoings.add(undoing);
+  operator.edit({ project, description: `${service.name}: replicas: ${service.replicas} again` });
+}
+
+/** Of the other services, only one without data gets more replicas, or one that the swarm knows to be a database. */
 async function scale(operator: Operator, dice: Dice): Promise<void> {
+  const withData = operator.project.services.find(({ mayScale }) => mayScale);
+  if (withData && dice.chance(800)) return scaleWithData(operator, dice, withData);
   const service = dice.pick(
     operator.project.services.filter(({ program }) => program !== 'store' && program !== 'job'),
   );

@@ -34,6 +34,8 @@ async function listTypedLines(seed: number): Promise<string[]> {
   const backend: Partial<Backend> = {
     ...{ clock: run.around.clock, images: IMAGES, hasNfs: true, hasSubpaths: true, canReboot: true },
     ...{ getAddress: String, createFolder: done, createLink: done, addBackupTarget: done },
+    listRuns: () => Promise.resolve([]),
+    repository: { url: 'https://git.test/shop.git', push: () => 'abc', listDeploys: () => [] },
     run: ({ args, onOutput }) => {
       if (args[1] === 'ls') onOutput(rows.join(''));
       return Promise.resolve('ok');
@@ -44,7 +46,7 @@ async function listTypedLines(seed: number): Promise<string[]> {
     await backUpManagers(operator);
     for (const step of plan.steps) if ('seed' in step) await takeStep(operator, step);
   })();
-  await run.advance(600_000);
+  await run.advance(3_600_000);
   await playing;
   return operator.commands.map(({ args }) => args.join(' '));
 }

@@ -26,15 +26,13 @@ export const EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'The projects declare their secret in the file, and a config takes the same path': ['secret', 'config'],
   'The test is about the default settings of a swarm, and projects choose `x-on-loss` themselves': ['update'],
   'It needs a Docker Swarm': ['migrate load'],
-  'A push needs git and a builder, which simulated hosts lack. Its deploy takes the path of "stack deploy", which is drawn':
-    ['stack follow', 'stack deploy-commit'],
+  'Only the leader runs it, for each push that is drawn': ['stack deploy-commit'],
 };
 
 /** The `x-` keys of stack files and the backup methods that no project has, by their reasons. */
 export const FEATURE_EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'They change who is told or allowed what, and no task or data': ['x-alerts', 'x-exec', 'x-keep-logs', 'x-last-lines'],
   'It only does for each upgrade what "stack deploy --rehearse" does, which is drawn': ['x-rehearse'],
-  'It needs a registry, and the hosts have none': ['x-auto-update'],
   'Simulated tasks use no processor time, and the checker would not know how many must run': ['x-autoscale'],
   'The model of the proxy has no weights and no sessions': ['x-canary', 'x-sticky'],
   'They waive a guard for data that visitors write to, so a loss would not be due to the swarm': [
@@ -43,9 +41,7 @@ export const FEATURE_EXCLUSIONS: Readonly<Record<string, readonly string[]>> = {
   'The simulated hosts back up only volumes': ['x-backup-include'],
   'The app has no schema that a release would have to migrate': ['x-pre-deploy'],
   'It only starts by itself what "service rebalance" does, which is drawn': ['x-rebalance'],
-  'The swarm finds out by itself that the shared folder is shared, and that services share a volume': [
-    ...['x-shared', 'x-shared-paths'],
-  ],
+  'The swarm finds out by itself that the shared folder is shared': ['x-shared-paths'],
   "It is Docker's key for CSI volumes, which the product does not have": ['x-cluster-spec'],
   'It gives a project folder the keys of a volume, which are drawn on volumes': ['x-folder'],
 };

@@ -1,20 +1,31 @@
 /** The person who runs the swarm: what they have in their files and in their head, and the record of what they type. */
+import { must } from '../../lib/assert.js';
 import { sleep, SECOND, type Millis } from '../../lib/clock.js';
 import type { Dice } from '../../sim/dice.js';
-import { BACKUP_TARGET, type Backend, type Topology } from '../backend.js';
+import { BACKUP_TARGET, type Backend, type CommitDeploy, type Topology } from '../backend.js';
 import { Clients } from '../clients.js';
 import { getOutput, type Absence, type CommandRecord, type EditRecord, type Intent } from '../history.js';
 import type { Edit, EditName } from '../project/edits.js';
 import { listStorage, type Project } from '../project/project.js';
-import { findFolder, LINK, listSites, MAIN_STACK, renderFiles, STACK_FILE } from '../project/stack-file.js';
+import {
+  findFolder,
+  LINK,
+  listSites,
+  MAIN_STACK,
+  renderFiles,
+  renderImageVariables,
+  STACK_FILE,
+} from '../project/stack-file.js';
 
 /** The operator's checkout is on this host, so it stays a manager, and founds each new swarm. */
 export const HOME = 'h1';
-const COMMAND_TIMEOUT: Millis = 90 * SECOND;
+export const COMMAND_TIMEOUT: Millis = 90 * SECOND;
+/** What a commit's deploy does, in the flags of `stack deploy`. */
+export const COMMIT_FLAGS = ['--prune', '--rollback-on-failure'];
 const STEADY_TIME: Millis = 5 * SECOND;
 const POLL: Millis = 500;
 const CONSENT_FLAG =
-  /(?<=run swarm with )--accept(-(older|empty)-data| earlier-image| upgrade-without-backup)|(?<=the backup before the upgrade .*)--no-backup/;
+  /(?<=run swarm with )--accept(-(older|empty)-data| earlier-image| upgrade-without-backup| anonymous-data)|(?<=the backup before the upgrade .*)--no-backup/;
 
 /** The part of a plan that the operator knows. */
 export interface OperatorPlan {
@@ -69,6 +80,11 @@ export class Operator {
   managersBackup: { readonly file: string; readonly hosts: Set<string> } | undefined;
   /** The hosts that will never return. */
   readonly lostHosts = new Set<string>();
+  /** The anonymous volumes that `swarm volume ls` shows for the main stack. */
+  anonymousVolumes: readonly string[] = [];
+  /** The stack file of each commit. */
+  readonly #commits = new Map<string, string | undefined>();
+  readonly #commitRecords = new Map<CommitDeploy, CommandRecord>();
   readonly #absences: Absence[] = [];
   readonly #absentSince = new Map<string, Millis>();
   readonly #prepared = new Set<string>();
@@ -77,7 +93,9 @@ export class Operator {
   constructor(backend: Backend, plan: OperatorPlan, trace: (line: string) => void) {
     this.backend = backend;
     this.plan = plan;
-    this.versions = [plan.project];
+    const services = plan.project.services.map((each) => (backend.registry ? each : { ...each, updatesItself: false }));
+    this.versions = [{ ...plan.project, services }];
+    this.#publishImage();
     this.clients = new Clients(backend, () => this.nodes);
     this.#trace = trace;
   }
@@ -126,6 +144,33 @@ export class Operator {
     this.edits.push({ ...record, at: this.backend.clock.now() });
     this.isFileDeployed = false;
     this.#trace(`edit: ${record.description}`);
+    this.#publishImage();
+  }
+
+  /** Pushes the files, and returns the id of the commit. */
+  commit(files: Readonly<Record<string, string>>): string {
+    const id = must(this.backend.repository, 'a repository').push(files);
+    this.#commits.set(id, files[STACK_FILE]);
+    this.#trace(`git push: ${id.slice(0, 7)}`);
+    return id;
+  }
+
+  /** Records what the leader has done for commits so far, among the operator's own commands. */
+  noteCommitDeploys(): void {
+    for (const deploy of this.backend.repository?.listDeploys() ?? []) {
+      const known = this.#commitRecords.get(deploy);
+      if (known?.commit?.hasEnded) continue;
+      const record = Object.assign(known ?? {}, this.#toRecord(deploy));
+      if (deploy.end !== undefined) {
+        const lines = record.lines.map(({ text }) => `  ${text}`);
+        for (const line of [`the leader has run: ${record.args.join(' ')}`, ...lines, `  (${record.outcome})`])
+          this.#trace(line);
+      }
+      if (known) continue;
+      this.#commitRecords.set(deploy, record);
+      this.commands.splice(this.commands.findLastIndex(({ start }) => start <= record.start) + 1, 0, record);
+      this.isFileDeployed = false;
+    }
   }
 
   /** `line`: without "swarm". No word of it has a blank. */
@@ -158,7 +203,8 @@ export class Operator {
       start,
       end: clock.now(),
     };
-    this.commands.push(record);
+    this.commands.splice(this.commands.findLastIndex((each) => each.start <= start) + 1, 0, record);
+    this.noteCommitDeploys();
     return record;
   }
 
@@ -171,20 +217,27 @@ export class Operator {
     return this.runWithConsent(`${line} ${flag}`, accepts, { ...options, expects: undefined, isAdvised: false });
   }
 
+  /** Provides what a deploy of the present file needs, and returns its files. */
+  async prepareFiles(stack: string, usesLinks = false): Promise<Record<string, string>> {
+    const { project, backend } = this;
+    await this.#prepareFolders();
+    await this.#once(BACKUP_TARGET, () => backend.addBackupTarget());
+    const { images, hasNfs, hasSubpaths } = backend;
+    this.stacks.add(stack);
+    this.clients.addSites(listSites(project, stack));
+    return renderFiles(project, { images, hasNfs, hasSubpaths, stack, usesLinks });
+  }
+
   /** Deploys the present file. */
   async deploy(
     stack: string,
     flags: string,
     { accepts = false, usesLinks = false, ...options }: DeployOptions = {},
   ): Promise<CommandRecord> {
-    const { project, backend } = this;
-    await this.#prepareFolders();
-    await this.#once(BACKUP_TARGET, () => backend.addBackupTarget());
-    const { images, hasNfs, hasSubpaths } = backend;
-    const files = renderFiles(project, { images, hasNfs, hasSubpaths, stack, usesLinks });
-    this.stacks.add(stack);
-    this.clients.addSites(listSites(project, stack));
-    const line = `stack deploy -c ${STACK_FILE} --resolve-image never ${flags} ${stack}`;
+    const files = await this.prepareFiles(stack, usesLinks);
+    // Without a digest, each node would run whatever the moving tag has named at its pull.
+    const resolution = this.project.services.some(({ updatesItself }) => updatesItself) ? '' : '--resolve-image never';
+    const line = `stack deploy -c ${STACK_FILE} ${resolution} ${flags} ${stack}`;
     const record = await this.runWithConsent(line, accepts, { ...options, files });
     if (stack === MAIN_STACK) this.isFileDeployed = record.outcome === 'ok';
     return record;
@@ -235,6 +288,30 @@ export class Operator {
   /** Mostly returns the main stack. */
   pickStack(dice: Dice): string {
     return dice.chance(800) ? MAIN_STACK : dice.pick([MAIN_STACK, ...this.stacks]);
+  }
+
+  #publishImage(): void {
+    const service = this.project.services.find(({ updatesItself }) => updatesItself);
+    if (service) this.backend.registry?.publish(renderImageVariables(service));
+  }
+
+  #toRecord({
+    commit: id,
+    host,
+    start,
+    end,
+    outcome,
+    chunks,
+    acceptedFlags,
+    missingFlags,
+  }: CommitDeploy): CommandRecord {
+    return {
+      ...{ host, start, end: end ?? this.backend.clock.now(), outcome, answer: 'n' },
+      args: ['stack', 'deploy', `--commit=${id.slice(0, 7)}`, ...COMMIT_FLAGS, MAIN_STACK, ...acceptedFlags],
+      stackFile: this.#commits.get(id),
+      commit: { id, hasEnded: end !== undefined, missingFlags },
+      lines: chunks.flatMap(({ at, text }) => text.split('\n').flatMap((line) => (line ? { at, text: line } : []))),
+    };
   }
 
   /** Creates the folders that the file needs, as provisioning does. */

@@ -10,6 +10,7 @@ import { applyRemedy, readRemedies } from './advice.js';
 import { EXTRA_SERVICE } from './commands.js';
 import { init, join, removeNode } from './hosts.js';
 import { HOME, type NodeRow, type Operator } from './operator.js';
+import { isFollowing, push } from './pushes.js';
 
 /** The longest that the swarm waits by itself is ten minutes, for a deploy without progress. */
 const TIMEOUT: Millis = 12 * MINUTE;
@@ -46,7 +47,10 @@ export async function recover(operator: Operator, monitor: Pick<Monitor, 'sample
       await applyRemedy(operator, remedy);
     } else if (mayDeploy || isDetachedDeployUndone(operator)) {
       mayDeploy = false;
-      await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
+      if (isFollowing(operator)) await push(operator, { accepts: true });
+      // Only a deploy by hand resolves a tag again, or can go without the backup before an upgrade.
+      if (!isFollowing(operator) || !operator.isFileDeployed)
+        await operator.deploy(MAIN_STACK, '--prune', { accepts: true });
       await startStack(operator);
     }
   }

@@ -1,7 +1,7 @@
 /** What people change in a stack file between two deploys. */
 import type { Dice } from '../../sim/dice.js';
 import type { EditRecord } from '../history.js';
-import { createStorage, listAdditions, type Project, type Service } from './project.js';
+import { canShareData, createStorage, listAdditions, type Project, type Service } from './project.js';
 
 export interface Edit extends Omit<EditRecord, 'at'> {
   readonly project: Project;
@@ -40,6 +40,8 @@ function editService(
 /** Returns a suffix for names that no earlier state of the file has used. */
 const getSerial = ({ earlier }: EditContext): number => earlier.length + 1;
 const hasSiteData = ({ id, program }: Service): boolean => id === 'notes' || program === 'postgres';
+/** Such a volume is known only by its service and its path. Another name or path asks for a new one, as under Compose. */
+const hasAnonymousData = ({ storage }: Service): boolean => storage?.type === 'anonymous volume';
 const isOptional = ({ site, program }: Service): boolean => !site && program !== 'postgres' && program !== 'store';
 
 const releaseOne = editService(
@@ -54,9 +56,10 @@ const releaseAll: DrawEdit = ({ project }) => ({
 
 const breakRelease = editService(
   ({ site }) => site,
-  ({ release }, { dice }) => {
-    const defect = dice.pick(['exit', 'exit-later', 'exit-later', 'errors'] as const);
-    return [{ defect, release: release + 1 }, `a release with the defect ${defect}`];
+  ({ release, site }, { dice }) => {
+    // Only a proxy sees the answers, and a published port has none.
+    const defect = dice.pick(['exit', 'exit-later', 'exit-later', site === 'port' ? 'exit' : 'errors'] as const);
+    return [{ defect, isDefectInImage: false, release: release + 1 }, `a release with the defect ${defect}`];
   },
 );
 
@@ -81,7 +84,7 @@ const removeService: DrawEdit = ({ dice, project }) => {
  * overwrite the file of a program that saves at its stop.
  */
 const renameService = editService(
-  ({ program, sharesWith, savesAtStop }) => program !== 'store' && !sharesWith && !savesAtStop,
+  (service) => service.program !== 'store' && !service.sharesWith && !service.savesAtStop && !hasAnonymousData(service),
   ({ id, name }) => {
     const next = name === id ? `my${id}` : id;
     return [{ name: next }, `rename it to ${next}`];
@@ -90,7 +93,9 @@ const renameService = editService(
 
 const replaceStorage = editService(hasSiteData, ({ id, storage }, context) => {
   const name = `${id}${getSerial(context)}`;
-  return storage && [{ storage: { ...storage, name } }, `use the ${storage.type} ${name}`, name];
+  if (!storage) return undefined;
+  const type = storage.type === 'anonymous volume' ? 'volume' : storage.type;
+  return [{ storage: { ...storage, type, name } }, `use the ${type} ${name}`, name];
 });
 
 const returnToStorage = editService(hasSiteData, ({ id, storage }, { earlier }) => {
@@ -109,7 +114,7 @@ const renameDeviceVolume = editService(
 
 /** The product knows Redis's data by its path. */
 const changeTarget = editService(
-  (service) => hasSiteData(service) && !service.savesAtStop,
+  (service) => hasSiteData(service) && !service.savesAtStop && !hasAnonymousData(service),
   (_service, context) => {
     const target = `/var/lib/state${getSerial(context)}`;
     return [{ target }, `mount its data at ${target}`];
@@ -148,7 +153,7 @@ const changeDataFolder = editService(
 );
 
 const changeReplicas = editService(
-  ({ program, storage, sharesWith }) => program === 'app' && !storage && !sharesWith,
+  (service) => canShareData(service) || (service.program === 'app' && !service.storage && !service.sharesWith),
   ({ replicas }) => [{ replicas: replicas === 1 ? 2 : 1 }, `replicas: ${replicas === 1 ? 2 : 1}`],
 );
 

@@ -6,6 +6,8 @@ export type StorageType =
   | 'volume'
   /** Its `name` is the same in every stack. */
   | 'fixed volume'
+  /** The file has only its target. */
+  | 'anonymous volume'
   /** `./data/NAME`, which does not exist before the first deploy. */
   | 'project folder'
   /** `./data/NAME`, which exists on the host from which the operator deploys. */
@@ -45,7 +47,15 @@ export interface Service {
   readonly release: number;
   /** The tag of the app's image. Default: 1. */
   readonly version?: number;
+  /** It has MOVING_IMAGE and `x-auto-update`. The registry then gets its versions. */
+  readonly updatesItself?: boolean;
+  /** The start that converts its data ends with an error, and the next one works. */
+  readonly failsOnce?: boolean;
   readonly replicas: number;
+  /** The operator tries to give it more replicas, although it has data. */
+  readonly mayScale?: boolean;
+  /** `x-shared` of its volumes. */
+  readonly isShared?: boolean;
   readonly check: 'none' | 'healthcheck' | 'x-ready';
   /** How visitors reach it. */
   readonly site?: 'route' | 'route without hold' | 'port';
@@ -82,6 +92,8 @@ export interface Service {
   readonly meetsBy?: 'service name' | 'hostname';
   readonly startDelay?: number;
   readonly defect?: 'exit' | 'exit-later' | 'errors' | undefined;
+  /** Otherwise the defect is a variable in the file. */
+  readonly isDefectInImage?: boolean;
   readonly host?: string;
   readonly update?: Readonly<Record<string, string | number>>;
 }
@@ -98,6 +110,8 @@ export interface Project {
   readonly secretVersion?: number;
   /** Its sites get a variable that `swarm stack env` may store. */
   readonly hasVariable?: boolean;
+  /** Most changes of the file are pushed to a branch that the stack follows. */
+  readonly followsBranch?: boolean;
 }
 
 export const POSTGRES_TARGET = '/var/lib/postgresql/data';
@@ -217,8 +231,10 @@ export function listAdditions(dice: Dice, services: readonly Service[]): Service
     [createService('report', 'job', has('notes') ? { sharesWith: 'notes' } : {})],
     has('db') ? [createService('dumper', 'dumper', { sharesWith: 'db', isReadOnly: dice.chance(500) })] : [],
   ];
-  const isStandby = ({ sharesWith }: Service): boolean => services.some((s) => s.id === sharesWith && s.hasStandby);
-  return additions.filter(([first]) => first && !has(first.id) && !isStandby(first));
+  const isPrivate = ({ hasStandby, storage }: Service): boolean =>
+    hasStandby === true || storage?.type === 'anonymous volume';
+  const canMount = ({ sharesWith }: Service): boolean => !services.some((s) => s.id === sharesWith && isPrivate(s));
+  return additions.filter(([first]) => first && !has(first.id) && canMount(first));
 }
 
 /** Each task costs processor time, so most projects have one site. */
@@ -243,6 +259,17 @@ export const listStorage = ({ storage, uploads }: Service): Storage[] =>
 /** Whether visitors' numbers are only in this service. A standby and a clustered store have their own copies. */
 export const hasOnlyCopy = ({ id, program, hasStandby }: Service): boolean =>
   id === 'notes' || (program === 'postgres' && !hasStandby);
+
+/** Whether more replicas are harmless: SQLite locks its files on one host, and all replicas must get the same volumes. */
+export const canShareData = (service: Service): boolean =>
+  service.mayScale === true &&
+  service.id === 'notes' &&
+  !service.savesAtStop &&
+  service.isShared !== false &&
+  listStorage(service).every(({ type }) => ['volume', 'fixed volume', 'project folder'].includes(type));
+
+export const canBeUpgraded = ({ id, savesAtStop }: Service): boolean =>
+  id === 'blog' || (id === 'notes' && !savesAtStop);
 
 function drawBackups(dice: Dice, services: readonly Service[]): Pick<Project, 'backup' | 'freezes' | 'restoresOnLoss'> {
   const backup = dice.pick(['none', 'stack', 'stack', 'stack', 'volumes', 'volumes'] as const);

@@ -4,6 +4,7 @@ import {
   BACKUP_TARGET,
   getAppImage,
   HOST_ROOT,
+  MOVING_IMAGE,
   PROJECT_ROOT,
   SHARED_ROOT,
   type Backend,
@@ -21,7 +22,7 @@ export const STACK_FILE = 'compose.yaml';
 /** The variable that `swarm stack env` stores. The sites get it under the same name. */
 export const VARIABLE = 'GREETING';
 
-const SECRET = 'site_key';
+export const SECRET = 'site_key';
 /** The least that `x-on-loss` allows. */
 const RESTORE_AFTER = '3m';
 const APP_PORT = 8080;
@@ -109,6 +110,7 @@ function renderStorage(
     ...(project.backup === 'volumes' && { 'x-backup': renderBackup(owner, storage, project) }),
     ...(owner.hasStandby && { 'x-standby': true }),
     'x-on-loss': renderLossPolicy(owner, project),
+    'x-shared': owner.isShared,
   };
   switch (type) {
     case 'volume': {
@@ -117,6 +119,8 @@ function renderStorage(
     }
     case 'fixed volume':
       return { source: name, volume: { ...local, name: `fixed_${name}` } };
+    case 'anonymous volume':
+      return { source: '' };
     case 'project folder':
       return { source: `./data/${name}` };
     case 'existing project folder':
@@ -135,12 +139,23 @@ function renderStorage(
   }
 }
 
-export function getImage({ program, hasCustomImage, savesAtStop, version }: Service, images: Images): string {
+export function getImage(service: Service, images: Images): string {
+  const { program, hasCustomImage, savesAtStop, version, updatesItself } = service;
+  if (updatesItself) return MOVING_IMAGE;
   if (version !== undefined) return getAppImage(images, version);
   if (savesAtStop) return images.memoryStore;
   if (program === 'postgres' || program === 'dumper') return hasCustomImage ? images.customPostgres : images.postgres;
   return program === 'worker' || program === 'job' ? images.app : images[program];
 }
+
+const renderFirstStart = ({ failsOnce }: Service) => failsOnce && { EXITS_AFTER_CONVERSION: '1' };
+
+/** Returns the variables of the image that the registry has for a service that updates itself. */
+export const renderImageVariables = (service: Service): Record<string, string> => ({
+  VERSION: String(service.version ?? 1),
+  ...(service.defect && service.isDefectInImage && { DEFECT: service.defect }),
+  ...renderFirstStart(service),
+});
 
 /** An engine without subpaths mounts the whole volume, and the program gets the path of the folder in it. */
 const getDataPath = ({ target = '', subpath = '', dataFolder = '' }: Service, { hasSubpaths }: RenderOptions): string =>
@@ -171,7 +186,8 @@ function renderEnvironment(
     );
   return {
     ...common,
-    DEFECT: defect,
+    DEFECT: service.isDefectInImage ? undefined : defect,
+    ...(!service.updatesItself && renderFirstStart(service)),
     START_DELAY_MS: startDelay || undefined,
     DATA_DIR: id === 'notes' || program === 'store' ? dataPath : undefined,
     UPLOAD_DIR: id === 'notes' && !savesAtStop ? getUploadPath(service, options) : undefined,
@@ -228,7 +244,7 @@ function renderStackFile(project: Project, options: RenderOptions): string {
     return [
       subpath !== undefined && options.hasSubpaths
         ? { type: 'volume', source, target, read_only: isReadOnly, volume: { subpath } }
-        : `${source}:${target}${isReadOnly ? ':ro' : ''}`,
+        : `${source && `${source}:`}${target}${isReadOnly ? ':ro' : ''}`,
       ...(uploads ? [`${declareStorage(service, uploads.storage)}:${getUploadPath(service, options)}`] : []),
       ...(hasStaticVolume ? ['static:/app/public'] : []),
     ];
@@ -260,6 +276,7 @@ function renderStackFile(project: Project, options: RenderOptions): string {
       ...renderCheck(service),
       ...renderExposure(service, options.stack),
       'x-quorum': quorum,
+      'x-auto-update': service.updatesItself ? '* * * * *' : undefined,
       deploy: {
         ...(program === 'job' && { mode: 'replicated-job', restart_policy: { max_attempts: 3 } }),
         replicas,

@@ -16,7 +16,7 @@ import { RaftFolder } from './host/storage.js';
 import { Network } from './net/network.js';
 import type { Surroundings } from './surroundings.js';
 
-export interface Observer extends Pick<HostWorld, 'nodeCalls' | 'onStart' | 'onAssignments'> {
+export interface Observer extends Pick<HostWorld, 'nodeCalls' | 'getInternet' | 'onStart' | 'onAssignments'> {
   /** Called for each commit, when the first manager applies it. */
   onCommit(commit: Commit, view: StoreView): void;
 }

@@ -3,6 +3,8 @@ export const [LOG_ENTRY_BYTES, LOG_ENTRIES_MAX] = [64 * 1024, 170];
 
 /** The app ends with this code if a later version has converted its data. */
 export const EXIT_NEWER_DATA = 78;
+/** With EXITS_AFTER_CONVERSION, it ends with this code when it has converted its data. Its next start works. */
+export const EXIT_CONVERTED = 75;
 
 /** What the app answers, as JSON. */
 export interface Answer {

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from './memory.js';
-import { EXIT_NEWER_DATA } from './numbers.js';
+import { EXIT_CONVERTED, EXIT_NEWER_DATA } from './numbers.js';
 
 /** The first version leaves no file, so that it touches nothing before the first request. */
 export function convertData(folder: string, version: number): void {
@@ -12,4 +12,5 @@ export function convertData(folder: string, version: number): void {
   if (stored === version) return;
   mkdirSync(folder, { recursive: true });
   replaceFile(folder, path, String(version));
+  if (process.env['EXITS_AFTER_CONVERSION']) process.exit(EXIT_CONVERTED);
 }

@@ -7,7 +7,7 @@ import { SwarmError, swarmError } from '../../../lib/errors.js';
 import type { LazyList } from '../../../lib/listing.js';
 import { runWithTimeout } from '../../../lib/timeout.js';
 import { whole } from '../../../manager/testing/roles.js';
-import { buildClusterMethods, type AnyMethod } from '../../../model/cluster-api.js';
+import { buildClusterMethods, type AnyMethod, type ClusterCall } from '../../../model/cluster-api.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
@@ -16,10 +16,25 @@ import { isUnclear } from '../users/ask.js';
 /** A manager that was killed never answers. */
 const PATIENCE: Millis = 20_000;
 
-/** Calls `onUnclear` after a failure that leaves open what the managers do. Without a `host`, any manager may answer. */
-export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () => void, host?: Host): ClusterClient {
+export interface ClientOrigin {
+  /** Only the manager of this host is asked. Default: any. */
+  host?: Host;
+  /** Default: root on that host. */
+  identity?: Pick<ClusterCall, 'caller' | 'author'>;
+  /** Once this is true, the command gets no further. */
+  isKilled?: () => boolean;
+}
+
+/** Calls `onUnclear` after a failure that leaves open what the managers do. */
+export function clientOf(
+  cluster: Cluster,
+  around: Surroundings,
+  onUnclear: () => void,
+  { host, identity = { caller: { kind: 'local' } }, isKilled }: ClientOrigin = {},
+): ClusterClient {
   const { clock, dice, onFatal } = around;
   const methods = buildClusterMethods(({ method }) => async (request, call, sink) => {
+    if (isKilled?.()) return new Promise(() => undefined);
     const late = new AbortController();
     const unanswered = (): Error => swarmError('UNREACHABLE', { addr: 'the managers', detail: 'no answer' });
     const cancel = clock.after(PATIENCE, () => late.abort(unanswered()));
@@ -30,7 +45,7 @@ export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () =
       if (sink) call.signal.addEventListener('abort', () => late.abort(call.signal.reason));
       const send = dice.pick(managers).api[method] as AnyMethod;
       return await Promise.race([
-        send(whole(method, request), { caller: { kind: 'local' }, signal }, sink).then(withArrays),
+        send(whole(method, request), { ...identity, signal }, sink).then(withArrays),
         new Promise((_, reject) => signal.addEventListener('abort', () => reject(unanswered()))),
       ]);
     } catch (error) {

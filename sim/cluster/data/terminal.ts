@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { App, type CommandHandler, type Io } from '../../../cli/app.js';
 import type { ClusterClient } from '../../../cli/cluster-client.js';
 import type { AddCommand } from '../../../cli/commands/shared.js';
+import type { Endpoint } from '../../../cli/endpoint/endpoint.js';
 import { exitCodes } from '../../../cli/exit-codes.js';
 import { parseShellWords } from '../../../cli/flags/words.js';
 import { nouns } from '../../../cli/registry.js';
@@ -11,10 +12,10 @@ import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError, type ErrorCode } from '../../../lib/errors.js';
 import type { Cluster } from '../cluster.js';
-import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
-import { clientOf, withBackupWait } from './client.js';
+import { clientOf, withBackupWait, type ClientOrigin } from './client.js';
+import { SimulatedEndpoint } from './endpoint.js';
 
 const PATIENCE: Millis = 60_000;
 
@@ -31,12 +32,13 @@ export interface Result {
   output: string;
   /** Of the error that has ended the command. */
   code?: ErrorCode | undefined;
+  /** What it would print with `--format json`. */
+  json: string;
 }
-export interface Input {
+export interface Input extends ClientOrigin {
   files?: Record<string, string>;
   cwd?: string;
-  /** Only the manager of this host is asked. */
-  host?: Host;
+  stdin?: string;
   /** Then the user presses Ctrl-C. Default: a minute. */
   patience?: Millis;
   /** Whether the command waits for a scheduled backup, as a real one does. Otherwise the refusal ends it. */
@@ -51,10 +53,15 @@ export interface Input {
 
 class SimulatedApp extends App {
   readonly #client: ClusterClient;
+  readonly #createEndpoint: () => Endpoint;
 
-  constructor(io: Io, client: ClusterClient) {
+  constructor(io: Io, client: ClusterClient, cluster: Cluster, around: Surroundings) {
     super(io);
     this.#client = client;
+    this.#createEndpoint = () => new SimulatedEndpoint(cluster, around, this.target, io);
+  }
+  override get endpoint(): Endpoint {
+    return this.#createEndpoint();
   }
   override get cluster(): ClusterClient {
     return this.#client;
@@ -94,23 +101,23 @@ export class Terminal {
       seen.output += String(data);
       input.onOutput?.(String(data));
     });
-    const client = clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true), input.host);
+    const client = clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true), input);
     const { waitsForBackups = false, patience = PATIENCE } = input;
-    const app = new SimulatedApp(io, waitsForBackups ? withBackupWait(client, io, patience) : client);
+    const patientClient = waitsForBackups ? withBackupWait(client, io, patience) : client;
+    const app = new SimulatedApp(io, patientClient, this.#cluster, this.#around);
     trace(`user: swarm ${line}`);
     const code = await work(app).then(
       () => undefined,
       (error: unknown) => {
         if (!(error instanceof SwarmError)) throw error;
-        io.err(`Error: ${error.message}\n`);
-        app.exitCode = exitCodes.failed;
+        app.exitCode = app.fail(error);
         return error.code;
       },
     );
     const failure = seen.isUnclear || app.exitCode === exitCodes.interrupted ? 'unknown' : 'refused';
     const answer = app.exitCode === exitCodes.done ? 'done' : failure;
     trace(`${answer}: swarm ${line}: ${seen.output.trim().replaceAll(/\s*\n\s*/g, ' | ')}`);
-    return { answer, output: seen.output, code };
+    return { answer, output: seen.output, code, json: app.result.render(app.exitCode) };
   }
 
   /** A command that needs more of its host fails the seed. */
@@ -125,6 +132,7 @@ export class Terminal {
         print(`${question}\n`);
         return Promise.resolve(agrees(question) ? 'y' : 'n');
       },
+      readStdinBytes: () => Promise.resolve(Buffer.from(input.stdin ?? '')),
       runHelper: (program) => Promise.resolve({ code: undefined, output: `spawn ${program} ENOENT` }),
       onInterrupt: (listener) => clock.after(patience, listener),
     };

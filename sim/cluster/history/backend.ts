@@ -16,6 +16,7 @@ import { Terminal } from '../data/terminal.js';
 import { Folders } from '../host/folders.js';
 import type { Host } from '../host/host.js';
 import { NodeCalls } from '../host/node-calls.js';
+import type { Process } from '../host/process.js';
 import { Run } from '../run.js';
 import { App } from './app.js';
 import { Containers, IMAGES } from './containers.js';
@@ -23,6 +24,8 @@ import { HostFaults } from './faults.js';
 import { Membership } from './membership.js';
 import { mountProjectFolder } from './project-folder.js';
 import { rebootHost } from './reboot.js';
+import { SimulatedRegistry } from './registry.js';
+import { SimulatedRepository } from './repository.js';
 import { Routing } from './routing.js';
 
 const TICK: Millis = 500;
@@ -43,6 +46,8 @@ class SimulatedBackend implements History.Backend {
   readonly clock: Clock;
   readonly cluster: Cluster;
   readonly calls: NodeCalls;
+  readonly registry = new SimulatedRegistry(() => this.cluster.hosts);
+  readonly repository: SimulatedRepository;
   readonly #containers: Containers;
   readonly #routing: Routing;
   readonly #app: App;
@@ -54,6 +59,10 @@ class SimulatedBackend implements History.Backend {
     const { around } = run;
     const observer = {
       nodeCalls: (...caller: Parameters<NodeCalls['from']>) => this.calls.from(...caller),
+      getInternet: ({ hostname }: { hostname: string }, caller: Process) => ({
+        registry: this.registry,
+        followRunner: this.repository.createRunner(this.getHost(hostname), caller),
+      }),
       onStart: ({ hostname }: { hostname: string }) =>
         run.judge(() => {
           this.#containers.noteStarts(this.getHost(hostname));
@@ -67,13 +76,18 @@ class SimulatedBackend implements History.Backend {
     this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
     this.calls.servers.maxConnections = DEFAULT_MAX_CONNECTIONS;
     this.calls.freezer.mayBeSlow = false; // or a harmless backup would fail without a fault
-    this.#containers = new Containers(around, (client, name) => this.#routing.resolve(client, name) !== undefined);
+    this.#containers = new Containers(
+      around,
+      this.registry,
+      (client, name) => this.#routing.resolve(client, name) !== undefined,
+    );
     this.calls.saveMemory = (host, containerId) => this.#containers.saveMemory(host, containerId);
     this.#routing = new Routing(this.cluster, this.#containers, around);
     this.#app = new App(this.#routing, this.calls, around);
     this.#faults = new HostFaults(this.cluster, this.#containers);
     this.#membership = new Membership(this.cluster, around);
     this.#terminal = new Terminal(this.cluster, { ...around, trace: ignore });
+    this.repository = new SimulatedRepository(this.clock, this.#terminal);
     const shared = { path: SHARED_ROOT, folders: new Folders() };
     for (const host of this.cluster.hosts) {
       host.bootId = 'first';
@@ -137,9 +151,15 @@ class SimulatedBackend implements History.Backend {
   }
 
   async send(name: string, site: History.SiteAddress, request: History.SiteRequest): Promise<History.SiteResponse> {
-    const task = await this.#routing.route(this.getHost(name), site);
-    if (typeof task !== 'number') return this.#app.handle(task, request);
-    return { outcome: 'failed', status: task, error: task === 0 ? 'no connection' : 'an error of the proxy' };
+    const host = this.getHost(name);
+    const task = await this.#routing.route(host, site);
+    const response: History.SiteResponse =
+      typeof task === 'number'
+        ? { outcome: 'failed', status: task, error: task === 0 ? 'no connection' : 'an error of the proxy' }
+        : await this.#app.handle(task, request);
+    if ('hostname' in site && response.status !== 0)
+      host.daemon?.proxy?.count(site.hostname, response.status, typeof task !== 'number');
+    return response;
   }
 
   inject(fault: History.Fault): Promise<() => Promise<void>> {

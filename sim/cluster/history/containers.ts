@@ -9,6 +9,7 @@ import type { Host } from '../host/host.js';
 import { CUSTOM_POSTGRES_IMAGE, POSTGRES_IMAGE } from '../postgres/files.js';
 import { runsPostgres, type Container } from '../postgres/programs.js';
 import type { Surroundings } from '../surroundings.js';
+import type { SimulatedRegistry } from './registry.js';
 import { convertData, openStore, writeCacheFile, type NumberStore } from './files.js';
 
 export const IMAGES: Images = {
@@ -45,11 +46,17 @@ export class Containers {
   readonly runs: ContainerRun[] = [];
   readonly #running = new Map<Container, RunningContainer>();
   readonly #around: Surroundings;
+  readonly #registry: SimulatedRegistry;
   readonly #postgresStart: Millis;
   readonly #canReach: (client: RunningContainer, name: string) => boolean;
 
-  constructor(around: Surroundings, canReach: (client: RunningContainer, name: string) => boolean) {
+  constructor(
+    around: Surroundings,
+    registry: SimulatedRegistry,
+    canReach: (client: RunningContainer, name: string) => boolean,
+  ) {
     this.#around = around;
+    this.#registry = registry;
     this.#canReach = canReach;
     this.#postgresStart = around.dice.pick(POSTGRES_STARTS);
   }
@@ -64,6 +71,7 @@ export class Containers {
     engine.facts.apiVersion = ENGINE_API;
     for (const image of Object.values({ ...IMAGES })) engine.images.set(image, {});
     for (const { name } of listLaterAppImages(IMAGES)) engine.images.set(name, {});
+    this.#registry.install(host);
     const listListening = (): RunningContainer[] =>
       this.running.filter((each) => each.host === host && each.isListening);
     checks.accepts = (to) => listListening().some(({ addresses }) => addresses.includes(to.host));
@@ -117,7 +125,7 @@ export class Containers {
       service: labels[SERVICE_NAME_LABEL] ?? '',
       image: config.Image,
       command: [config.Entrypoint ?? [], config.Cmd ?? []].flat(),
-      env: Object.fromEntries(entries),
+      env: { ...this.#registry.getVariables(config.Image), ...Object.fromEntries(entries) },
       mounts: listMounts(config).map((mount) => {
         const { source, target, isReadOnly } = mount;
         return { source, target, isReadOnly, directory: identifyDirectory(host, mount) };

@@ -1,7 +1,7 @@
 /** What the app's program does with its data. e2e/history/app/ has the real one. */
 import { posix } from 'node:path';
-import { EXIT_NEWER_DATA, LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
-import type { ContainerRun } from '../../../history/backend.js';
+import { EXIT_CONVERTED, EXIT_NEWER_DATA, LOG_ENTRIES_MAX, LOG_ENTRY_BYTES } from '../../../e2e/history/app/numbers.js';
+import { getAppVersion, type ContainerRun } from '../../../history/backend.js';
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
@@ -57,17 +57,17 @@ function findDataFolder({ run, container: { config, id } }: Program): string | u
   return DATA_DIR && DATA_BY_HOSTNAME ? posix.join(DATA_DIR, config.Hostname || id.slice(0, 12)) : DATA_DIR;
 }
 
-/** Converts the data to the version of the image. Returns the exit code of a program that cannot, or else 0. */
+/** Converts the data to the version of the image. Returns the exit code of a program that ends there, or else 0. */
 export function convertData(program: Program, clock: Clock): number {
   const folder = findDataFolder(program);
   // The copy for a restore test lacks the mounts of host folders.
   if (folder === undefined || !program.run.mounts.some(({ target }) => isWithin(folder, target))) return 0;
-  const [content, version] = [openFolder(program, folder), Number(program.run.image.split(':')[1])];
+  const [content, version] = [openFolder(program, folder), getAppVersion(program.run)];
   const { schema = 1 } = content;
   if (schema >= version) return schema > version ? EXIT_NEWER_DATA : 0;
   if (findMount(program, folder).isReadOnly) return 1;
   Object.assign(content, { schema: version, modified: clock.now() });
-  return 0;
+  return program.run.env['EXITS_AFTER_CONVERSION'] ? EXIT_CONVERTED : 0;
 }
 
 /** Returns undefined for a program without data. */

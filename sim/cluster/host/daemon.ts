@@ -13,6 +13,8 @@ import { RoleReconciler, type RoleActions } from '../../../node/membership/role-
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
 import { agentTransport, managerTransport } from '../net/transport.js';
+import { createVolumeRetainer } from './anonymous-volumes.js';
+import { CountingProxy } from './counting-proxy.js';
 import { createDirectoryProbe } from './directories.js';
 import type { Staged } from './disk.js';
 import { createEngineClient } from './engine-client.js';
@@ -32,6 +34,7 @@ const SLICE: readonly [Millis, Millis] = [1, 20];
 
 export class Daemon {
   readonly inbox: Inbox;
+  readonly proxy: CountingProxy | undefined;
   /** The agent's network records, as it has given them to its name server. */
   records: NetworkRecords | undefined;
   manager: Manager | undefined;
@@ -56,6 +59,7 @@ export class Daemon {
     this.#party = { network, listeners, process, host: host.ip, identity: host.identity, log };
     this.#shared = { clock: process.clock, random: new SeededRandom(around.dice.int(2 ** 31)), log };
     this.inbox = new Inbox(around.clock, (assignments) => host.world.onAssignments(host, assignments));
+    this.proxy = host.world.getInternet && new CountingProxy(process.clock, this.inbox);
     this.#roles = new RoleReconciler({ ...this.#shared, actions: this.#roleActs(), faults: undefined });
     this.#agent = this.#newAgent();
   }
@@ -129,6 +133,7 @@ export class Daemon {
     const process = this.#process;
     const start = { name: generateId(this.#shared.random), isCopy: false };
     const storage = { disk: host.disk, engine: createEngineClient(host.engine, process) };
+    const { proxy } = this;
     return new Agent({
       ...this.#shared,
       nodeId: host.id,
@@ -147,11 +152,12 @@ export class Daemon {
         driverOptions: process.reach(driverOptions(storage)),
         projectMounts: process.reach(projectMounts(storage)),
         directoryProbe: process.reach(createDirectoryProbe(host, process.clock)),
-        ...{ chownClone: undefined, keptVolumes: undefined, freezes: undefined },
+        keptVolumes: host.world.getInternet && createVolumeRetainer(host, this.#shared),
+        ...{ chownClone: undefined, freezes: undefined },
       }),
       probes: host.checks.probes,
       ...{ findShortcomings: undefined, disk: undefined, logHost: undefined },
-      ...{ proxy: undefined, sendProbe: undefined, sendSyn: undefined },
+      ...{ proxy: proxy && (() => proxy), sendProbe: undefined, sendSyn: undefined },
       meter: steadyMeter(host.engine, process.clock),
       nameServer: {
         update: (records) => void (this.records = records),
@@ -215,6 +221,7 @@ export class Daemon {
       start,
       signal: this.#stopping.signal,
       registry: { distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: '' })) },
+      ...host.world.getInternet?.(host, this.#process),
       callNode: host.world.nodeCalls(host, this.#process),
       onFatal: (error) => this.#fail(error),
       onRemoved: () => this.#roles.handleExpelled(),

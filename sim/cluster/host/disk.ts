@@ -50,6 +50,8 @@ export interface Copy extends Content {
   /** It has got a project's files, and the node has not yet noticed a write. */
   isPristine?: boolean;
   spool?: Spool;
+  /** Those of the mount for which the engine has created it. */
+  labels?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The data of a staging volume. */
@@ -66,6 +68,8 @@ export class Disk {
   readonly driverVolumes = new Set<string>();
   /** The stack that has created each of those that is a tmpfs, or "". */
   readonly tmpfsCreators = new Map<string, string>();
+  /** How many anonymous volumes its engines have created. */
+  anonymousCount = 0;
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */

@@ -1,9 +1,11 @@
 /** An engine whose containers have volumes on the host's disk. */
+import { hash } from 'node:crypto';
 import type { ContainerConfig, CreatedContainer } from '../../../agent/engine/engine.js';
 import { FakeEngine } from '../../../agent/testing/fake-engine.js';
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import { getVolumeCreator } from '../../../model/access/volume-owners.js';
 import { swarmError } from '../../../lib/errors.js';
+import type { AnonymousMount } from '../../../proto/gen/swarm/v1/AnonymousMount.js';
 import { POSTGRES_IMAGE } from '../postgres/files.js';
 import { IMAGES } from '../users/specs.js';
 import type { Disk } from './disk.js';
@@ -63,6 +65,8 @@ export class DiskEngine extends FakeEngine {
   /** Only its clients wait for it. Containers run on while it is suspended. */
   readonly loop: EventLoop;
   readonly #options: Options;
+  /** By the ids of their containers. */
+  readonly #anonymousVolumes = new Map<string, AnonymousMount[]>();
   #isUp = true;
 
   constructor(options: Options) {
@@ -81,6 +85,9 @@ export class DiskEngine extends FakeEngine {
   usersOf(name: string): FakeEngine['containers'] {
     return this.containers.filter((container) => volumesOf(container).includes(name));
   }
+  listAnonymousVolumes(containerId: string): readonly AnonymousMount[] {
+    return this.#anonymousVolumes.get(containerId) ?? [];
+  }
   runsOn(name: string): boolean {
     return this.usersOf(name).some(({ state }) => state === 'running');
   }
@@ -97,9 +104,11 @@ export class DiskEngine extends FakeEngine {
     this.#isUp = false;
     super.disconnect();
   }
-  override async createContainer(config: ContainerConfig): Promise<CreatedContainer> {
-    this.#prepareBinds(config);
+  override async createContainer(request: ContainerConfig): Promise<CreatedContainer> {
+    this.#prepareBinds(request);
+    const [config, anonymous] = this.#nameAnonymousVolumes(request);
     const created = await super.createContainer(config);
+    if (anonymous.length > 0) this.#anonymousVolumes.set(created.id, anonymous);
     const { disk } = this.#options;
     for (const { Source, VolumeOptions } of config.HostConfig?.Mounts ?? []) {
       if (!VolumeOptions?.DriverConfig || disk.volumes.has(Source)) continue;
@@ -107,8 +116,10 @@ export class DiskEngine extends FakeEngine {
       if (VolumeOptions.DriverConfig.Options?.['type'] === 'tmpfs')
         disk.tmpfsCreators.set(Source, getVolumeCreator(VolumeOptions.Labels));
     }
-    for (const name of volumesOf({ config })) disk.mount(name);
-    this.created.push({ config, driverVolumes: volumesOf({ config }).filter((name) => disk.driverVolumes.has(name)) });
+    for (const { Type, Source, VolumeOptions } of config.HostConfig?.Mounts ?? [])
+      if (Type === 'volume' && !disk.volumes.has(Source)) disk.mount(Source).labels = VolumeOptions?.Labels;
+    const driverVolumes = volumesOf({ config }).filter((name) => disk.driverVolumes.has(name));
+    this.created.push({ config: request, driverVolumes });
     return created;
   }
   override async startContainer(id: string): Promise<void> {
@@ -116,6 +127,23 @@ export class DiskEngine extends FakeEngine {
     const hasRun = container?.state === 'running';
     await super.startContainer(id);
     if (container && !hasRun) this.#options.onStart(volumesOf(container));
+  }
+  override async removeContainer(id: string, { keepVolumes = false } = {}): Promise<void> {
+    await super.removeContainer(id);
+    for (const { name } of keepVolumes ? [] : this.listAnonymousVolumes(id))
+      if (this.usersOf(name).length === 0) this.#options.disk.remove(name);
+    this.#anonymousVolumes.delete(id);
+  }
+
+  #nameAnonymousVolumes(config: ContainerConfig): [ContainerConfig, AnonymousMount[]] {
+    const anonymous: AnonymousMount[] = [];
+    const Mounts = (config.HostConfig?.Mounts ?? []).map((mount) => {
+      if (mount.Type !== 'volume' || mount.Source) return mount;
+      const name = hash('sha256', `${this.facts.hostname} ${++this.#options.disk.anonymousCount}`);
+      anonymous.push({ name, target: mount.Target });
+      return { ...mount, Source: name };
+    });
+    return [anonymous.length > 0 ? { ...config, HostConfig: { ...config.HostConfig, Mounts } } : config, anonymous];
   }
 
   #prepareBinds(config: ContainerConfig): void {

@@ -2,6 +2,7 @@
 import { FakeHost } from '../../../agent/testing/network.js';
 import { FakeProbes } from '../../../agent/testing/probes.js';
 import type { Manager } from '../../../manager/manager.js';
+import type { ManagerOptions } from '../../../manager/options.js';
 import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
@@ -27,6 +28,8 @@ export interface HostWorld {
   /** Stands in for the CA: returns the role of the host's next certificate. Throws if no manager could sign one. */
   certify(host: Machine): NodeRole;
   nodeCalls(host: Machine, caller: Process): CallNode;
+  /** Only a world with visitors has this. Its nodes also count requests, and keep anonymous volumes. */
+  getInternet?(host: Machine, caller: Process): Pick<ManagerOptions, 'registry' | 'followRunner'>;
   /** Called when a container has started, with the names of its volumes. */
   onStart(host: Machine, volumes: readonly string[]): void;
   onManager(host: Machine, manager: Manager): void;

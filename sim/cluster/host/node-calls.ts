@@ -12,6 +12,7 @@ import { promotionCalls } from '../postgres/promotion.js';
 import { runScript } from '../postgres/scripts.js';
 import { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
+import { surveyAnonymousVolumes } from './anonymous-volumes.js';
 import { backupCalls } from './backup-calls.js';
 import { contentOf, findingOf, type Content, type Staged } from './disk.js';
 import { folderCalls } from './folder-calls.js';
@@ -65,8 +66,10 @@ export class NodeCalls {
       ...previewCalls,
       'image-clean': () => ({}),
       'image-room': () => ({ fits: true }),
-      'build-begin': refuseBuild,
-      'build-end': refuseBuild,
+      // No simulated commit has anything to build.
+      'build-begin': () => ({ memoryBytes: 2 ** 30 }),
+      'build-end': () => ({}),
+      'anonymous-volumes': ({ services }, host) => ({ volumes: surveyAnonymousVolumes(host, services) }),
       ...folderCalls,
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
@@ -139,13 +142,15 @@ const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
 /** These only feed the warnings of plans. */
 const previewCalls = {
   'project-merge-preview': () => ({ conflicts: [] }),
-  'anonymous-volumes': () => ({ volumes: [] }),
   'image-volumes': () => ({ images: [] }),
   'compose-projects': () => ({ projects: [], existing: [] }),
 };
 
-/** Simulated nodes have no visitors. */
-const routeCalls = { 'route-answers': () => ({ counts: [] }) };
+const routeCalls = {
+  'route-answers': async ({ serviceIds }, { daemon }) => ({
+    counts: (await daemon?.proxy?.getRecentTotals(serviceIds)) ?? [],
+  }),
+} satisfies Partial<Handlers>;
 
 const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
   ({
@@ -230,7 +235,8 @@ const transferCalls = (sent: Content[]) =>
     'image-layers': () => ({ present: 0, image: '', partial: [] }),
     'image-remove-partial': () => ({}),
     'image-prepare': ({ image }, { engine }) => {
-      if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
+      if (!engine.images.has(image) && !engine.registry.has(image))
+        throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
       return {};
     },
   }) satisfies Partial<Handlers>;
@@ -239,8 +245,4 @@ function stagedOn({ daemon }: Host, { volume, staging }: { volume: string; stagi
   const staged = daemon?.staged.get(staging);
   if (!staged) throw swarmError('STAGING_GONE', { name: volume });
   return staged;
-}
-
-function refuseBuild(): never {
-  throw swarmError('ENGINE_REFUSED', { action: 'building an image', detail: 'a simulated engine has no builder' });
 }

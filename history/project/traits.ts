@@ -1,0 +1,65 @@
+/** Ways to keep and to update a site that a drawn project gets afterwards. Each has a name that `--only` takes. */
+import type { Dice } from '../../sim/dice.js';
+import { canBeUpgraded, canShareData, hasOnlyCopy, listStorage, type Project, type Service } from './project.js';
+
+/** Returns undefined if no service of the project is fit for the trait. */
+type AddTrait = (project: Project, dice: Dice) => Project | undefined;
+
+const changeOne =
+  (isFit: (service: Service) => boolean, change: (service: Service, dice: Dice) => Partial<Service>): AddTrait =>
+  (project, dice) => {
+    const service = project.services.find(isFit);
+    const changed = service && { ...service, ...change(service, dice) };
+    return changed && { ...project, services: project.services.map((each) => (each === service ? changed : each)) };
+  };
+
+const isAnonymous = ({ storage }: Service): boolean => storage?.type === 'anonymous volume';
+
+/** A Redis on such a volume counts as a cache. */
+const addAnonymousVolume: AddTrait = (project, dice) => {
+  const {
+    services,
+    backup,
+    restoresOnLoss: _,
+    ...rest
+  } = changeOne(
+    (service) => hasOnlyCopy(service) && !service.savesAtStop && service.subpath === undefined,
+    ({ id }) => ({ storage: { type: 'anonymous volume', name: 'anonymous', key: id }, hasDumps: false }),
+  )(project, dice) ?? project;
+  const owner = services.find(isAnonymous);
+  // Only a named volume has keys of its own, and other users.
+  const others = services.filter(({ sharesWith }) => sharesWith !== owner?.id);
+  return owner && { ...rest, services: others, backup: backup === 'volumes' ? 'stack' : backup };
+};
+
+/** Nobody could know that SQLite must not be open on two hosts, or that each replica has a folder of its own. */
+const maySplitUnseen = (service: Service): boolean =>
+  isAnonymous(service) ||
+  service.keepsDataUnderHostname === true ||
+  (service.id === 'notes' &&
+    listStorage(service).some(({ type }) => type === 'shared folder' || type === 'nfs volume'));
+
+const addReplicas = changeOne(
+  (service) => hasOnlyCopy(service) && !maySplitUnseen(service),
+  (service, dice) => {
+    // With `x-shared`, the file says that its program can share files, which this one cannot.
+    const sharing = service.savesAtStop ? {} : dice.pick([{}, {}, { isShared: true }, { isShared: false }]);
+    const traits = { mayScale: true, ...sharing };
+    return { ...traits, replicas: canShareData({ ...service, ...traits }) ? dice.pick([1, 2, 2, 3]) : 1 };
+  },
+);
+
+/** A commit's checkout has none of the folders that exist only on the operator's host. */
+const addBranch: AddTrait = (project) =>
+  project.services.flatMap(listStorage).some(({ type }) => type === 'existing project folder')
+    ? undefined
+    : { ...project, followsBranch: true };
+
+/** `share`: in how many of a thousand seeds it is tried. */
+export const TRAITS = {
+  'anonymous volume': { share: 180, add: addAnonymousVolume },
+  replicas: { share: 300, add: addReplicas },
+  push: { share: 250, add: addBranch },
+  'auto update': { share: 180, add: changeOne(canBeUpgraded, () => ({ updatesItself: true })) },
+} satisfies Record<string, { share: number; add: AddTrait }>;
+export type TraitName = keyof typeof TRAITS;
