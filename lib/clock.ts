@@ -24,8 +24,12 @@ export interface Clock {
   after(ms: Millis, fn: () => void): Cancel;
 }
 
+/** One decision formats the same time for each of its tasks. */
+let lastFormatted = { at: NaN, text: '' };
+
 export function formatRfc3339(at: Millis): string {
-  return new Date(at).toISOString();
+  if (at !== lastFormatted.at) lastFormatted = { at, text: new Date(at).toISOString() };
+  return lastFormatted.text;
 }
 
 /** Returns milliseconds since the epoch, or NaN if the text is not a valid time. */

@@ -44,8 +44,11 @@ class DraftTable<T extends { id: string }, Stored extends ReadonlyTable<T>> impl
    * field: changed objects are matched again.
    */
   protected reselect(storedMatches: Iterable<T>, matches: (object: T) => boolean): T[] {
-    const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
-    return [...[...storedMatches].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
+    const found: T[] = [];
+    for (const object of storedMatches) if (!this.#changed.has(object.id)) found.push(object);
+    for (const object of this.#changed.values()) if (object && matches(object)) found.push(object);
+    for (const object of this.#added.values()) if (matches(object)) found.push(object);
+    return found;
   }
   /**
    * Applies the draft's changes to the result of an index lookup. Use this if the indexed field never changes: only

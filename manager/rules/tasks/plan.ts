@@ -16,8 +16,6 @@ export interface ReconcileContext extends StoreMoment {
   newId: () => string;
   /** Request statistics for judging canaries. Without them, canaries are judged by their health alone. */
   requestStats?: CanaryRequestStats | undefined;
-  /** How many changes fill the plan. Default: those of one transaction. */
-  changesMax?: number;
 }
 
 /**
@@ -93,7 +91,6 @@ export class ReconcilePlan implements ReconcileContext {
   readonly now: Millis;
   readonly newId: () => string;
   readonly requestStats: CanaryRequestStats | undefined;
-  readonly changesMax: number;
   readonly changes: StoreChange[] = [];
   /** When to reconcile again. If undefined, only the next change triggers a reconciliation. */
   wakeAt: Millis | undefined;
@@ -122,6 +119,7 @@ export class ReconcilePlan implements ReconcileContext {
   /** Task template of the service, or undefined if the service was removed. */
   readonly #template: TaskSpec | undefined;
   readonly #changedTaskIds = new Set<string>();
+  #remainder: (() => void) | undefined;
   #hasOpenNode: boolean | undefined;
   #trialPeriod: Millis | undefined;
   #saferTaskCount: number | undefined;
@@ -129,17 +127,35 @@ export class ReconcilePlan implements ReconcileContext {
   #outage: { waits: StartBlocker | undefined } | undefined;
   #starting: { waits: StartBlocker | undefined } | undefined;
 
-  constructor({ view, now, newId, requestStats, changesMax }: ReconcileContext, template?: TaskSpec) {
+  constructor({ view, now, newId, requestStats }: ReconcileContext, template?: TaskSpec) {
     this.view = view;
     this.now = now;
     this.newId = newId;
     this.requestStats = requestStats;
-    this.changesMax = changesMax ?? limits.transaction_changes_max;
     this.#template = template;
   }
   /** Whether the transaction is full. Later reconciliations make the remaining changes. */
   get isFull(): boolean {
-    return this.changes.length >= this.changesMax;
+    return this.changes.length >= limits.transaction_changes_max;
+  }
+  /** Calls `visit` for each item until the plan is full, or until `visit` returns false. */
+  visitUntilFull<Item>(items: readonly Item[], visit: (item: Item) => boolean | void, start = 0): void {
+    for (let index = start; index < items.length; index++) {
+      if (this.isFull) return void (this.#remainder ??= () => this.visitUntilFull(items, visit, index));
+      if (visit(items[index] as Item) === false) return;
+    }
+  }
+  /**
+   * Replaces the changes by those for the next items that `visitUntilFull` has left, and returns whether there were any.
+   * That saves a forecast from reading all tasks again. The leader must not do this: its store changes meanwhile.
+   */
+  takeNextBatch(): boolean {
+    const remainder = this.#remainder;
+    this.#remainder = undefined;
+    if (!remainder) return false;
+    this.changes.length = 0;
+    remainder();
+    return true;
   }
   scheduleWakeup(at: Millis): void {
     this.wakeAt = Math.min(at, this.wakeAt ?? at);

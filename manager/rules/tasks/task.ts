@@ -21,6 +21,8 @@ import { needsListenerReport } from './waiting-sites.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type ReconcileContext } from './plan.js';
 import { computeWaitEnd } from './wait.js';
 
+const BLANK_TASK = makeTask({});
+
 export const hasTerminated = (task: Task): boolean => isTerminal(task.status.state);
 
 /**
@@ -198,7 +200,8 @@ export function createTask(
    */
   const route_ports = listRoutePorts(service.spec);
   const awaitedPorts = listAwaitedPorts({ route_ports, service_labels: service.spec.labels });
-  const task = makeTask({
+  const created: Task = {
+    ...BLANK_TASK,
     id: newId(),
     service_id: service.id,
     service_name: service.spec.name,
@@ -214,12 +217,12 @@ export function createTask(
     // A canary runs beside the task that has the slot's volumes.
     anonymous_volumes: place.canary ? [] : listSlotAnonymousVolumes(view, service.spec, place),
     confinement: service.confinement,
-    status: { state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
+    status: { ...BLANK_TASK.status, state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
     ...fields,
-  });
-  // `spec` must be the service's own object, not a copy, so that the raft log and the managers' memory hold it only
-  // once (see manager/store).
-  const created: Task = { ...task, spec: service.spec.task_template };
+    // The service's own object, not a copy, so that the raft log and the managers' memory hold it only once (see
+    // manager/store).
+    spec: service.spec.task_template,
+  };
   const isBlocked = needsAddresses(created) || created.spec.network_owner !== '';
   return isBlocked ? { ...created, status: { ...created.status, state: 'new', ...AWAITS_ADDRESSES } } : created;
 }

@@ -27,9 +27,12 @@ export function reconcileReplicated(plan: ReconcilePlan, service: Service, repli
   const kept = active.length > replicas ? scaleDown(plan, service, active, replicas) : active;
   scaleUp(plan, service, replicas, active, empty);
   for (const slot of empty.values()) removeSlot(plan, service, slot);
-  for (const slot of kept) if (!plan.isFull) reconcileSlot(plan, service, slot, true);
+  plan.visitUntilFull(kept, (slot) => reconcileSlot(plan, service, slot, true));
   return kept;
 }
+
+/** More than one plan holds, so that a forecast can go on with the rest. */
+const NEW_SLOTS_MAX = 2_000;
 
 /** A slot of a replicated service or job, with its tasks. `place.slot` is the slot's number. */
 export interface NumberedSlot extends TaskSlot {
@@ -58,14 +61,14 @@ function scaleUp(
   empty: Map<number, NumberedSlot>,
 ): void {
   const taken = new Set(active.map((slot) => slot.place.slot));
-  const needsMore = (): boolean => taken.size < replicas && !plan.isFull;
-  const fill = (number: number): void => {
+  const numbers = new Set<number>();
+  const needsMore = (): boolean => taken.size + numbers.size < replicas && numbers.size < NEW_SLOTS_MAX;
+  for (const [number, { tasks }] of empty) if (needsMore() && wasStoppedWithService(tasks.at(-1))) numbers.add(number);
+  for (let number = 1; needsMore(); number++) if (!taken.has(number)) numbers.add(number);
+  plan.visitUntilFull([...numbers], (number) => {
     fillSlot(plan, service, empty.get(number) ?? { place: { slot: number }, tasks: [] });
     empty.delete(number);
-    taken.add(number);
-  };
-  for (const [number, { tasks }] of empty) if (needsMore() && wasStoppedWithService(tasks.at(-1))) fill(number);
-  for (let number = 1; needsMore(); number++) if (!taken.has(number)) fill(number);
+  });
 }
 
 /**

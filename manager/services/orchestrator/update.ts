@@ -212,16 +212,18 @@ function updateNextSlots(
     if (isPending && dataWaitEnd === undefined) pending.push(slot);
   }
   let next: Task | undefined;
-  for (const slot of pending.sort((a, b) => rankSlot(a, service, view) - rankSlot(b, service, view))) {
+  const ranks = new Map(pending.map((slot) => [slot, rankSlot(slot, service, view)]));
+  pending.sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+  plan.visitUntilFull(pending, (slot) => {
     const member = isQuorumMember ? slot.tasks.find((task) => servesAsMember(task, view)) : undefined;
     // A broken member of a quorum group is updated without waiting for a turn, since it may only recover once the other
     // broken members are updated too.
     const hasTurn = (freeTurns-- > 0 && overlapLeft-- > 0) || (isQuorumMember && !member);
-    if (plan.isFull) return;
     if (hasTurn) updateSlot(plan, service, slot);
-    else if (!member) break;
     else next ??= member;
-  }
+    return hasTurn || member !== undefined;
+  });
+  if (plan.isFull) return;
   if (next) reportMemberWait(plan, next);
   if (plan.changes.length === 0) prepareNextBatch(plan, service, pending);
 }

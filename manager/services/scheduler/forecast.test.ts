@@ -2,10 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import { runToCompletion } from '../../../lib/slices.js';
+import { makeService } from '../../../proto/objects.js';
+import { createStoreDraft } from '../../store/draft.js';
 import { bytesOf } from '../../testing/store.js';
-import { VolumeCluster } from '../../testing/volume-cluster.js';
+import { specOf, VolumeCluster } from '../../testing/volume-cluster.js';
 import { previewDrain } from './drain-preview.js';
+import { Forecast } from './forecast.js';
 
 function forecastDrain(c: VolumeCluster, id: string): string[] {
   const before = bytesOf(c.store);
@@ -32,4 +36,18 @@ test('forecast: a drain that is under way counts the successor that it already h
   await c.setSpec('h1', { availability: 'drain' });
   assert.equal(c.shown('web'), 'running on h1, starting on h2');
   assert.deepEqual(forecastDrain(c, 'h1'), ['moves h2']);
+});
+
+test('forecast: it can pause after each transaction, also in the start and the update of a large service', async () => {
+  const c = await VolumeCluster.start();
+  const forecast = runToCompletion(Forecast.load(createStoreDraft(c.view), c.clock.now()));
+  const countTasks = (): number => forecast.draft.tasks.byService('web').length;
+  for (const index of [1, 2]) {
+    const spec = specOf('web', { mounts: [], image: `app:${index}`, mode: { replicated: { replicas: 500 } } });
+    forecast.putService(makeService({ id: 'web', spec, spec_version: { index } }));
+    const counts = [countTasks(), ...forecast.reconcile().map(countTasks)];
+    const largestStep = Math.max(...counts.slice(1).map((count, step) => count - counts[step]!));
+    assert.deepEqual([countTasks(), largestStep], [500 * index, limits.transaction_changes_max]);
+    runToCompletion(forecast.settle());
+  }
 });

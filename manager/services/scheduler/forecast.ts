@@ -28,10 +28,8 @@ import { runSchedulingPass } from './schedule.js';
 const HORIZON: Millis = 15 * SECOND;
 /** Bounds the work on a live store, whose commits show through the draft. The move of a pod takes about ten rounds. */
 const ROUNDS_MAX = 30;
-/** Ten transactions in one step, since each step also reads all tasks of the service. */
-const CHANGES_PER_STEP = 2_000;
-/** The steps of one service in one round. */
-const STEPS_MAX = 100;
+/** The reconciliations of one service in one round. Each makes at least one transaction. */
+const RECONCILIATIONS_MAX = 1_000;
 
 /** Tasks that the action would create and stop in one slot. */
 export interface SlotForecast {
@@ -112,7 +110,8 @@ export class Forecast {
     this.#wakeAt = Infinity;
     yield* this.#reconcileVolumes();
     for (const id of this.#tracked.keys())
-      for (let step = 0; step < STEPS_MAX && this.#reconcileOnce(id); step++) yield;
+      for (let count = 0; count < RECONCILIATIONS_MAX; count++)
+        if (!(yield* this.#reconcileOnce(id)) || this.#awaitsOnlyScheduler(id)) break;
   }
 
   /**
@@ -139,8 +138,16 @@ export class Forecast {
     for (const task of tasks) for (const name of listNodeIndependentVolumeNames(task)) this.#dueVolumes.add(name);
   }
 
-  /** Returns whether anything has changed. */
-  #reconcileOnce(serviceId: string): boolean {
+  /** Whether each replica has a new task that lacks a node. Another pass over all slots would then find nothing to do. */
+  #awaitsOnlyScheduler(serviceId: string): boolean {
+    const replicas = this.#unpaced.services.get(serviceId)?.spec.mode.replicated?.replicas;
+    if (replicas === undefined || this.#createdIds.size < replicas) return false;
+    const slots = this.listSlots(serviceId);
+    return slots.length === replicas && slots.every(({ created }) => created && awaitsNode(created));
+  }
+
+  /** Returns whether anything has changed. Each step has the changes of one transaction. */
+  *#reconcileOnce(serviceId: string): PausableWork<boolean> {
     // A run that the schedule starts is no effect of the action.
     const isScheduled = Boolean(this.draft.services.get(serviceId)?.spec.schedule);
     const newId = (): string => {
@@ -149,16 +156,20 @@ export class Forecast {
       return id;
     };
     const now = isScheduled ? this.#start : this.#now;
-    const context = { view: this.#unpaced, now, newId, changesMax: CHANGES_PER_STEP };
-    const { changes, wakeAt = Infinity } = reconcileServiceById(context, serviceId);
-    if (!isScheduled) this.#wakeAt = Math.min(this.#wakeAt, wakeAt);
-    const time = formatRfc3339(now);
-    for (const { action, kind, object } of changes) {
-      if (kind === 'service') this.#unpaced.services.put(object);
-      if (kind !== 'task') continue;
-      this.#putTask({ ...object, updated_at: time, ...(action === 'create' && { created_at: time }) });
-    }
-    return changes.length > 0;
+    const plan = reconcileServiceById({ view: this.#unpaced, now, newId }, serviceId);
+    const [hasChanges, time] = [plan.changes.length > 0, formatRfc3339(now)];
+    do {
+      for (const { action, kind, object } of plan.changes) {
+        if (kind === 'service') this.#unpaced.services.put(object);
+        if (kind !== 'task') continue;
+        // Nothing else has seen a new task yet, so it needs no copy.
+        if (action === 'create') this.#putTask(Object.assign(object, { created_at: time, updated_at: time }));
+        else this.#putTask({ ...object, updated_at: time });
+      }
+      yield;
+    } while (plan.takeNextBatch());
+    if (!isScheduled) this.#wakeAt = Math.min(this.#wakeAt, plan.wakeAt ?? Infinity);
+    return hasChanges;
   }
 
   /** Returns whether any task has changed. */
@@ -221,6 +232,9 @@ export class Forecast {
 export const isLive = (task: Task): boolean => isDesiredToRun(task) && !hasTerminated(task) && !task.prepared_ahead;
 
 export const isPlaced = ({ status }: Task): boolean => isAtLeast(status.state, 'assigned');
+
+const awaitsNode = (task: Task): boolean =>
+  (task.status.state === 'pending' && task.status.err === '') || awaitsOnlyAddresses(task);
 
 const awaitsOnlyAddresses = (task: Task): boolean =>
   task.status.state === 'new' &&

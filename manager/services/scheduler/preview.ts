@@ -92,7 +92,7 @@ export function* simulateChanges(
   /** An update whose new tasks fit on no node stops no task, unless it only waits until a node is active again. */
   const expected = downtimes.flatMap((downtime) => {
     const change = changes.find(({ service }) => service.spec.name === downtime.service);
-    if (downtime.action !== action || !change || !fitsNowhere(change, view)) return downtime;
+    if (downtime.action !== action || !change || !fitsNowhere(change)) return downtime;
     return waitsForInactiveNode(change, view) ? { ...downtime, is_deferred: true } : [];
   });
   const planned = { ...draft, tasks: view.tasks, volumes: view.volumes };

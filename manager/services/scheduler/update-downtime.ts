@@ -8,7 +8,6 @@ import type { Service, Task } from '../../../proto/types.js';
 import { predictDowntime, listExpectedTasks } from '../../rules/disruption/downtime.js';
 import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { fitsOnInactiveNode } from '../../rules/placement/inactive-nodes.js';
-import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { findStopFirstReason } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import type { ClusterState } from './cluster-state.js';
@@ -96,12 +95,9 @@ export function predictConversionDowntime(
   return predictDowntime(view, service, 'conversion', listExpectedTasks(view, service), { exclusion, isForced: true });
 }
 
-/** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
-export function fitsNowhere({ taskChanges }: PredictedServiceUpdate, view: StoreView): boolean {
-  const { restarted, stopped, added } = taskChanges;
-  if (stopped.length > 0 || added.some(isPlaced)) return false;
-  return !restarted.some((old, index) => added[index] && fitsOnNode(view, added[index], old.node_id, old));
-}
+/** Whether the forecast has found no node for the new version, not even an old task's. Such an update stops no task. */
+export const fitsNowhere = ({ taskChanges: { stopped, added } }: PredictedServiceUpdate): boolean =>
+  stopped.length === 0 && !added.some(isPlaced);
 
 export const waitsForInactiveNode = ({ taskChanges }: PredictedServiceUpdate, view: StoreView): boolean => {
   const [[old], [successor]] = [taskChanges.restarted, taskChanges.added];
