@@ -15,6 +15,7 @@ import { convertProject } from '../../stackfiles/convert/convert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
 import type { DeployContext, DeployProgress } from '../context.js';
 import { deploy } from './deploy.js';
+import { predictPlanImpact } from './impact.js';
 import { planDeploy } from './make-plan.js';
 import { waitForServices } from '../wait.js';
 
@@ -107,4 +108,25 @@ test('a stack is deployed, followed until it runs, and pruned, with its progress
     stored.map(({ service }) => service.spec.name),
     ['shop_web'],
   );
+});
+
+test('a plan asks the nodes about images while its preview runs, so that a silent node delays it only once', async (t) => {
+  const host = must((await startCluster(t, ['a']))[0], 'a host');
+  await until('it leads', () => host.manager.raftStatus.leader);
+  const { api } = host.manager;
+  const events: string[] = [];
+  const cluster: typeof api = {
+    ...api,
+    preview: (...args) => api.preview(...args).finally(() => events.push('previewed')),
+    findImageVolumes: (...args) => (events.push('images'), api.findImageVolumes(...args)),
+  };
+  const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
+  const context = { cluster, call, clock: new SystemClock(), random: new SeededRandom(1) };
+  const { project } = loadFiles({ 'a.yml': 'services: {web: {image: nginx}}' }, { toDeploy: true });
+  const request = { stack: 'shop', wanted: convertProject(project, 'shop'), credentials: () => Promise.resolve('') };
+  await predictPlanImpact(
+    context,
+    await planDeploy(context, { ...request, prune: false, resolveImage: 'never' }, () => undefined),
+  );
+  assert.deepEqual(events, ['images', 'previewed']);
 });

@@ -9,6 +9,7 @@ import { mergeQuestions, type Question } from '../../model/questions/question.js
 import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
 import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { formatTaskName } from '../../model/task/name.js';
+import { fetchChangedImages } from '../../model/warnings/images.js';
 import type { WarningRuleAccess } from '../../model/warnings/proposal.js';
 import { collectWarnings } from '../../model/warnings/rules.js';
 import { warnAboutSeparatedVolumes } from '../../model/warnings/separated-volumes.js';
@@ -22,7 +23,7 @@ import type { DeployPlan } from '../../stackfiles/plan/operations.js';
 import { listPlanWarnings } from '../../stackfiles/plan/warnings.js';
 import { encodeSkipBackup } from '../skip-backup.js';
 import type { PlannedDeploy } from './make-plan.js';
-import { describeSlowChecks } from './slow-checks.js';
+import { describeSlowChecks, fetchImageChecks } from './slow-checks.js';
 import type { DeployOptions } from './submit-revision.js';
 import { selectUnstoredValues } from './unstored-values.js';
 
@@ -70,14 +71,27 @@ export async function predictPlanImpact(
     ...encodeSkipBackup(options),
     ...(options.rehearse && { rehearse: true }),
   };
-  const fetched = await fetchForecast(request, access).catch((error: unknown) => {
-    throw hasCode(error, 'PORT_IN_USE') ? withPruneAdvice(error, specs, plan, existing) : error;
-  });
-  // A plan without sources only rolls out stored variables, which does not pause the following of a branch.
-  const forecast = sources || is_rollback ? fetched : { ...fetched, followWarning: '' };
   const services = serviceOperations.flatMap(({ spec, current }) =>
     spec ? [{ spec, before: current?.spec ?? null }] : [],
   );
+  const findRegistryAuth = ({ task_template }: ServiceSpec) => credentials(task_template.container_spec.image);
+  // Each of these requests waits for silent nodes, so they run together. A rollback needs no notes on slow health
+  // checks, since agents check its tasks without waiting for their interval.
+  const hasCheckNotes = withNotes && !is_rollback;
+  const [fetched, images, checks] = await Promise.all([
+    fetchForecast(request, access).catch((error: unknown) => {
+      throw hasCode(error, 'PORT_IN_USE') ? withPruneAdvice(error, specs, plan, existing) : error;
+    }),
+    fetchChangedImages({ services, findRegistryAuth }, access, true),
+    hasCheckNotes
+      ? fetchImageChecks(
+          access,
+          services.filter(({ spec }) => specs.includes(spec)),
+        )
+      : undefined,
+  ]);
+  // A plan without sources only rolls out stored variables, which does not pause the following of a branch.
+  const forecast = sources || is_rollback ? fetched : { ...fetched, followWarning: '' };
   const kept = existing
     .map(({ spec }) => spec)
     .filter(({ name, labels }) => labels[STACK_LABEL] === plan.stack && !removed.includes(name));
@@ -92,7 +106,6 @@ export async function predictPlanImpact(
   const questions = [...mergeQuestions(open), ...mergeQuestions(accepted)];
   const { appUpgrade = null } = forecast;
   const configs = plan.operations.flatMap((operation) => (operation.kind === 'config' && operation.spec) || []);
-  const findRegistryAuth = ({ task_template }: ServiceSpec) => credentials(task_template.container_spec.image);
   const warnings = await collectWarnings(
     {
       services,
@@ -102,16 +115,14 @@ export async function predictPlanImpact(
       networks,
       configs,
       forecast,
-      findRegistryAuth,
+      images,
     },
     access,
   );
   const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
   const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
   const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? [], projectPaths);
-  // `slowChecks` are notes about health checks whose long interval slows the deploy down. A rollback needs none, since
-  // agents check its tasks without waiting for that interval.
-  const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
+  const slowChecks = checks ? describeSlowChecks(checks, specs, forecast) : [];
   return {
     services: computeServiceImpacts(forecast),
     warnings: [

@@ -10,7 +10,7 @@ import { makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { TaskState } from '../../proto/types.js';
 import { convertProject } from '../../stackfiles/convert/convert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { describeSlowChecks } from './slow-checks.js';
+import { describeSlowChecks, fetchImageChecks } from './slow-checks.js';
 
 interface Setting {
   /** Of the old task. null: the plan replaces none. */
@@ -37,7 +37,9 @@ async function listNotes(keys: string, setting: Setting): Promise<string[]> {
   }));
   const findImageVolumes = (request: { images: string[] }) =>
     Promise.resolve({ images: known.filter(({ image }) => request.images.includes(image)) });
-  return describeSlowChecks({ cluster: { findImageVolumes }, call: localCall() }, [spec], forecast);
+  const before = makeServiceSpec({ task_template: old.spec });
+  const checks = await fetchImageChecks({ cluster: { findImageVolumes }, call: localCall() }, [{ spec, before }]);
+  return describeSlowChecks(checks, [spec], forecast);
 }
 /** Returns the time that the note names, or "" without a note. */
 async function findWait(keys: string, setting: Setting = {}): Promise<string> {

@@ -6,33 +6,45 @@ import type { Nanos } from '../../lib/clock.js';
 import { formatFamiliarImage } from '../../lib/human.js';
 import { formatDuration } from '../../lib/units.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
-import { fetchImageSummaries } from '../../model/image/config.js';
+import { fetchImageSummaries, type ImageSummaries } from '../../model/image/config.js';
+import { isSameTaskTemplate } from '../../model/revision/version.js';
 import { allowsQuickChecks, findFirstCheckDelay } from '../../model/service/first-check.js';
 import type { ChangeForecast } from '../../model/service/forecast.js';
 import { isJob } from '../../model/service/mode.js';
+import type { ProposedChanges } from '../../model/warnings/proposal.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
 
 /** Shorter intervals are not reported: they delay an update no more than its other waits do. */
 const SLOW_INTERVAL_THRESHOLD: Nanos = 10e9;
 
-type ImageAccess = ClusterAccess<'findImageVolumes'>;
+/** Returns the old and new images of the services whose tasks change. */
+export function fetchImageChecks(
+  access: ClusterAccess<'findImageVolumes'>,
+  services: ProposedChanges['services'],
+): Promise<ImageSummaries> {
+  const updated = services.flatMap(({ spec, before }) =>
+    before && !isSameTaskTemplate(spec.task_template, before.task_template) ? [spec, before] : [],
+  );
+  return fetchImageSummaries(access, {
+    images: updated.map(({ task_template }) => task_template.container_spec.image),
+  });
+}
 
 /**
  * Returns one line for each service with a slow health check. `specs` are the specs that the deploy changes, and
  * `forecast` is the managers' prediction of the tasks that it restarts and the downtimes that it causes.
  */
-export async function describeSlowChecks(
-  access: ImageAccess,
+export function describeSlowChecks(
+  checks: ImageSummaries,
   specs: readonly ServiceSpec[],
   forecast: ChangeForecast,
-): Promise<string[]> {
+): string[] {
   const updates = specs.flatMap((spec) => {
     const oldTask = forecast.restarted.find(
       (task) => task.service_name === spec.name && task.status.state === 'running',
     );
     return oldTask && waitsForEngineCheck(spec, forecast) ? [{ spec, images: listCandidateImages(spec, oldTask) }] : [];
   });
-  const checks = await fetchImageSummaries(access, { images: updates.flatMap(({ images }) => images) });
   return updates.flatMap(({ spec, images }) => {
     const delay = findFirstCheckDelay(spec.task_template, images.flatMap((image) => checks.get(image) ?? [])[0]);
     if (delay === undefined || delay <= SLOW_INTERVAL_THRESHOLD) return [];

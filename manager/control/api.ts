@@ -311,10 +311,21 @@ function createHandlers(options: ClusterApiOptions): Handlers {
       // Only an administrator may learn which bind mount sources exist on the hosts. `withFreshHostPaths` asks the
       // nodes about those in `specs`.
       const specs = findRestrictedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
-      const filled = await fetchFilledVolumes(options, store.view, specs, signal);
-      const view = withFilledVolumes(await withFreshHostPaths(options, store.view, specs, signal), filled);
-      const preview = await runInSlices(previewServiceChanges(view, request, clock.now()), clock, signal);
-      const asked = await createQuestionFinder(options, call)(toPreviewProposal(store.view, request));
+      const predict = async () => {
+        const [withPaths, filled] = await Promise.all([
+          withFreshHostPaths(options, store.view, specs, signal),
+          fetchFilledVolumes(options, store.view, specs, signal),
+        ]);
+        return runInSlices(
+          previewServiceChanges(withFilledVolumes(withPaths, filled), request, clock.now()),
+          clock,
+          signal,
+        );
+      };
+      // Both wait for silent nodes, so they run together. The error of an invalid specification comes first.
+      const asking = Promise.try(() => createQuestionFinder(options, call)(toPreviewProposal(store.view, request)));
+      const [preview] = await Promise.all([predict(), Promise.allSettled([asking])]);
+      const asked = await asking;
       return { ...preview, questions: [...preview.questions, ...asked], ...warnAboutPause(store.view, call, request) };
     },
     previewDrain: async ({ ref, drain_time }, { signal }) => {

@@ -34,8 +34,9 @@ export function mayRelocateData({ spec, before }: ServiceChange): boolean {
 export async function fetchChangedImages(
   { services, forecast, findRegistryAuth }: ProposedChanges,
   access: ClusterAccess<'findImageVolumes'>,
+  isPlan = forecast !== undefined,
 ): Promise<ImageSummaries> {
-  const changed = services.filter((change) => mayRelocateData(change) && (forecast || isDatabase(change.spec)));
+  const changed = services.filter((change) => mayRelocateData(change) && (isPlan || isDatabase(change.spec)));
   const images = changed.flatMap(({ spec, before }) => [spec, before ?? spec].map((one) => getContainer(one).image));
   const lookups = new Map<string, { image: string; registry_auth: string; services: string[] }>();
   for (const { spec } of changed.filter(isWorthLookup)) {

@@ -25,6 +25,8 @@ export interface ProposedChanges {
    * only run if this is set.
    */
   forecast?: ChangeForecast;
+  /** The result of `fetchChangedImages`, if the caller already has it. */
+  images?: ImageSummaries;
   /** Whether the changes are those of a stack's deploy or rollback. */
   isDeploy?: boolean;
   /** Whether the user may not learn the paths of hosts. */

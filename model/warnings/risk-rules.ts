@@ -2,6 +2,7 @@
  * The rules that find both questions and warnings. The managers run them for the questions, and clients for the
  * warnings. So one condition decides between the two, and no finding is lost or said twice.
  */
+import type { ImageSummaries } from '../image/config.js';
 import type { Question } from '../questions/question.js';
 import { listAnonymousVolumeRisks } from './anonymous-volumes.js';
 import { listComposeRisks } from './compose.js';
@@ -16,7 +17,6 @@ import { listUnsharedVolumeRisks } from './unshared-volumes.js';
 type RiskRule = (proposal: InspectedChanges, access: WarningRuleAccess) => Risk[] | Promise<Risk[]>;
 
 const RULES: readonly RiskRule[] = [
-  listComposeRisks,
   listRuleBypassRisks,
   listDroppedRuleRisks,
   listUnsharedVolumeRisks,
@@ -25,10 +25,16 @@ const RULES: readonly RiskRule[] = [
   listPostgresRisks,
 ];
 
-export const collectRisks = async (proposal: InspectedChanges, access: WarningRuleAccess): Promise<Risk[]> =>
-  (await Promise.all(RULES.map(async (rule) => rule(proposal, access)))).flat();
+/** The rule about Compose and the search for images each wait for silent nodes, so they run together. */
+export async function collectRisks(
+  proposal: Omit<ProposedChanges, 'images'> & { images: ImageSummaries | Promise<ImageSummaries> },
+  access: WarningRuleAccess,
+): Promise<Risk[]> {
+  const { images, ...changes } = proposal;
+  const applyRule = async (rule: RiskRule): Promise<Risk[]> => rule({ ...changes, images: await images }, access);
+  return (await Promise.all([listComposeRisks(changes, access), ...RULES.map(applyRule)])).flat();
+}
 
 export async function collectRiskQuestions(proposal: ProposedChanges, access: WarningRuleAccess): Promise<Question[]> {
-  const images = await fetchChangedImages(proposal, access);
-  return selectQuestions(await collectRisks({ ...proposal, images }, access));
+  return selectQuestions(await collectRisks({ ...proposal, images: fetchChangedImages(proposal, access) }, access));
 }

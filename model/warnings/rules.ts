@@ -98,7 +98,7 @@ export interface ChangeWarning {
 
 /** Call this before an update is stored: some rules compare the update with the running tasks. */
 export async function collectWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<ChangeWarning[]> {
-  const inspected = { ...proposal, images: await fetchChangedImages(proposal, access) };
+  const inspected = { ...proposal, images: proposal.images ?? (await fetchChangedImages(proposal, access)) };
   const withSharing = await fetchChangesWithSharing(inspected, access);
   const warnings: ChangeWarning[] = [];
   for (const [topic, rule] of Object.entries(RULES) as [ChangeWarning['topic'], WarningRule][]) {

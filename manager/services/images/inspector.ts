@@ -2,7 +2,7 @@
 import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { runWithTimeout } from '../../../lib/timeout.js';
+import { raceWithAbort, runWithTimeout } from '../../../lib/timeout.js';
 import { summarizeImageConfig } from '../../../model/image/config.js';
 import { toCanonicalImageName } from '../../../model/image/pulled.js';
 import { getImageDigest, parseImageRegistry } from '../../../model/image/reference.js';
@@ -24,7 +24,7 @@ interface Options extends NodePollOptions {
 export class ImageInspector {
   readonly #options: Options;
   /** By canonical name. Docker Hub counts each download as a pull, and the content of a digest never changes. */
-  readonly #downloaded = new Map<string, ImageVolumes>();
+  readonly #downloaded = new Map<string, Promise<ImageVolumes | undefined>>();
 
   constructor(options: Options) {
     this.#options = options;
@@ -44,15 +44,17 @@ export class ImageInspector {
 
   async #lookUp(lookup: ImageLookup, signal: AbortSignal): Promise<ImageVolumes | undefined> {
     const key = toCanonicalImageName(lookup.image);
-    const summary =
-      this.#downloaded.get(key) ??
-      (await runWithTimeout(this.#options.clock, { ms: limits.hub_lookup_ms, signal }, (deadline) =>
-        this.#download(lookup, deadline),
-      ));
-    if (!summary) return undefined;
-    if (this.#downloaded.size >= limits.image_contents_max) this.#downloaded.clear();
-    this.#downloaded.set(key, summary);
-    return { ...summary, image: lookup.image };
+    if (this.#downloaded.size >= limits.image_contents_max && !this.#downloaded.has(key)) this.#downloaded.clear();
+    // A plan and its preview ask at the same time, and share one download. So neither may cancel it.
+    const download = this.#downloaded.getOrInsertComputed(key, () =>
+      runWithTimeout(this.#options.clock, { ms: limits.hub_lookup_ms }, (deadline) => this.#download(lookup, deadline)),
+    );
+    const summary = await raceWithAbort(download, signal).catch((error: unknown) => {
+      this.#downloaded.delete(key);
+      throw error;
+    });
+    if (!summary) this.#downloaded.delete(key);
+    return summary && { ...summary, image: lookup.image };
   }
 
   async #download(
