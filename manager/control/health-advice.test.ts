@@ -21,9 +21,16 @@ const getHealth = (world: AlertWorld) => world.api().getHealth({}, call);
 const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
 const db = (image: string) => shop('db', image, { task_template: { container_spec: { mounts } } });
 
+/** This world places tasks at random, but the store keeps them with their data. */
+async function startOnOneNode(): Promise<AlertWorld> {
+  const world = await AlertWorld.start();
+  world.fitsNode = (_, nodeId) => nodeId === 'n1';
+  return world;
+}
+
 /** The image of db changes, and half an hour later its volume. Then the task of `victim` fails. */
 async function failAfter(change: (now: string) => VolumeInput, { victim = 'db', deploysLater = false } = {}) {
-  const world = await AlertWorld.start();
+  const world = await startOnOneNode();
   for (const tag of ['1', '2']) await world.deploy([db(`db:${tag}`), shop('app', `app:${tag}`)]);
   await world.clock.advance(29 * MINUTE);
   const record = { id: 'data', name: 'data', node_id: 'n1', services: ['db'], has_data: true, in_use: true };
@@ -54,7 +61,10 @@ test('advice: the latest of a deploy, a move, a choice and a copy is named, but 
   assert.match((await failAfter(after('move'))).before, /volume data was moved/);
   assert.match((await failAfter((at) => ({ replacement: { kind: 'copy', at } }))).before, /"volume cp"/);
   const chosen = await failAfter((at) => ({ replacement: { at }, copies: [{ node_id: 'n2', since: at }] }));
-  assert.match(chosen.advice, /kept in n2:data\. To return to it, use "swarm volume use data n2"$/);
+  assert.match(
+    chosen.advice,
+    /kept in n2:data\. To return to it without the later writes, use "swarm volume use data n2"$/,
+  );
   for (const { before, advice } of [
     await failAfter(after('backup')),
     await failAfter(after('move'), { victim: 'app' }),
@@ -81,7 +91,7 @@ for (const [when, runTime] of [
   ['after it has run well', MINUTE],
 ] as const)
   test(`advice: other data is not blamed if the version has never run on the former data, and fails ${when}`, async () => {
-    const world = await AlertWorld.start();
+    const world = await startOnOneNode();
     await world.deploy([db('db:1')]);
     await world.begin([db('db:2')]);
     await world.clock.advance(2_000);
@@ -95,11 +105,12 @@ for (const [when, runTime] of [
 
 test("advice: no return to a copy is offered on a node that lacks the service's host folder", async () => {
   for (const shared of [false, true]) {
-    const world = await AlertWorld.start();
-    await world.deploy([db('db:1')]);
+    const world = await startOnOneNode();
+    const withFolder = [...mounts, { type: 'bind' as const, source: '/srv/up', target: '/up' }];
+    await world.deploy([shop('db', 'db:1', { task_template: { container_spec: { mounts: withFolder } } })]);
     await world.pass(MINUTE);
     for (const id of ['n1', 'n2']) {
-      const host_paths = [{ path: '/srv/up', content: 'files' as const, shared, services: id === 'n1' ? ['db'] : [] }];
+      const host_paths = [{ path: '/srv/up', content: shared || id === 'n1' ? 'files' : 'missing', shared } as const];
       const object = makeNode({ ...world.store.view.nodes.get(id), host_paths });
       await world.write({ action: 'update', kind: 'node', object });
     }

@@ -19,7 +19,7 @@ interface TestCluster {
 export const createTestGroup = ({ view }: TestCluster['store']): GroupMember => ({
   status() {
     const members = [...view.nodes.values()].flatMap(({ id, manager_status }) => (manager_status ? id : []));
-    return { id: '', role: 'follower', leader: undefined, commit: 0, membership: { members }, peers: new Map() };
+    return { id: '', role: 'follower', commit: 0, membership: { members } };
   },
   readBarrier: () => Promise.resolve(),
 });

@@ -6,9 +6,8 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatShortList } from '../../lib/short-list.js';
-import type { Node, Service, ServiceRevision, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
-import { listFolderOwners } from '../dataset/writers.js';
-import { getHostPathState, mayReachSameData } from '../host-paths/entries.js';
+import type { Service, ServiceRevision, Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
+import { findObstacle } from '../advice/trials.js';
 import { STACK_LABEL } from '../labels.js';
 import { formatNodeArgument } from '../node/name.js';
 import { isSchedulable } from '../node/schedulable.js';
@@ -16,7 +15,7 @@ import { findLastTaskChange } from '../revision/service-history.js';
 import { isSameTaskTemplate } from '../revision/version.js';
 import { isDesiredToRun } from '../task/state.js';
 import { volumeAllows } from '../volume/arbiter.js';
-import { findCopyOnNode, isServiceBoundTo } from '../volume/copies.js';
+import { isServiceBoundTo } from '../volume/copies.js';
 import { listNodeIndependentVolumeNames } from '../volume/names.js';
 import { formatCopyRef, createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isClone } from '../volume/standby.js';
@@ -135,7 +134,8 @@ export function describeDataChange({ kind, volume }: DataChange): string {
  * Returns sentences on where the replaced data is kept. Empty if no copy was kept, or the change did not alter the
  * data.
  */
-export function describeFormerData({ kind, volume, from, at }: DataChange, { view }: HealthContext): string[] {
+export function describeFormerData({ kind, volume, from, at }: DataChange, context: HealthContext): string[] {
+  const { view } = context;
   if (preservesData(kind)) return [];
   /**
    * Whether the change has left this copy of the old data behind. Skips the data of a standby database (`isClone`), and
@@ -150,7 +150,7 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
   const [copy, another] = copies;
   if (!copy) return [];
   // Reverting one volume of a stack restore would make it inconsistent with the other volumes.
-  const revertAdvice = kind === 'stack_restore' || another ? undefined : adviseOnRevertingData(volume, copy, view);
+  const revertAdvice = kind === 'stack_restore' || another ? undefined : adviseOnRevertingData(volume, copy, context);
   return [`The data from before is kept in ${formatShortList(refs)}`, ...(revertAdvice ? [revertAdvice] : [])];
 }
 
@@ -159,15 +159,20 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
  * may be the only ones that still serve. A copy's `name` is "" if it has the volume's own name, and otherwise the name
  * under which it was set aside.
  */
-function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, view: HealthContext['view']): string | undefined {
+function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, context: HealthContext): string | undefined {
+  const { view } = context;
   const node = view.nodes.get(copy.node_id);
-  if (!node || !isSchedulable(node)) return undefined;
-  if (!volumeAllows(view, volume, 'choice of another copy')) return undefined;
+  if (!node) return undefined;
   const host = formatNodeArgument(node, view.nodes);
   const ref = shellQuote(formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)));
-  if (needsVolumeOnOtherNode(volume, copy.node_id, view) || needsFolderOnOtherNode(volume, node, view))
-    return undefined;
-  if (copy.name === '') return `To return to it, use "swarm volume use ${ref} ${host}"`;
+  const intro = 'To return to it without the later writes';
+  if (copy.name === '') {
+    const choice = { kind: 'volume use', volumeId: volume.id, nodeId: node.id } as const;
+    return findObstacle(context, [choice], { volumeId: volume.id })
+      ? undefined
+      : `${intro}, use "swarm volume use ${ref} ${host}"`;
+  }
+  if (!isSchedulable(node) || !volumeAllows(view, volume, 'choice of another copy')) return undefined;
   const users = volume.services.flatMap((name) => view.services.byName(name) ?? []);
   const isSingle = ({ spec }: Service): boolean => spec.mode.replicated?.replicas === 1;
   if (copy.node_id !== volume.node_id || users.length === 0 || !users.every(isSingle)) return undefined;
@@ -177,32 +182,5 @@ function adviseOnRevertingData(volume: Volume, copy: VolumeCopy, view: HealthCon
     `volume cp --replace ${host}:${copy.name} ${host}:${volume.name}`,
     `service start ${services}`,
   ];
-  return `To return to it, ${steps.map((step) => `use "swarm ${step}"`).join(', then ')}`;
-}
-
-/**
- * Whether the volume's tasks also need a volume that would not return to this node with it. They could not start there,
- * and bringing the volumes together would mix data of two moments.
- */
-const needsVolumeOnOtherNode = (volume: Volume, nodeId: string, view: HealthContext['view']): boolean =>
-  nodeId !== volume.node_id &&
-  [...view.volumes.values()].some(
-    (other) =>
-      other.id !== volume.id &&
-      other.in_use &&
-      other.has_data &&
-      other.node_id === volume.node_id &&
-      other.services.some((name) => volume.services.includes(name)) &&
-      findCopyOnNode(other, nodeId)?.state !== 'split',
-  );
-
-/** Whether the volume's tasks also write to a host folder that this node does not reach. */
-function needsFolderOnOtherNode(volume: Volume, node: Node, view: HealthContext['view']): boolean {
-  const home = view.nodes.get(volume.node_id);
-  if (!home || home.id === node.id) return false;
-  return home.host_paths.some(
-    (entry) =>
-      listFolderOwners(view, home, entry.path).some((name) => volume.services.includes(name)) &&
-      !mayReachSameData(entry, getHostPathState(node, entry.path)),
-  );
+  return `${intro}, ${steps.map((step) => `use "swarm ${step}"`).join(', then ')}`;
 }

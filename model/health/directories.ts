@@ -6,6 +6,7 @@
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Node, Service, Task } from '../../proto/types.js';
+import { findObstacle } from '../advice/trials.js';
 import type { WriterView } from '../dataset/writers.js';
 import { formatDirectory, isOnSharedStorage } from '../directories/directory.js';
 import {
@@ -25,8 +26,17 @@ import { mayStillWrite } from '../task/writing.js';
 import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 import type { ServiceHealth } from './slots.js';
 
-export const findOlderDataWait = (state: ServiceHealth): HealthFinding | undefined =>
-  findWaitingTask(state, 'older_data', 'would start on older data');
+/** The last sentence of the task's error offers to go on without the newer data. */
+export function findOlderDataWait(state: ServiceHealth, context: HealthContext): HealthFinding | undefined {
+  const finding = findWaitingTask(state, 'older_data', 'would start on older data');
+  if (!finding) return undefined;
+  const service = state.service.spec.name;
+  const consent = { kind: 'service update', service, acceptsOlderData: true } as const;
+  const obstacle = findObstacle(context, [consent], { services: [service] });
+  if (obstacle === undefined) return finding;
+  const others = finding.advice.split('. ').slice(0, -1);
+  return { ...finding, advice: [...others, `A start without it would not help: ${obstacle}`].join('. ') };
+}
 
 export const findDirectoryConflict = (state: ServiceHealth, context: HealthContext): HealthFinding | undefined =>
   findSecondServer(state.service, context.view) ??

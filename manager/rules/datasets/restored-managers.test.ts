@@ -4,6 +4,7 @@ import test from 'node:test';
 import { formatRfc3339 } from '../../../lib/clock.js';
 import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
 import { report } from '../../testing/database-servers.js';
+import { buildTestHealth } from '../../testing/health.js';
 import { app, Shop } from '../../testing/shop.js';
 import { listDataServices, observeServices } from './view.js';
 
@@ -37,6 +38,18 @@ test('restored managers: a renamed service with a new volume waits once the old 
   assert.match(shop.cluster.task('postgres').status.err, /db has since used the volume first on h1/);
   await shop.write(app('postgres', 'second'), { acceptsOlderData: true });
   assert.match(shop.cluster.shown('postgres'), /^running/);
+});
+
+test('restored managers: status offers to give up the newer data only if the task would then start', async () => {
+  const { cluster } = await deployEarly('second', served('db', 'first', 5000));
+  const findAdvice = (): string =>
+    buildTestHealth(cluster)
+      .troubles.map(({ advice }) => advice)
+      .join('\n');
+  assert.match(findAdvice(), /To go on without it, use "swarm service update --accept-older-data postgres"/);
+  for (const id of ['h1', 'h2', 'h3']) await cluster.setSpec(id, { availability: 'pause' });
+  assert.match(findAdvice(), /To go on with the newer data, .*would not help: postgres would still wait/);
+  assert.doesNotMatch(findAdvice(), /--accept/);
 });
 
 test('restored managers: a service that has had its volume before does not wait for that of a removed one', async () => {
