@@ -127,6 +127,7 @@ function setUp(managers: Record<string, Manager>, known = Object.keys(managers))
       onAssignments: ({ kind, sequence }) => sets.push(`${kind} ${sequence}`),
       onManagers: () => undefined,
       onCopied: () => undefined,
+      onRemoved: () => undefined,
       onLogRules: () => undefined,
       onTunnelRequest: () => undefined,
       onNetworkCheck: () => undefined,

@@ -30,11 +30,12 @@ export interface SessionConsumers {
 export function createSessionHandlers(getConsumers: () => SessionConsumers): SessionHandlers {
   return {
     onSessionStarted() {
-      const { networkSession, withdrawal, samples, shortcomingMonitor } = getConsumers();
+      const { networkSession, withdrawal, samples, shortcomingMonitor, tunnels } = getConsumers();
       networkSession.handleSessionStart();
       withdrawal.handleSessionStarted();
       samples.handleSessionStarted();
       shortcomingMonitor?.handleSessionStarted();
+      tunnels?.removalCleaner?.handleSessionStarted();
     },
     onSessionEnded() {
       const { withdrawal, samples, owner } = getConsumers();
@@ -57,6 +58,7 @@ export function createSessionHandlers(getConsumers: () => SessionConsumers): Ses
       worker.shutDownAll();
       owner.onCopied(reason);
     },
+    onRemoved: () => void getConsumers().tunnels?.removalCleaner?.handleRefusal(),
     onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) =>
       getConsumers().owner.onUpdate({
         addr,

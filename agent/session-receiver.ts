@@ -43,6 +43,8 @@ export interface SessionHandlers {
    * connection attempt.
    */
   onCopied(reason: Error): void;
+  /** Called each time a manager refuses this node because it was removed from the cluster. */
+  onRemoved(): void;
   /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
   onSessionStarted(): void;
   /**

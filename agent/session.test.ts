@@ -38,6 +38,7 @@ function setUp(addrs: readonly string[], facts = description) {
       onWithdrawalAck: () => events.push('withdrawn'),
       onSessionStarted: () => undefined,
       onCopied: ({ message }) => events.push(`copied ${message}`),
+      onRemoved: () => events.push('removed'),
       onSessionEnded: () => events.push('ended'),
     },
   });
@@ -188,7 +189,7 @@ test('session: gives the reason for its absence once all managers were tried, or
 });
 
 test('session: a manager without a leader is the reason for its absence, rather than one that is off', async () => {
-  const { clock, transport, sessions, end } = setUp(['a', 'b']);
+  const { clock, transport, sessions, events, end } = setUp(['a', 'b']);
   const round = async (...reasons: Error[]): Promise<string> => {
     for (const reason of reasons) {
       transport.fail(reason);
@@ -203,6 +204,7 @@ test('session: a manager without a leader is the reason for its absence, rather 
   assert.equal(await round(off, off), 'cannot reach b: refused');
   const removed = swarmError('NODE_REMOVED', { id: 'n1' });
   assert.equal(await round(swarmError('RAFT_NOT_LEADER', { hint: '' }), removed), removed.message);
+  assert.equal(events.filter((event) => event === 'removed').length, 1);
   await end();
 });
 

@@ -269,6 +269,7 @@ export class SessionClient {
     log[this.#isFailureLogged ? 'debug' : 'warn']({ manager: addr, err: this.#lastFailure.message }, logMessage);
     this.#isFailureLogged = true;
     if (hasCode(reason, 'NODE_COPIED')) handlers.onCopied(reason);
+    if (hasCode(reason, 'NODE_REMOVED')) handlers.onRemoved();
     this.#nextAttemptAt = Math.max(this.#nextAttemptAt, clock.monotonic() + this.#picker.recordOutcome(outcome));
     this.#connectLoop.wake();
   }

@@ -6,6 +6,7 @@ import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskRuntime } from './backups/deps.js';
 import type { DirectoryProbe } from './directories/directory-probe.js';
 import type { FreezeService } from './freeze/service.js';
+import type { RemovalCleaner } from './holder/removal.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
 import type { NodeCallHandlers } from './server/calls.js';
@@ -36,6 +37,7 @@ export interface AgentTunnels {
   readonly keptVolumes: Pick<VolumeRetainer, 'withRetention' | 'watchWrites'> | undefined;
   /** Keeps the private copies of the backup method `freeze`. */
   readonly freezes: Pick<FreezeService, 'removeCopies'> | undefined;
+  readonly removalCleaner?: RemovalCleaner;
   close(): void;
 }
 

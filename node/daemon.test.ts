@@ -54,6 +54,7 @@ test('swarmd: init, join, a service on both hosts, restart of each, leave', asyn
   for (const { engine } of [first, second]) assert.equal(engine.calls.filter((call) => call === 'create').length, 2);
 
   await assert.rejects(unary(first.local, 'Leave', {}), { code: 'LAST_MANAGER' });
+  await mkdir(join(second.stateDir, 'swarm-backups/held'), { recursive: true }); // its engine's folder is out of reach
   await unary(second.local, 'Leave', {});
   assert.deepEqual(await second.engine.listContainers({}), []);
   assert.deepEqual(await readdir(second.stateDir), []);
@@ -74,6 +75,7 @@ test('swarmd: a node that fails to leave remains a member, and can try again', a
   await unary(first.control, 'CreateService', { spec: { ...web(1).spec, name: 'all', mode: { global: {} } } });
   const places = await tasksIn(first, 'running', 4);
   assert.ok([...places.values()].includes(node_id));
+  await mkdir(join(second.stateDir, 'swarm-backups/held'), { recursive: true }); // its engine's folder is out of reach
   await unary(second.local, 'Leave', {});
   assert.deepEqual(await second.engine.listContainers({}), []);
 });

@@ -52,9 +52,7 @@ export class HolderService {
       },
       'holder-remove': async ({ id }) => {
         assertRepositoryId(id);
-        const { repositories } = await this.#open();
-        await Promise.all(this.#listSessions(id).map((session) => session.close()));
-        await repositories.remove(id);
+        await this.#remove(id);
         return {};
       },
     };
@@ -69,6 +67,16 @@ export class HolderService {
 
   async openBudget(): Promise<DiskBudget> {
     return (await this.#open()).budget;
+  }
+
+  async removeAll(): Promise<void> {
+    for (const { id } of await (await this.#open()).repositories.measure()) await this.#remove(id);
+  }
+
+  async #remove(id: string): Promise<void> {
+    const { repositories } = await this.#open();
+    await Promise.all(this.#listSessions(id).map((session) => session.close()));
+    await repositories.remove(id);
   }
 
   #listSessions(id: string): RepositorySession[] {

@@ -19,6 +19,7 @@ import { createFilesystemCheck, createHostPathHandlers } from '../host-paths/cal
 import type { FaultTracker } from '../faults.js';
 import { FreezeService } from '../freeze/service.js';
 import { findHolderFolder } from '../holder/folder.js';
+import { RemovalCleaner } from '../holder/removal.js';
 import { HolderService } from '../holder/service.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMountManager } from '../project/project-mounts.js';
@@ -91,6 +92,7 @@ export class NodeTunnels {
   readonly chownClone: ChownClone;
   readonly directoryProbe: FileProbe;
   readonly freezes: FreezeService;
+  readonly removalCleaner: RemovalCleaner;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: VolumeArchiveService;
@@ -140,6 +142,8 @@ export class NodeTunnels {
       volumeGuard,
       openBudget: () => holder.openBudget(),
     });
+    const clean = (): Promise<void> => holder.removeAll().then(() => this.freezes.removeCopies());
+    this.removalCleaner = new RemovalCleaner({ clean, clock, log });
     const linkToHolder: LinkToHolder = ({ id, managerAddr }, stream) =>
       managerAddr === undefined ? holder.serve(id, stream) : spliceStreams(stream, this.#connect(id, managerAddr));
     const dependencies = {
