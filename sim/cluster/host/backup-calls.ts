@@ -14,6 +14,7 @@ import type { Servers } from '../postgres/servers.js';
 import { contentOf } from './disk.js';
 import type { Freezer } from './freezer.js';
 import { checkAtRest, sourceOn, type CallContext, type Handlers } from './handlers.js';
+import type { Holders } from './holders.js';
 import type { Host } from './host.js';
 import { BYTES, type Payload, type Vault } from './vault.js';
 
@@ -29,9 +30,10 @@ interface Parts {
   archive: Archive;
   servers: Servers;
   freezer: Freezer;
+  holders: Holders;
 }
 
-export const backupCalls = ({ clock, vault, archive, servers, freezer }: Parts) =>
+export const backupCalls = ({ clock, vault, archive, servers, freezer, holders }: Parts) =>
   ({
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({ repositories: vault.repositories() }),
@@ -39,22 +41,31 @@ export const backupCalls = ({ clock, vault, archive, servers, freezer }: Parts) 
     'backup-clock': () => ({ time: formatRfc3339(clock.now()) }),
     'backup-store': async (request, host, context) => {
       const began = clock.now();
-      const snapshot = vault.store(request, await read({ servers, freezer }, request, host, context), began);
+      const payload = await read({ servers, freezer }, request, host, context);
+      holders.open(request.repository, host, { create: request.create, addedBytes: BYTES });
+      const snapshot = vault.store(request, payload, began);
       const { bytes } = vault.get(snapshot).backup;
       return { snapshot, bytes, addedBytes: bytes, warnings: [] };
     },
-    'backup-confirm': ({ snapshot, suspect = false }) => ({ backup: vault.confirm(snapshot, suspect), warnings: [] }),
-    'backup-list': ({ repository, withSuspect = false }) => ({
-      backups: vault.list(repository).filter(({ suspect }) => withSuspect || !suspect),
-    }),
+    'backup-confirm': (request, host) => {
+      holders.open(request.repository, host);
+      return { backup: vault.confirm(request), warnings: [] };
+    },
+    'backup-list': ({ repository, withSuspect = false }, host) => {
+      holders.open(repository, host);
+      return { backups: vault.list(repository).filter(({ suspect }) => withSuspect || !suspect) };
+    },
     'backup-measure-logs': ({ snapshot }) => ({ bytes: vault.get(snapshot).backup.bytes - BYTES }),
     'backup-check': () => ({ damage: '' }),
-    'backup-read': async ({ snapshot }, _host, { download }) => {
+    'backup-read': async ({ repository, snapshot }, host, { download }) => {
+      holders.open(repository, host);
       await download?.(must(vault.get(snapshot).upload, 'the archive of a set'));
       return {};
     },
     'backup-extract': () => Promise.reject(new Error('simulated backups have no single files')),
-    'backup-restore': async ({ backup, staging, replay, loader }, { daemon }, { work }) => {
+    'backup-restore': async ({ repository, backup, staging, replay, loader }, host, { work }) => {
+      const { daemon } = host;
+      holders.open(repository, host);
       const content = must(vault.get(backup.snapshot).content, 'the backup of a volume');
       if (backup.kind === 'files') {
         daemon?.staged.set(staging, { ...content, isBackup: true });

@@ -70,6 +70,10 @@ export class Disk {
   readonly tmpfsCreators = new Map<string, string>();
   /** How many anonymous volumes its engines have created. */
   anonymousCount = 0;
+  /** The passwords of the repositories that it holds, by their ids. The vault has their backups. */
+  readonly repositories = new Map<string, string>();
+  /** The bytes that these may take. */
+  backupLimit = 2 ** 40;
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */

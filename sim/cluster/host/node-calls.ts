@@ -18,6 +18,7 @@ import { contentOf, findingOf, type Content, type Staged } from './disk.js';
 import { folderCalls } from './folder-calls.js';
 import { Freezer } from './freezer.js';
 import { checkAtRest, inUse, sourceOn, type CallContext, type DiskObserver, type Handlers } from './handlers.js';
+import { Holders } from './holders.js';
 import type { Host } from './host.js';
 import type { Machine } from './machine.js';
 import type { Process } from './process.js';
@@ -54,10 +55,11 @@ export class NodeCalls {
     const vault = (this.vault = new Vault(clock));
     const archive = (this.archive = new Archive(clock));
     const freezer = (this.freezer = new Freezer(around));
+    const holders = new Holders(cluster, vault);
     this.#handlers = {
       ...volumeCalls(around, observer),
       ...transferCalls([]),
-      ...backupCalls({ clock, vault, archive, servers, freezer }),
+      ...backupCalls({ clock, vault, archive, servers, freezer, holders }),
       ...archive.calls,
       ...promotionCalls(servers, observer),
       'archive-command': (request, host) => runScript(servers, host, request),
@@ -73,9 +75,7 @@ export class NodeCalls {
       ...folderCalls,
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
-      'backup-prune': refuseDeletion,
-      'holder-measure': refuseDeletion,
-      'holder-remove': refuseDeletion,
+      ...holders.calls,
       ...routeCalls,
       ...freezer.calls,
     };

@@ -1,6 +1,6 @@
-/** The backup target. It keeps every backup. */
-import { must } from '../../../lib/assert.js';
+/** The backups in all targets. A user's target keeps every backup, and a held repository only those that it must. */
 import { formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { measureLogs, type Content } from './disk.js';
@@ -17,6 +17,8 @@ export interface Payload {
 
 interface Snapshot extends Payload {
   volumeId: string;
+  /** The id of its held repository, or "". */
+  heldId: string;
   backup: StoredBackup;
   counts: boolean;
 }
@@ -25,6 +27,7 @@ export class Vault {
   /** Confirmed backups, by their kinds. */
   readonly counts = { files: 0, dump: 0, base: 0, set: 0, upload: 0 };
   readonly #clock: Clock;
+  #count = 0;
   /** By their ids, oldest first. */
   readonly #snapshots = new Map<string, Snapshot>();
 
@@ -38,7 +41,7 @@ export class Vault {
     payload: Payload,
     began: Millis,
   ): string {
-    const snapshot = String(this.#snapshots.size).padStart(8, '0');
+    const snapshot = String(this.#count++).padStart(8, '0');
     const backup: StoredBackup = {
       snapshot,
       time: formatRfc3339(began),
@@ -49,23 +52,53 @@ export class Vault {
     };
     if (source.kind === 'base') backup.base = { ...source.base, ended: formatRfc3339(this.#clock.now()) };
     if (set) backup.set = set;
-    this.#snapshots.set(snapshot, { ...payload, volumeId: repository.volumeId, backup, counts: false });
+    this.#snapshots.set(snapshot, {
+      ...payload,
+      volumeId: repository.volumeId,
+      heldId: repository.held?.id ?? '',
+      backup,
+      counts: false,
+    });
     return snapshot;
   }
-  confirm(id: string, isSuspect: boolean): StoredBackup {
-    const { backup } = Object.assign(this.get(id), { counts: true });
-    if (isSuspect) backup.suspect = true;
-    this.counts[backup.kind]++;
+  confirm({ snapshot, suspect = false, keep, keptSets, spared = [] }: NodeCallRequest<'backup-confirm'>): StoredBackup {
+    const { backup, heldId } = Object.assign(this.get(snapshot), { counts: true });
+    if (suspect) backup.suspect = true;
+    if (heldId === '') this.counts[backup.kind]++;
+    else {
+      // No simulation lasts for a day.
+      const alike = this.#listHeld(heldId).filter((one) => one.counts && one.backup.suspect === backup.suspect);
+      const expired = alike.slice(0, -keep.last).map((one) => one.backup);
+      const isInKeptSet = ({ kind, set }: StoredBackup): boolean =>
+        kind !== 'set' && set !== undefined && (keptSets?.stack !== set.stack || keptSets.ids.includes(set.id));
+      this.forget(heldId, (old) => expired.includes(old) && !spared.includes(old.snapshot) && !isInKeptSet(old));
+    }
     return backup;
   }
-  get(id: string): Snapshot {
-    return must(this.#snapshots.get(id), 'a snapshot');
+
+  forget(heldId: string, isForgotten: (backup: StoredBackup) => boolean): void {
+    for (const { backup } of this.#listHeld(heldId)) if (isForgotten(backup)) this.#snapshots.delete(backup.snapshot);
   }
-  list({ volumeId }: ResticRepository): StoredBackup[] {
-    return [...this.#snapshots.values()].flatMap((one) => (one.counts && one.volumeId === volumeId ? one.backup : []));
+  /** Returns the size of a held repository. */
+  measure(heldId: string): number {
+    return this.#listHeld(heldId).reduce((sum, { backup }) => sum + backup.bytes, 0);
+  }
+  #listHeld(heldId: string): Snapshot[] {
+    return [...this.#snapshots.values()].filter((one) => one.heldId === heldId);
+  }
+
+  get(id: string): Snapshot {
+    const snapshot = this.#snapshots.get(id);
+    if (!snapshot) throw swarmError('BACKUP_NONE', { target: 'of the simulation', what: `backup ${id}` });
+    return snapshot;
+  }
+  list({ volumeId, held }: ResticRepository): StoredBackup[] {
+    return [...this.#snapshots.values()].flatMap((one) =>
+      one.counts && one.volumeId === volumeId && one.heldId === (held?.id ?? '') ? one.backup : [],
+    );
   }
   repositories(): Omit<ResticRepository, 'target'>[] {
-    const ids = new Set([...this.#snapshots.values()].map(({ volumeId }) => volumeId));
+    const ids = new Set(this.#listHeld('').map(({ volumeId }) => volumeId));
     return [...ids].map((volumeId) => ({ clusterId: CLUSTER_ID, volumeId }));
   }
 }
