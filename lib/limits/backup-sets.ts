@@ -8,7 +8,7 @@ export const backupSetLimits = {
   /** A repository that gets no more default backups stays for as long as their daily ones would have. */
   retired_repository_ms: 7 * 24 * 3600_000,
   /** How long default backups wait for a holder that is away, before they begin anew elsewhere. It may only reboot. */
-  holder_patience_ms: 5 * 60_000,
+  holder_patience_ms: 3 * 60_000,
   /** A holder reads the sizes of its files within this time. */
   holder_answer_ms: 60_000,
   /** The nodes that are asked for their room when a repository needs a holder. */

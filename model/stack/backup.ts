@@ -82,7 +82,7 @@ export function explainMissingStackBackups(services: readonly Service[], cluster
 }
 
 export const makesDefaultBackups = (cluster: Cluster | undefined): boolean =>
-  cluster !== undefined && cluster.feature_level > DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
+  cluster !== undefined && cluster.feature_level >= DEFAULT_BACKUPS_LEVEL && !cluster.spec.default_backups_off;
 
 /** A copy of a stack has nothing that its original lacks. */
 const wantsDefaultBackups = ({ labels, backup_opt_out }: ServiceSpec): boolean =>

@@ -48,10 +48,10 @@ function advanceGate(context: ReconcileContext, record: StackBackup, upgrade: He
   // Docker's clients update the services of a stack one by one, and one set serves them all.
   const running = findUpgradeBackup(record);
   if (running) return upgrade.writeGate({ ...gate, backup_id: running.id });
-  if (!stackAllows(record, 'scheduled backup') || isAnotherConverting(context.view, record.id, upgrade)) return [];
+  if (!stackAllows(record, 'urgent backup') || isAnotherConverting(context.view, record.id, upgrade)) return [];
   const input = { id: context.newId(), kind: 'backup', precedes_upgrade: true } as const;
   return [
-    ...beginStackOperation(context, record, 'scheduled backup', input),
+    ...beginStackOperation(context, record, 'urgent backup', input),
     ...upgrade.writeGate({ ...gate, backup_id: input.id }),
   ];
 }

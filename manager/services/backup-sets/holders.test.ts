@@ -1,0 +1,219 @@
+import assert from 'node:assert/strict';
+import test, { before } from 'node:test';
+import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
+import { listFallbacks } from '../../../model/volume/fallbacks.js';
+import { makeNode } from '../../../proto/objects.js';
+import { NEVER } from '../../data/backups/testing/backup-world.js';
+import { checkRemovalConsent } from '../../rules/volumes/node-removal.js';
+import { DefaultWorld } from './testing/default-world.js';
+import { prepareVirtualTime } from './testing/set-world.js';
+
+before(() => prepareVirtualTime());
+
+const SETS = '_stack.shop';
+
+const removeNode = ({ cluster }: DefaultWorld, id: string): Promise<void> =>
+  cluster.change({ action: 'remove', kind: 'node', object: cluster.view.nodes.get(id)! });
+const checkRemoval = ({ cluster: { view } }: DefaultWorld, id: string): void =>
+  checkRemovalConsent(view, view.nodes.get(id)!, { ref: id, force: true, accept_data_risk: false });
+const setSpec = ({ cluster }: DefaultWorld, id: string, spec: object): Promise<void> =>
+  cluster.setSpec(id, { role: 'manager', ...spec });
+
+test('the holder is the node with the most room, unless another is in another zone', async () => {
+  const roomy = await DefaultWorld.open();
+  roomy.nodes.limits.set('h3', 2e6);
+  await roomy.turns('first');
+  assert.deepEqual(roomy.status().holder_ids, ['h3']);
+
+  const zoned = await DefaultWorld.open();
+  zoned.nodes.limits.set('h3', 2e6);
+  for (const [id, zone] of Object.entries({ h1: 'east', h2: 'west', h3: 'east' }))
+    await setSpec(zoned, id, { labels: { zone } });
+  const placement = { preferences: [{ spread: { spread_descriptor: 'node.labels.zone' } }] };
+  await zoned.deploy({ web: '' }, { task_template: { container_spec: { image: 'web' }, placement } });
+  await zoned.turns('first');
+  assert.deepEqual(zoned.status().holder_ids, ['h2']);
+});
+
+test('a swarm of one keeps the copies on its node, and gives them to the second node that joins', async () => {
+  const world = await DefaultWorld.open();
+  const second = world.cluster.view.nodes.get('h2')!;
+  for (const id of ['h2', 'h3']) await removeNode(world, id);
+  await world.write('first');
+  await world.pass(2 * MINUTE);
+  assert.deepEqual(world.copies(), { h1: ['first'] });
+  await world.pass(15 * MINUTE);
+  await world.cluster.change({ action: 'create', kind: 'node', object: makeNode({ ...second, version: {} }) });
+  await world.pass(2 * MINUTE);
+  assert.deepEqual([world.copies(), world.status().holder_ids], [{ h1: ['first'], h2: ['first'] }, ['h2']]);
+});
+
+test('the sets are on a node without data of the stack, or else on two nodes', async () => {
+  assert.deepEqual(Object.keys((await DefaultWorld.withSet({ a: 'h1', b: 'h2' })).copies(SETS)), ['h3']);
+  const world = await DefaultWorld.withSet({ a: 'h1', b: 'h2', c: 'h3' });
+  const holders = Object.keys(world.copies(SETS));
+  assert.equal(holders.length, 2);
+  await world.cluster.setDown(holders.find((id) => id !== 'h1') ?? '');
+  const { sets } = await world.sets.answer(world.sets.api.list({ stack: 'shop', target: '' }, NEVER));
+  assert.deepEqual(
+    sets.map(({ id }) => id),
+    [world.sets.record().status.last_snapshot],
+  );
+});
+
+test('a holder that reboots stays, and one that stays down is replaced', async () => {
+  const world = await DefaultWorld.withSet();
+  await world.turns('second');
+  await world.write('third');
+  await world.cluster.setDown('h2');
+  assert.deepEqual(listFallbacks(world.cluster.volume('shop_a'), world.cluster.view), []);
+  await world.sets.until(() => world.sets.record().status.failure !== '');
+  await world.cluster.setUp('h2');
+  await world.pass(2 * MINUTE);
+  assert.deepEqual([world.copies(), world.problems()], [{ h2: ['first', 'second', 'third'] }, []]);
+
+  await world.cluster.setDown('h2');
+  await world.pass(25 * MINUTE);
+  assert.deepEqual([world.copies().h3, world.status().holder_ids, world.problems()], [['third'], ['h3'], []]);
+});
+
+test('a removed holder, or a folder that has vanished, is no longer promised, and is replaced at once', async () => {
+  const world = await DefaultWorld.withSet();
+  await world.turns('second');
+  await removeNode(world, 'h2');
+  assert.equal(world.status().last_good_at, '');
+  await world.pass(2 * MINUTE);
+  assert.deepEqual(world.copies(), { h3: ['second'] });
+  world.nodes.repositories.clear();
+  await world.pass(17 * MINUTE);
+  assert.deepEqual([world.copies(), world.problems()], [{ h3: ['second'] }, []]);
+});
+
+test("a drained holder's copies stay, and restore, until a week after the new holder has taken over", async () => {
+  const world = await DefaultWorld.withSet();
+  const firstSet = world.sets.record().status.last_snapshot;
+  await world.turns('second');
+  assert.throws(() => checkRemoval(world, 'h2'), /has the last backup of shop_a\. Drain/);
+  await setSpec(world, 'h2', { availability: 'drain' });
+  await world.pass(2 * MINUTE);
+  assert.deepEqual(world.copies(), { h2: ['first', 'second'], h3: ['second'] });
+  checkRemoval(world, 'h2');
+  await world.sets.beginRestore({ set: firstSet });
+  assert.match(await world.sets.result(), /^succeeded/);
+  assert.deepEqual(world.sets.serving(), ['app:1 first']);
+  await world.passWithoutSets(7 * DAY + 2 * HOUR);
+  assert.deepEqual(
+    [...world.nodes.repositories.keys()].filter((key) => key.startsWith('h2:')),
+    [],
+  );
+});
+
+test('while the new holder is down, the older backup on the former one is what status offers', async () => {
+  const world = await DefaultWorld.withSet();
+  await world.turns('second');
+  const { last_good_at, last_snapshot } = world.status();
+  await setSpec(world, 'h2', { availability: 'drain' });
+  await world.write('third');
+  await world.pass(2 * MINUTE);
+  const latest = world.status();
+  await world.cluster.setDown('h3');
+  assert.deepEqual(
+    [world.status().holder_ids, world.status().last_good_at, world.status().last_snapshot],
+    [['h2'], last_good_at, last_snapshot],
+  );
+  await world.cluster.setUp('h3');
+  assert.deepEqual([world.status().holder_ids, world.status().last_snapshot], [['h3'], latest.last_snapshot]);
+});
+
+test('a move onto the holder starts a repository elsewhere', async () => {
+  const world = await DefaultWorld.withSet({ a: '' });
+  await world.turns('second');
+  const [holder = ''] = world.status().holder_ids;
+  await world.cluster.begin('move', 'shop_a');
+  world.nodes.data.set(`${holder}:shop_a`, 'second');
+  await world.cluster.end(holder, 'shop_a');
+  await world.pass(2 * MINUTE);
+  assert.deepEqual([world.copies()[holder], Object.keys(world.copies()).length], [['first', 'second'], 2]);
+  assert.notDeepEqual(world.status().holder_ids, [holder]);
+});
+
+test('the copies of a removed stack go after a week, unless its data is lost', async () => {
+  const world = await DefaultWorld.withSet({ a: 'h1', b: 'h2' });
+  for (const name of ['shop_a', 'shop_b']) await world.cluster.remove(name);
+  await world.cluster.setDown('h2');
+  await world.pass(6 * DAY);
+  assert.equal(world.nodes.repositories.size, 3);
+  await world.pass(DAY + 2 * HOUR);
+  assert.deepEqual(
+    [world.nodes.repositories.size, world.copies('shop_b'), world.status().last_good_at],
+    [1, { h3: ['first'] }, ''],
+  );
+  assert.throws(() => checkRemoval(world, 'h3'), /shop_b, which may be the only copy/);
+});
+
+test('a user can delete the copies of a removed stack at once', async () => {
+  const world = await DefaultWorld.withSet();
+  await world.cluster.remove('shop_a');
+  const remove = (confirmed: string[]) =>
+    world.sets.answer(
+      world.sets.api.delete({ stack: 'shop', target: '', cluster_id: '', volumes: [], confirmed }, NEVER),
+    );
+  await remove((await remove([])).repositories.map(({ address }) => address));
+  await world.pass(2 * MINUTE);
+  assert.deepEqual([world.nodes.repositories.size, world.cluster.view.heldRepositories.size], [0, 0]);
+});
+
+test('data that fits nowhere is skipped, which is no alert, and leaves nothing behind', async () => {
+  const world = await DefaultWorld.open();
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 50);
+  await world.write('x'.repeat(100));
+  await world.pass(HOUR);
+  assert.deepEqual([world.status().skip?.cause, world.problems(), world.nodes.repositories.size], ['no_room', [], 0]);
+});
+
+test('a full holder first gives up older backups, and a node with far more room takes over', async () => {
+  const world = await DefaultWorld.withSet();
+  const texts = ['a', 'b', 'c', 'd', 'e'].map((letter) => letter.repeat(100));
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 350);
+  await world.turns(...texts);
+  await world.pass(15 * MINUTE);
+  assert.deepEqual(
+    [world.copies().h2?.at(-1), Object.keys(world.copies()), world.problems()],
+    [texts.at(-1), ['h2'], []],
+  );
+  world.nodes.limits.set('h3', 1e6);
+  await world.turns('f'.repeat(1000));
+  await world.pass(15 * MINUTE);
+  assert.deepEqual([world.status().holder_ids, world.status().skip], [['h3'], null]);
+});
+
+test('when a disk fills, the last good backup goes last, and with an alert', async () => {
+  const world = await DefaultWorld.withSet();
+  const last = 'c'.repeat(100);
+  await world.turns('b'.repeat(100), last);
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 150);
+  await world.pass(17 * MINUTE);
+  assert.deepEqual([world.copies(), world.copies(SETS), world.problems()], [{ h2: [last] }, { h2: ['set'] }, []]);
+  for (const id of ['h1', 'h2', 'h3']) world.nodes.limits.set(id, 50);
+  await world.pass(17 * MINUTE);
+  assert.deepEqual([world.copies(), world.status().last_good_at, world.problems()], [{}, '', ['removed']]);
+  await world.pass(HOUR);
+  assert.deepEqual(world.problems(), ['removed']);
+});
+
+test('the backup of a volume whose node is down does not give way', async () => {
+  const world = await DefaultWorld.withSet({ a: 'h3' });
+  await world.cluster.setDown('h3');
+  for (const id of ['h1', 'h2']) world.nodes.limits.set(id, 0);
+  await world.pass(HOUR);
+  assert.deepEqual(Object.values(world.copies()), [['first']]);
+});
+
+test('a folder that the managers do not know is removed after a week', async () => {
+  const world = await DefaultWorld.withSet();
+  world.nodes.repositories.set('h2:unknown', []);
+  await world.passWithoutSets(6 * DAY);
+  assert.ok(world.nodes.repositories.has('h2:unknown'));
+  await world.passWithoutSets(DAY + 2 * HOUR);
+  assert.deepEqual([world.nodes.repositories.has('h2:unknown'), world.copies()], [false, { h2: ['first'] }]);
+});
