@@ -100,7 +100,11 @@ export class StackComparison {
    */
   listUnused({ stored, mounts }: ServiceChange): DataUse[] {
     const isRemoved = ({ owner }: DataUse): boolean => this.proposed.remove_services.includes(owner);
-    const leaving = this.#leaving.filter((use) => use.is_bound && (!stored || isRemoved(use)));
+    const isAwaited = (use: DataUse): boolean => {
+      const owner = this.view.services.byName(use.owner);
+      return owner !== undefined && findLackedData(this.view, owner).some(({ newer }) => newer === use);
+    };
+    const leaving = this.#leaving.filter((use) => (!stored || isRemoved(use)) && (use.is_bound || isAwaited(use)));
     return [...leaving, ...this.changes.flatMap(({ dropped }) => dropped)].filter(
       (use) =>
         this.#mayHaveData(use) && !mounts.all.some((mount) => mounts.isOriginal(mount, use)) && this.isUnused(use),

@@ -21,10 +21,11 @@ import {
 } from './reports.js';
 import { getServiceMounts } from './service-mounts.js';
 import type { DataView } from './use.js';
-import { listDirectoryWriters } from './writers.js';
+import { findCommonVolume, listDirectoryWriters } from './writers.js';
 
 interface ObservedWriter extends DirectoryWriter {
   wasOpen: boolean;
+  storedOrder: number;
   isReported: boolean;
 }
 
@@ -42,7 +43,11 @@ export class WriterObserver {
 
   /** `stored` are the service's writers so far. */
   observe(stored: readonly DirectoryWriter[]): DirectoryWriter[] {
-    for (const writer of stored) this.#merge({ ...writer, is_open: false }).wasOpen ||= writer.is_open;
+    for (const writer of stored) {
+      const known = this.#merge({ ...writer, is_open: false });
+      known.wasOpen ||= writer.is_open;
+      known.storedOrder = known.order;
+    }
     for (const node of this.#view.nodes.values()) {
       for (const writer of listEarlierFolderWriters(node)) if (writer.service === this.#name) this.#merge(writer);
       for (const record of groupWriteRecords(node).get(this.#name) ?? [])
@@ -59,7 +64,7 @@ export class WriterObserver {
   #merge(writer: DirectoryWriter): ObservedWriter {
     const next = this.#view.nodes.get(writer.node_id) ? writer : { ...writer, node_id: '', home: 'none' as const };
     const key = `${next.node_id} ${formatDatasetId(next)}`;
-    const known = this.#writers.getOrInsert(key, { ...next, wasOpen: false, isReported: false });
+    const known = this.#writers.getOrInsert(key, { ...next, wasOpen: false, storedOrder: 0, isReported: false });
     known.target = next.target || known.target;
     known.database = next.database || known.database;
     known.order = Math.max(known.order, next.order);
@@ -115,13 +120,18 @@ export class WriterObserver {
     const directory = resolveDevice(writer);
     const listOrders = (): number[] =>
       listDirectoryWriters(view, directory).flatMap(({ service, order }) => (service === this.#name ? [] : order));
+    const isInUse = writer.is_open || writer.isReported;
+    const trueCopyNode = findCommonVolume(view, this.#name, writer)?.node_id || writer.node_id;
+    // What a task does on a replaced copy gives its service no claim to the true one.
+    if (trueCopyNode !== writer.node_id)
+      Object.assign(writer, { is_open: false, order: writer.storedOrder || Math.min(writer.order, 1) });
     // The nodes' clocks differ, so a start comes after all that the store knows.
-    if (writer.is_open && !writer.wasOpen) writer.order = Math.max(writer.order, Math.max(0, ...listOrders()) + 1);
+    else if (writer.is_open && !writer.wasOpen) writer.order = Math.max(writer.order, Math.max(1, ...listOrders()) + 1);
     const node = view.nodes.get(writer.node_id);
     const isFolder = isHostFolder(directory) || writer.home !== 'none';
     const hasFolder = node?.host_paths.some(({ path }) => isSameDirectory(locateHostPath(path), directory)) ?? false;
     if (!this.#service && !hasFolder) writer.home = 'none';
-    if (writer.is_open || writer.isReported) return writer;
+    if (isInUse) return writer;
     if (this.#service) {
       const isMounted = getServiceMounts(this.#service.spec).writable.some((mount) => isSameLocation(mount, writer));
       if (isMounted || (isFolder && node)) return writer;

@@ -5,6 +5,7 @@ import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { runToCompletion } from '../../../lib/slices.js';
 import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
+import type { Node } from '../../../proto/types.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
 import { explainTask } from '../../services/scheduler/explain.js';
 import { simulateChanges } from '../../services/scheduler/preview.js';
@@ -13,6 +14,7 @@ import { JOB, specOf } from '../../testing/volume-cluster.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { findHostPaths } from './find.js';
 import { withFreshHostPaths } from './preview.js';
+import { withFolderWriters } from './records.js';
 
 const POLL = limits.host_path_poll_max_ms;
 const everywhere = (path: string): string[] => ['h1', 'h2', 'h3'].map((node) => `${node}:${path}`);
@@ -325,4 +327,15 @@ test('host paths: the record of a deleted folder goes, and then nobody is asked 
   const { questions } = hosts;
   await c.settle(3_600_000);
   assert.equal(hosts.questions, questions);
+});
+
+test("host paths: a response names the owners of a node's folders, which the node's record does not store", async () => {
+  const { c } = await withData();
+  const describe = (node: Node) => node.host_paths.map(({ written, services }) => [written, services]);
+  const [h1, h2] = [c.view.nodes.get('h1')!, c.view.nodes.get('h2')!];
+  assert.deepEqual([h2, withFolderWriters(c.view, h2), withFolderWriters(c.view, h1)].map(describe), [
+    [[false, []]],
+    [[true, ['db']]],
+    [[false, []]],
+  ]);
 });

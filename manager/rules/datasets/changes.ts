@@ -1,4 +1,5 @@
 /** Applies `rebind` to the ways in which services change: a plan, a write, and an automatic rollback. Pure. */
+import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { changesMounts, type ProposedServices } from '../../../model/dataset/comparison.js';
 import {
@@ -32,9 +33,14 @@ export interface DataRisks {
 /**
  * An epoch is a time, so that it also orders the services of a new swarm after those that the nodes remember. After a
  * restore of the managers, nodes that have not been asked yet may have later records, which only a consent overrides.
+ * The time is then one from before the backup.
  */
-const proposeEpoch = ({ view, now }: StoreMoment, hasConsent: boolean): number =>
-  view.cluster()?.unsurveyed_nodes.length && !hasConsent ? 0 : Math.floor(now);
+function proposeEpoch({ view, now }: StoreMoment, hasConsent: boolean): number {
+  const cluster = view.cluster();
+  if (!cluster?.unsurveyed_nodes.length || hasConsent) return Math.floor(now);
+  const times = Array.from(view.services.values(), ({ created_at }) => parseTime(created_at));
+  return times.filter((time) => time < parseTime(cluster.recovered_at)).reduce((a, b) => Math.max(a, b), 0);
+}
 
 export const rebindServices = (
   moment: StoreMoment,

@@ -63,8 +63,9 @@ function listAffectedServices(view: StoreView, { action, kind, object }: StoreCh
   }
   if (kind === 'node')
     return listNodeServices(view, view.nodes.get(object.id), action === 'remove' ? undefined : object);
-  if (kind !== 'volume' || (action !== 'remove' && view.volumes.get(object.id)?.has_data === object.has_data))
-    return [];
+  if (kind !== 'volume') return [];
+  const stored = view.volumes.get(object.id);
+  if (action !== 'remove' && stored?.has_data === object.has_data && stored.node_id === object.node_id) return [];
   return [...object.services, ...[...view.datasets.byDirectory(`volume ${object.name}`)].flatMap(listServiceKeys)];
 }
 
@@ -109,7 +110,8 @@ function checkAssignments(view: StoreView, changes: readonly StoreChange[]): voi
   );
   if (assignments.size === 0) return;
   const draft = createStoreDraft(view);
-  for (const change of changes) if (change.kind !== 'volume' && !assignments.has(change)) applyToDraft(draft, change);
+  const isDeferred = (change: StoreChange): boolean => change.kind === 'volume' || assignments.has(change);
+  for (const change of changes) if (!isDeferred(change)) applyToDraft(draft, change);
   const volumes = Map.groupBy(changes, ({ kind, object }) => (kind === 'volume' ? object.name : undefined));
   for (const { kind, object: task } of assignments) {
     const node = kind === 'task' && draft.nodes.get(task.node_id);
