@@ -16,8 +16,8 @@ const switchOn = await plant<typeof Search>(dir, datasetMutations, 'sim/datasets
 for (const mutation of datasetMutations) {
   const { title, rule, scope, changes = 2, faults = 0 } = mutation;
   test(`dataset search: finds rules that ${title}`, (t) => {
-    const { search, findScope, formatCounterexample } = switchOn(mutation);
-    const { counterexamples } = search(findScope(scope), { changes, faults }, rule);
+    const { search, formatCounterexample } = switchOn(mutation);
+    const { counterexamples } = search(scope, { changes, faults }, rule);
     for (const each of counterexamples) t.diagnostic(formatCounterexample(each));
     assert.ok(counterexamples.some((each) => each.rule === rule));
   });

@@ -23,6 +23,8 @@ export interface Scope {
   directories: string[];
   /** The first one is deployed at the start. */
   files: StackFile[];
+  /** The title of a file that is deployed only after a fault. */
+  afterFault?: string;
 }
 
 export interface Bounds {
@@ -64,10 +66,6 @@ export const SCOPES: readonly Scope[] = [
   defineScope('switch', ['db h1 a:/data', 'db h2 b:/data', 'db h1 /srv/c:/data']),
   defineScope('mounts', ['db h1 a:/data', 'db h1 a:/data b:/uploads', 'db h1 a:/data c:/uploads', 'db h1']),
   defineScope('rename', ['db h1 a:/data', 'pg h1 a:/data', 'pg h2 b:/data', 'nothing']),
+  // The backup knows no data of db, so only the node's report connects the two names.
+  { ...defineScope('late-rename', ['db h1', 'db h1 a:/data', 'pg h2 b:/data']), afterFault: 'pg h2 b:/data' },
 ];
-
-export function findScope(name: string): Scope {
-  const scope = SCOPES.find((each) => each.name === name);
-  if (!scope) throw new Error(`the scopes are ${SCOPES.map((each) => each.name).join(', ')}`);
-  return scope;
-}

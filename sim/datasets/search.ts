@@ -1,10 +1,13 @@
 /** Visits every state of a scope, breadth first. So the first path that breaks a rule is a shortest one. */
 import { SwarmError } from '../../lib/errors.js';
 import { Violation } from './ghost.js';
-import type { Bounds, Scope } from './scopes.js';
-import { World, type State } from './world.js';
+import { PLACEMENT_SCOPES } from './placement/scopes.js';
+import { PlacementWorld } from './placement/world.js';
+import { SCOPES, type Bounds } from './scopes.js';
+import type { SearchSpace } from './space.js';
+import { World } from './world.js';
 
-export { findScope } from './scopes.js';
+export const SCOPE_NAMES = [...SCOPES, ...PLACEMENT_SCOPES].map(({ name }) => name);
 
 export interface Counterexample {
   rule: string;
@@ -28,8 +31,14 @@ interface Trail {
 }
 
 /** Ends after the first level at which a rule is broken. With `until`, only that rule ends it. */
-export function search(scope: Scope, bounds: Bounds, until?: string): SearchResult {
-  const world = new World(scope, bounds);
+export function search(name: string, bounds: Bounds, until?: string): SearchResult {
+  for (const scope of SCOPES) if (scope.name === name) return explore(new World(scope, bounds), until);
+  for (const scope of PLACEMENT_SCOPES)
+    if (scope.name === name) return explore(new PlacementWorld(scope, bounds), until);
+  throw new Error(`the scopes are ${SCOPE_NAMES.join(', ')}`);
+}
+
+function explore<State>(world: SearchSpace<State>, until: string | undefined): SearchResult {
   const first = world.createState();
   const seen = new Set([world.formatKey(first)]);
   const found = new Map<string, Counterexample>();
@@ -52,7 +61,7 @@ export function search(scope: Scope, bounds: Bounds, until?: string): SearchResu
       });
     level = nextLevel;
   }
-  return { states: seen.size, stores: world.managers.stores.size, depth, counterexamples: [...found.values()] };
+  return { states: seen.size, stores: world.countStores(), depth, counterexamples: [...found.values()] };
 }
 
 const listPath = (trail: Trail | undefined): string[] => (trail ? [...listPath(trail.before), trail.action] : []);

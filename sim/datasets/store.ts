@@ -42,7 +42,13 @@ export class Stores {
         recoveredAt,
       ].join(),
   );
+  readonly #normalize: (datasets: readonly Dataset[]) => readonly Dataset[];
   #last: { state: StoreState; view: StoreView } | undefined;
+
+  /** `normalize` makes states equal that no rule can tell apart. */
+  constructor(normalize = (datasets: readonly Dataset[]): readonly Dataset[] => datasets) {
+    this.#normalize = normalize;
+  }
 
   get size(): number {
     return this.#states.size;
@@ -78,9 +84,15 @@ export class Stores {
     return this.#states.intern({ ...state, unsurveyed });
   }
 
+  /** Returns the writes that the changes imply. Throws if the store refuses them. */
+  admit(state: StoreState, changes: readonly StoreChange[]): StoreChange[] {
+    return admitTransaction(this.getView(state), changes);
+  }
+
   commit(state: StoreState, changes: readonly StoreChange[]): StoreState {
+    if (changes.length === 0) return state;
     const next = { ...state };
-    for (const { action, kind, object } of [...changes, ...admitTransaction(this.getView(state), changes)]) {
+    for (const { action, kind, object } of [...changes, ...this.admit(state, changes)]) {
       const replace = <T extends { id: string }>(objects: readonly T[], added: T): T[] =>
         [
           ...objects.filter(({ id }) => id !== added.id),
@@ -92,6 +104,7 @@ export class Stores {
       else if (kind === 'volume') next.volumes = replace(next.volumes, object);
       else if (kind === 'dataset') next.datasets = replace(next.datasets, object);
     }
+    next.datasets = this.#normalize(next.datasets);
     const { size } = this;
     const kept = this.#states.intern(next);
     if (this.size > size) this.#checkObserved(kept);

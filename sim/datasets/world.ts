@@ -17,6 +17,7 @@ import {
 import { Journals, type Journal, type JournalEvent } from './journal.js';
 import { Managers } from './managers.js';
 import type { Bounds, Directories, Scope, StackFile } from './scopes.js';
+import type { SearchSpace, Visitor } from './space.js';
 import type { StoreState } from './store.js';
 
 /** A task on its node. It stays until the managers have heard of its end. */
@@ -43,13 +44,10 @@ export interface State {
   faults: number;
 }
 
-/** `step` returns undefined if the action is not possible. */
-export type Visitor = (action: string, step: () => State | undefined) => void;
-
 /** The clock ticks only with a change, so an epoch is the rank of its change. The rules may add 1 to it. */
 const getTime = ({ changes }: Pick<State, 'changes'>): Millis => 10 * (changes + 1);
 
-export class World {
+export class World implements SearchSpace<State> {
   readonly managers: Managers;
   readonly #journals = new Journals();
   readonly #scope: Scope;
@@ -60,6 +58,10 @@ export class World {
     this.managers = new Managers(scope);
     this.#scope = scope;
     this.#bounds = bounds;
+  }
+
+  countStores(): number {
+    return this.managers.stores.size;
   }
 
   /** The first task has started, and its node has said so. Without that, nothing would connect two names. */
@@ -75,7 +77,7 @@ export class World {
     const journals = this.#scope.nodes.map(() => this.#journals.intern([]));
     const blank = { backup: undefined, previous: undefined, ghost: FIRST_GHOST, changes: 0, faults: 0 };
     const started = this.#record({ ...blank, store, journals, containers: [container] }, container, 'start');
-    return must(this.#report(started, file.node), 'a report');
+    return this.#report(started, file.node) ?? started;
   }
 
   formatKey({ store, backup, journals, containers, previous, ghost, changes, faults }: State): string {
@@ -88,7 +90,7 @@ export class World {
     return parts.join();
   }
 
-  listActions(state: State, visit: Visitor): void {
+  listActions(state: State, visit: Visitor<State>): void {
     visit('the scheduler assigns a task', () => this.#assign(state));
     for (const container of state.containers) this.#listTaskActions(state, container, visit);
     for (const { id } of state.store.nodes) visit(`${id} reports its records`, () => this.#report(state, id));
@@ -96,16 +98,17 @@ export class World {
     if (state.faults < this.#bounds.faults) this.#listFaults(state, visit);
   }
 
-  #listChanges(state: State, visit: Visitor): void {
+  #listChanges(state: State, visit: Visitor<State>): void {
     const { managers } = this;
     const { store, previous } = state;
     const changes = state.changes + 1;
     const [now, current] = [getTime({ changes }), managers.findFile(store)];
     for (const file of this.#scope.files) {
-      if (file === current) continue;
+      if (file === current || (current && isUnrelated(file, current))) continue;
+      if (file.title === this.#scope.afterFault && state.faults === 0) continue;
       visit(`the user deploys "${file.title}"`, () => {
         const result = must(managers.deploy(store, file, 'user', now), 'a deploy');
-        const mayRollBack = changes < this.#bounds.changes && file.spec && current?.spec;
+        const mayRollBack = changes < this.#bounds.changes && file.spec && current?.spec && !isUnrelated(current, file);
         const next = { ...state, store: result.store, previous: mayRollBack ? current : undefined, changes };
         return result.questions.length > 0 ? withConsent(next, ~file.directories) : next;
       });
@@ -126,7 +129,7 @@ export class World {
     });
   }
 
-  #listFaults(state: State, visit: Visitor): void {
+  #listFaults(state: State, visit: Visitor<State>): void {
     const { store, backup, containers } = state;
     const faults = state.faults + 1;
     const isSettled = (): boolean => containers.every(({ phase }) => phase === 'ready') && this.#isReported(state);
@@ -187,7 +190,7 @@ export class World {
     return { task, file, phase: 'assigned', excused, givenUp: 0 };
   }
 
-  #listTaskActions(state: State, container: Container, visit: Visitor): void {
+  #listTaskActions(state: State, container: Container, visit: Visitor<State>): void {
     const { managers } = this;
     const { store, ghost } = state;
     const { task, file, phase, excused, givenUp } = container;
@@ -304,6 +307,10 @@ export class World {
     return this.#scope.directories.filter((_, bit) => directories & (1 << bit)).join(' and ');
   }
 }
+
+/** No rule could know that a service without a mount is the same application as one with another name. */
+const isUnrelated = ({ spec, directories }: StackFile, other: StackFile): boolean =>
+  spec !== undefined && directories === 0 && spec.name !== other.spec?.name;
 
 const withConsent = (state: State, left: Directories): State => ({
   ...state,

@@ -60,8 +60,8 @@ export const historyMutations: readonly HistoryMutation[] = [
   {
     title: 'gives a directory to a waiting server between two tasks of its service',
     file: 'manager/rules/placement/directory-requirement.ts',
-    find: 'otherWrite !== undefined',
-    replace: 'false',
+    find: 'findLastOrder(writers)',
+    replace: '0',
     rule: 'displaced server',
     only: ['service create', 'stack backup'],
     isPromising: (plan) =>
