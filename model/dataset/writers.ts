@@ -65,7 +65,8 @@ export function listServiceWriters(view: WriterView, name: string): DirectoryWri
 
 /** Includes those of the folders to which the mount's symbolic links lead on the nodes. */
 export function listMountWriters(view: WriterView, mount: DirectoryMount, nodes: readonly Node[]): DirectoryWriter[] {
-  const directories = [mount.directory, ...nodes.map((node) => locateMount(mount.expanded, node))];
+  const withLinks = nodes.filter(({ host_paths }) => host_paths.some(({ real_path }) => real_path !== ''));
+  const directories = [mount.directory, ...withLinks.map((node) => locateMount(mount.expanded, node))];
   const distinct = new Map(directories.map((directory) => [formatDirectory(directory), directory]));
   return [...distinct.values()].flatMap((directory) => listDirectoryWriters(view, directory));
 }

@@ -35,9 +35,21 @@ export interface TrackedMount extends DataLocation, Pick<WriteRecord, 'target'> 
 /** A source with the slot in its name counts as one directory for all slots. */
 export const listTrackedMounts = (task: MountingTask): TrackedMount[] => listSlotMounts({ ...task, slot: 1 });
 
-/** Memory has no data to return to, and the cluster's own services follow the data of their database. */
+/** Each observation of a service reads the mounts of all its tasks, which share a stored specification. */
+const mountsCache = new WeakMap<ContainerSpec, TrackedMount[] | undefined>();
+
+/** The cluster's own services follow the data of their database. */
 export function listSlotMounts(task: MountingTask): TrackedMount[] {
   if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
+  const { container_spec: container } = task.spec;
+  const common = mountsCache.getOrInsertComputed(container, () =>
+    Object.isFrozen(container) && !JSON.stringify(container.mounts).includes('{{') ? locateMounts(task) : undefined,
+  );
+  return common ? [...common] : locateMounts(task);
+}
+
+/** Memory has no data to return to. */
+function locateMounts(task: MountingTask): TrackedMount[] {
   return listDirectoryMounts(task)
     .filter(({ expanded }) => classifyStorage(expanded).kind !== 'memory')
     .map(({ named, directory, source, target, isWritable }) => ({
