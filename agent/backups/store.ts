@@ -8,6 +8,7 @@
  * that tasks are paused only briefly. `context.download` sends bytes to the leader, and `context.upload` receives bytes
  * from it.
  */
+import { basename } from 'node:path';
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
 import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
@@ -22,6 +23,8 @@ import { createInUseError } from '../volumes/engine.js';
 import { readMark } from '../volumes/marks.js';
 import { isBackupContainer, type BackupDeps } from './deps.js';
 import type { ByteSource } from '../exec/exec.js';
+import { resolveExistingFolder } from '../host-folders/resolve.js';
+import { listFolderWriters } from '../host-folders/writable-binds.js';
 import { pruneRepository } from './maintenance.js';
 import type { ResticLine } from './output.js';
 import type { PoolDeps } from './pool.js';
@@ -78,7 +81,7 @@ async function createSnapshot(deps: PoolDeps, request: BackupRequest, context: N
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, usesBarrier && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
-  const mounts = source.kind === 'files' ? [createDataMount(deps, source)] : [];
+  const mounts = source.kind === 'files' ? [await createDataMount(deps, source)] : [];
   const options = { ...repository, pool, signal, mounts, onCreated: checkEarly };
   try {
     return await deps.pools.use(options, async (container) => {
@@ -205,10 +208,19 @@ async function runResticBackup(
   return (await withLockRecovery(restic, SHARED_LOCK, run)).summary;
 }
 
-function createDataMount({ freezes }: BackupDeps, { volume, frozenCopy }: FilesSource): MountSettings {
+async function createDataMount(
+  deps: BackupDeps,
+  { volume, frozenCopy, folder: path }: FilesSource,
+): Promise<MountSettings> {
+  const { freezes, volumeGuard } = deps;
   if (frozenCopy) {
     const { folder } = freezes.getFrozenCopy(volume, frozenCopy);
     return { Type: 'bind', Source: folder, Target: SNAPSHOT_PATHS.files, ReadOnly: true };
+  }
+  if (path !== undefined) {
+    const { realPath, stats } = await resolveExistingFolder(volumeGuard.engine, path);
+    const Target = stats.isFile() ? `${SNAPSHOT_PATHS.files}/${basename(realPath)}` : SNAPSHOT_PATHS.files;
+    return { Type: 'bind', Source: realPath, Target, ReadOnly: true };
   }
   const Labels: Record<string, string> = { [ACCIDENTAL_VOLUME_LABEL]: '' };
   const VolumeOptions = { NoCopy: true, Labels };
@@ -228,7 +240,14 @@ function createDataMount({ freezes }: BackupDeps, { volume, frozenCopy }: FilesS
  */
 async function checkVolume({ volumeGuard, freezes }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;
-  const { volume: name, atRest, mark, frozenCopy } = source;
+  const { volume: name, atRest, mark, frozenCopy, folder } = source;
+  if (folder !== undefined) {
+    if (frozenCopy) return void freezes.getFrozenCopy(name, frozenCopy);
+    const { realPath } = await resolveExistingFolder(volumeGuard.engine, folder);
+    const writers = atRest ? await listFolderWriters(volumeGuard.engine, [folder, realPath]) : [];
+    if (writers.length > 0) throw createInUseError(folder, writers);
+    return;
+  }
   await volumeGuard.check(name);
   const volume = await volumeGuard.engine.findVolume(name);
   if (!volume || volume.Labels?.[ACCIDENTAL_VOLUME_LABEL] !== undefined)

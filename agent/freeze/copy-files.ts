@@ -1,9 +1,9 @@
 /** The steps of a pass. Their paths lead through a mount that follows no symbolic link (safe-mount.ts). */
 import { mkdir } from 'node:fs/promises';
-import { relative } from 'node:path';
 import { toAbsolutePath, type TreePath } from '../volumes/tree.js';
 import { patchFile } from './patch.js';
 import type { PassPlan } from './plan.js';
+import { resolveForChild } from './safe-mount.js';
 import { runTool, streamTool, type PassOptions } from './tools.js';
 
 export interface PassFolders {
@@ -56,8 +56,7 @@ async function runCp(
   options: PassOptions,
 ): Promise<void> {
   if (paths.length === 0) return;
-  // The path must be relative, since cp does not have the file descriptor of the mount.
-  const command = ['xargs', '-0', 'cp', ...CP_ARGS, ...args, '-t', relative(source, target)] as const;
+  const command = ['xargs', '-0', 'cp', ...CP_ARGS, ...args, '-t', await resolveForChild(source, target)] as const;
   await runTool(command, { ...options, cwd: source, input: encodePaths(paths) });
 }
 

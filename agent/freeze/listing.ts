@@ -20,16 +20,16 @@ export interface ListedEntry {
 /** Each folder comes before its content. Sockets are left out, since no backup has them. */
 export type TreeListing = Map<TreePath, ListedEntry>;
 
-const FIND_ARGS = ['.', '-ignore_readdir_race', '!', '-type', 's', '-printf', '%y %i %n %s %b %m:%U:%G:%T@ %C@ %p\\0'];
+const FIND_ARGS = ['-ignore_readdir_race', '!', '-type', 's', '-printf', '%y %i %n %s %b %m:%U:%G:%T@ %C@ %p\\0'];
 const FIELD_COUNT = 7;
 /** The unit of `%b`. */
 const BLOCK_BYTES = 512;
 
-/** Lists `options.cwd`. */
-export async function listTree(options: ToolOptions): Promise<TreeListing> {
+/** Lists `options.cwd`, or only the `file` in it. */
+export async function listTree(options: ToolOptions, file = ''): Promise<TreeListing> {
   const listing: TreeListing = new Map();
   let rest = '';
-  for await (const chunk of streamTool(['find', ...FIND_ARGS], options)) {
+  for await (const chunk of streamTool(['find', file === '' ? '.' : `./${file}`, ...FIND_ARGS], options)) {
     const records = (rest + chunk.toString('latin1')).split('\0');
     rest = records.pop() ?? '';
     for (const record of records) listing.set(record.slice(record.indexOf(' .') + 1), parseEntry(record));

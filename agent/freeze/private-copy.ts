@@ -5,7 +5,7 @@
  * What it contains is recorded only in memory. After a restart, which may have been a power loss, it is made anew.
  */
 import { constants, existsSync } from 'node:fs';
-import { chmod, copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, lstat, mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
@@ -43,8 +43,17 @@ export interface FrozenState {
   seed: string;
 }
 
+/** The files of the host for which a volume stands in. */
+export interface HostSource {
+  /** Without symbolic links. */
+  folder: string;
+  /** The only entry of `folder` that is copied, or "" for all. */
+  file: string;
+}
+
 export class PrivateCopy {
   readonly volume: EngineVolume;
+  readonly source: HostSource | undefined;
   /** Each copy has a folder of its own, so that no container of restic still has an earlier one mounted there. */
   readonly folderName: string;
   readonly record: CopyRecord = new Map();
@@ -58,14 +67,15 @@ export class PrivateCopy {
   /** Its size after the last pass. */
   bytes = 0;
 
-  private constructor(volume: EngineVolume, folderName: string, canClone: boolean) {
+  private constructor(volume: EngineVolume, source: HostSource | undefined, folderName: string, canClone: boolean) {
     this.volume = volume;
+    this.source = source;
     this.folderName = folderName;
     this.canClone = canClone;
   }
 
   /** Replaces the volume's copy, if any, with an empty one. */
-  static async create(volume: EngineVolume, random: Random): Promise<PrivateCopy> {
+  static async create(volume: EngineVolume, source: HostSource | undefined, random: Random): Promise<PrivateCopy> {
     const [parent, folderName] = [getCopiesFolder(volume), generateId(random)];
     await removeCopiesFolder(volume);
     await mkdir(join(parent, folderName), { recursive: true, mode: 0o700 });
@@ -74,7 +84,8 @@ export class PrivateCopy {
     const probe = join(parent, 'probe');
     await writeFile(probe, 'probe');
     const [cloning] = await Promise.allSettled([copyFile(probe, `${probe}-clone`, constants.COPYFILE_FICLONE_FORCE)]);
-    return new PrivateCopy(volume, folderName, cloning.status === 'fulfilled');
+    const isSameDisk = !source || (await stat(source.folder)).dev === (await stat(parent)).dev;
+    return new PrivateCopy(volume, source, folderName, cloning.status === 'fulfilled' && isSameDisk);
   }
 
   get path(): string {
@@ -88,8 +99,16 @@ export class PrivateCopy {
   open<Result>(clock: Clock, use: (updater: CopyUpdater) => Promise<Result>): Promise<Result> {
     const { Name: name, Mountpoint: data } = this.volume;
     return withSafeMount({ name, folder: dirname(data) }, (root) => {
-      const folders = { source: join(root, basename(data)), target: join(root, COPIES_FOLDER, this.folderName) };
-      return use(new CopyUpdater(this, folders, clock));
+      const target = join(root, COPIES_FOLDER, this.folderName);
+      const host = this.source?.folder;
+      if (host === undefined) return use(new CopyUpdater(this, { source: join(root, basename(data)), target }, clock));
+      return withSafeMount({ name, folder: host }, async (source) => {
+        // The mount follows a link that has taken the folder's place since it was resolved.
+        const [mounted, named] = [await stat(source), await lstat(host)];
+        if (mounted.dev !== named.dev || mounted.ino !== named.ino)
+          throw swarmError('FREEZE_DISTURBED', { name, why: `${host} was replaced. Try again` });
+        return use(new CopyUpdater(this, { source, target }, clock));
+      });
     });
   }
 }
@@ -119,7 +138,7 @@ export class CopyUpdater {
   }
 
   async plan(openFiles: OpenFiles, options: PassOptions): Promise<CopyPass> {
-    const listing = await listTree({ ...options, cwd: this.#folders.source });
+    const listing = await this.#list('source', options);
     const { record, canClone } = this.copy;
     const sparse = await findSparseFiles(this.#folders.source, listSparseCandidates(record, listing), options.signal);
     return { listing, plan: planPass(record, listing, { canClone, sparse, isLive: options.isLive }), openFiles };
@@ -153,7 +172,7 @@ export class CopyUpdater {
 
   /** Throws FREEZE_DISTURBED if the volume has changed since the pass, as by a writer that is not frozen. */
   async checkVolumeUnchanged({ listing }: CopyPass, options: PassOptions): Promise<void> {
-    const path = findDifference(listing, await listTree({ ...options, cwd: this.#folders.source }), isSameVersion);
+    const path = findDifference(listing, await this.#list('source', options), isSameVersion);
     if (path === undefined) return;
     const why = `a process that was not frozen has changed ${formatPath(path)}. If that is a health check, make it write outside the volume, for example with HOME=/tmp`;
     throw swarmError('FREEZE_DISTURBED', { name: this.copy.volume.Name, why });
@@ -161,7 +180,7 @@ export class CopyUpdater {
 
   /** Throws FREEZE_COPY_FAILED unless the copy has the names, sizes, modes, owners and times of the pass. */
   async checkCopy({ listing }: CopyPass, options: PassOptions): Promise<void> {
-    const copied = await listTree({ ...options, cwd: this.#folders.target });
+    const copied = await this.#list('target', options);
     const path = findDifference(listing, copied, (a, b) => a.attributes === b.attributes);
     if (path !== undefined)
       throw swarmError('FREEZE_COPY_FAILED', { detail: `the copy of ${formatPath(path)} differs` });
@@ -175,6 +194,10 @@ export class CopyUpdater {
     if (await hasStaleXattrs({ folders: select('folder'), files: select('file') }, this.#folders, options))
       throw swarmError('FREEZE_COPY_FAILED', { detail: 'an extended attribute was removed' });
     updatedPaths.clear();
+  }
+
+  #list(side: 'source' | 'target', options: PassOptions): Promise<TreeListing> {
+    return listTree({ ...options, cwd: this.#folders[side] }, this.copy.source?.file);
   }
 
   /** Runs `work`, after which the copy has `bytes`. */

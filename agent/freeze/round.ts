@@ -1,5 +1,7 @@
 /** The two steps of a round: a refresh of each private copy while the writers run, and then the freeze. */
 import { readFile } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { findVolumeFolder, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { must } from '../../lib/assert.js';
 import { SECOND, sleep, type Millis } from '../../lib/clock.js';
@@ -12,9 +14,12 @@ import { isWithin } from '../../model/host-paths/binds.js';
 import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
 import type { FreezeVolume } from '../../model/volume/calls/freeze.js';
 import { isSameCopy } from '../../model/volume/marks.js';
+import { resolveExistingFolder } from '../host-folders/resolve.js';
+import { ensureStandIn } from '../host-folders/stand-in.js';
 import { parseMountInfo } from '../host-paths/mount-table.js';
 import { formatSeed } from '../project/seed-record.js';
 import type { NodeCallContext } from '../server/calls.js';
+import type { VolumeEngine } from '../volumes/engine.js';
 import { readMark } from '../volumes/marks.js';
 import { createBarrier, NO_BARRIER, type FreezeBarrier } from './barrier.js';
 import { removeCopiesFolder } from './copy-folder.js';
@@ -24,7 +29,7 @@ import { isGone, type Freezer } from './freezer.js';
 import { describeLargestChange } from './largest-change.js';
 import { sumBytes } from './listing.js';
 import type { OpenFiles } from './plan.js';
-import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass } from './private-copy.js';
+import { measureCopy, PrivateCopy, type CopyUpdater, type CopyPass, type HostSource } from './private-copy.js';
 import { checkFreezable, listOpenFiles, listWriters, type WritingContainer } from './writers.js';
 
 /** What both steps work with. */
@@ -37,6 +42,11 @@ interface Round {
   freezers: Freezer[];
   maxFreeze: Millis;
   signal: AbortSignal;
+}
+
+interface FoundVolume {
+  volume: EngineVolume;
+  source: HostSource | undefined;
 }
 
 /** After a longer pass, another one copies what has changed meanwhile. */
@@ -178,7 +188,7 @@ async function withRound<Result>(
   { volumes, maxFreeze, signal }: { volumes: FreezeVolume[]; maxFreeze: Millis; signal: AbortSignal },
   work: (round: Round) => Promise<Result>,
 ): Promise<Result> {
-  const found: EngineVolume[] = [];
+  const found: FoundVolume[] = [];
   for (const volume of volumes) found.push(await findVolume(deps, volume));
   const names = volumes.map(({ name }) => name);
   const writers = await listSettledWriters(deps, names, signal);
@@ -195,7 +205,7 @@ async function withRound<Result>(
     const error = toRoundError(cause, names.join(', '));
     // Such a copy would only waste space, or its record cannot be trusted.
     if (COPY_ENDING_CODES.some((code) => hasCode(error, code)))
-      for (const volume of found) {
+      for (const { volume } of found) {
         deps.copies.delete(volume.Name);
         await removeCopiesFolder(volume);
       }
@@ -233,19 +243,26 @@ function toRoundError(cause: unknown, name: string): unknown {
 /** Opens the private copies of the volumes, and creates those that are missing. */
 async function withUpdaters<Result>(
   deps: FreezeDeps,
-  [volume, ...others]: readonly EngineVolume[],
+  [first, ...others]: readonly FoundVolume[],
   use: (updaters: CopyUpdater[]) => Promise<Result>,
 ): Promise<Result> {
-  if (!volume) return use([]);
+  if (!first) return use([]);
+  const { volume, source } = first;
   const known = deps.copies.get(volume.Name);
-  const copy = known?.exists ? known : await PrivateCopy.create(volume, deps.random);
+  const copy =
+    known?.exists && isDeepStrictEqual(known.source, source)
+      ? known
+      : await PrivateCopy.create(volume, source, deps.random);
   deps.copies.set(volume.Name, copy);
-  return copy.open(deps.clock, (first) => withUpdaters(deps, others, (rest) => use([first, ...rest])));
+  return copy.open(deps.clock, (updater) => withUpdaters(deps, others, (rest) => use([updater, ...rest])));
 }
 
-async function findVolume({ volumeGuard }: FreezeDeps, { name, mark }: FreezeVolume): Promise<EngineVolume> {
+async function findVolume({ volumeGuard }: FreezeDeps, { name, mark, folder }: FreezeVolume): Promise<FoundVolume> {
   await volumeGuard.check(name);
-  const volume = await volumeGuard.engine.findVolume(name);
+  const source = folder === undefined ? undefined : await findHostSource(volumeGuard.engine, folder);
+  const volume = await (folder === undefined
+    ? volumeGuard.engine.findVolume(name)
+    : ensureStandIn(volumeGuard.engine, folder));
   if (!volume) throw swarmError('BACKUP_VOLUME_MISSING', { name });
   if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   const [user] = await volumeGuard.engine.listContainers({ volume: name }, true);
@@ -256,5 +273,10 @@ async function findVolume({ volumeGuard }: FreezeDeps, { name, mark }: FreezeVol
   const mounts = parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));
   const inner = mounts.find(({ point }) => isWithin(point, volume.Mountpoint));
   if (inner) throw swarmError('FREEZE_UNSUPPORTED', { name, why: `a file system is mounted at ${inner.point}` });
-  return volume;
+  return { volume, source };
+}
+
+async function findHostSource(engine: VolumeEngine, path: string): Promise<HostSource> {
+  const { realPath, stats } = await resolveExistingFolder(engine, path);
+  return stats.isFile() ? { folder: dirname(realPath), file: basename(realPath) } : { folder: realPath, file: '' };
 }

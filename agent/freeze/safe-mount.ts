@@ -4,7 +4,8 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { open, type FileHandle } from 'node:fs/promises';
+import { open, readlink, type FileHandle } from 'node:fs/promises';
+import { relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { getErrorMessage, swarmError } from '../../lib/errors.js';
 
@@ -29,6 +30,12 @@ export async function withSafeMount<Result>(
     throw swarmError('FREEZE_UNSUPPORTED', { name, why }, { cause });
   });
   return await use(`/proc/self/fd/${handle.fd}`);
+}
+
+/** Returns how a program in `cwd` reaches `path`, both in such views. It does not have their file descriptors. */
+export async function resolveForChild(cwd: string, path: string): Promise<string> {
+  const [cwdView, pathView] = [cwd, path].map((each) => /^\/proc\/self\/fd\/\d+/.exec(each)?.[0]);
+  return cwdView === pathView ? relative(cwd, path) : path.replace('self', await readlink('/proc/self'));
 }
 
 async function openMount(folder: string): Promise<FileHandle> {

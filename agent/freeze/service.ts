@@ -6,6 +6,7 @@ import { KeyedMutex } from '../../lib/keyed-mutex.js';
 import { limits } from '../../lib/limits.js';
 import type { FreezeCalls, FreezeVolume } from '../../model/volume/calls/freeze.js';
 import type { BudgetedFolder } from '../holder/budget.js';
+import { findStandInPath } from '../host-folders/stand-in.js';
 import type { NodeCallHandlers } from '../server/calls.js';
 import { hasCopiesFolder, removeCopiesFolder } from './copy-folder.js';
 import type { FreezeDeps, FreezeServiceOptions } from './deps.js';
@@ -49,8 +50,11 @@ export class FreezeService {
     const { volumeGuard, copies } = this.#deps;
     for (const name of copies.keys()) if (!keep.includes(name)) copies.delete(name);
     for (const volume of await volumeGuard.engine.listLocalVolumes())
-      if (!keep.includes(volume.Name) && hasCopiesFolder(volume))
-        await this.#volumeMutex.run([volume.Name], () => removeCopiesFolder(volume));
+      if (!keep.includes(volume.Name) && (hasCopiesFolder(volume) || findStandInPath(volume) !== undefined))
+        await this.#volumeMutex.run([volume.Name], async () => {
+          await removeCopiesFolder(volume);
+          if (findStandInPath(volume) !== undefined) await volumeGuard.engine.removeUnused(volume.Name);
+        });
   }
 
   listBudgetedCopies(): BudgetedFolder[] {

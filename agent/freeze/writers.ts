@@ -7,6 +7,8 @@ import { swarmError } from '../../lib/errors.js';
 import { isWithin } from '../../model/host-paths/binds.js';
 import { explainFreezeRisk } from '../../model/volume/freeze-tolerance.js';
 import type { ReadyCheck } from '../../proto/types.js';
+import { listStandInPaths } from '../host-folders/stand-in.js';
+import { listFolderWriters } from '../host-folders/writable-binds.js';
 import { findCgroupFolder, parseCgroupMounts } from '../usage/cgroups.js';
 import type { VolumeEngine } from '../volumes/engine.js';
 import { findProcessCgroup, Freezer, ignoreGone } from './freezer.js';
@@ -26,11 +28,12 @@ export interface WritingContainer {
 /** Includes containers that are no tasks. */
 export async function listWriters(engine: VolumeEngine, volumes: readonly string[]): Promise<WritingContainer[]> {
   const listed = await Promise.all(volumes.map((volume) => engine.listContainers({ volume })));
+  const folderWriters = await listFolderWriters(engine, await listStandInPaths(engine, volumes));
   const inspect = (id: string) => engine.client.find<ContainerInspectInfo>(`/containers/${id}/json`);
   const writers: WritingContainer[] = [];
-  for (const id of new Set(listed.flat().map(({ Id }) => Id))) {
+  for (const id of new Set([...listed.flat(), ...folderWriters].map(({ Id }) => Id))) {
     const container = await inspect(id);
-    if (!container?.State.Pid || !canWrite(container, volumes)) continue;
+    if (!container?.State.Pid || !(canWrite(container, volumes) || folderWriters.some(({ Id }) => Id === id))) continue;
     const { Name, State, Config } = container;
     const freezer = await findFreezer(id, State.Pid);
     if (!freezer && (await inspect(id))?.State.Pid !== State.Pid) continue; // it has just exited

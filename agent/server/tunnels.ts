@@ -47,6 +47,7 @@ import type { Random } from '../../lib/random.js';
 import type { TunnelRequest } from '../../proto/gen/swarm/v1/TunnelRequest.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { openTunnel } from '../../proto/rpc/tunnel.js';
+import { FolderBackupService } from '../host-folders/calls.js';
 
 export interface NodeTunnelsOptions {
   identity: LiveIdentity;
@@ -178,6 +179,7 @@ export class NodeTunnels {
       ...new HostFolderCopier(this.#staging, volumeGuard.engine, clock).calls,
       ...createImageHandlers(this.#engine.client, options.host.puller),
       ...createLayerHandlers(this.#engine.client, builtImages),
+      ...new FolderBackupService(this.#staging, volumeGuard.engine, clock).calls,
       ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,
       ...this.freezes.calls,

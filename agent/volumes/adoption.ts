@@ -19,7 +19,10 @@ import { isTaskContainer, classifyOwnContainer } from '../../engine/own-containe
 import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { ASIDE_STACK_LABEL, getVolumeCreator } from '../../model/access/volume-owners.js';
+import { isFolderRecordName } from '../../model/volume/host-folder.js';
+import { revertReplacement } from '../host-folders/replace.js';
 import { createInUseError, PLACEHOLDER_MOUNT_PATH, type VolumeEngine } from './engine.js';
+import { rethrowFileError } from './tree.js';
 import type { CopyTarget, VolumeGuard } from './volume-guard.js';
 
 /** Label of a volume with old data. Its value is the name of the staging volume that replaced the data. */
@@ -56,6 +59,7 @@ export class StagingAdopter {
 
   /** Moves the old data back to the volume `name` if the adoption of `staging` has not happened. */
   async revert(staging: EngineVolume, name: string): Promise<void> {
+    if (isFolderRecordName(name)) return revertReplacement(staging.Mountpoint).catch(rethrowFileError);
     if (!existsSync(staging.Mountpoint)) return;
     const aside = await this.#findSetAside(staging.Name);
     if (!aside) return;

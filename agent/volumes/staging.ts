@@ -76,7 +76,7 @@ export class StagingVolumeManager {
           seed: movedSeed ?? exportSeed(filled),
           setAside: await this.#adopter.adopt(filled, { name: names.volume, labels }, signal),
         }));
-        this.#removeInBackground(names.staging);
+        this.removeInBackground(names.staging);
         if (seed) await this.#importSeedRecord(names.volume, seed);
         if (mark === undefined) await this.#volumeGuard.removeNotice(names.volume);
         return { setAside, ...(mark !== undefined && (await this.#volumeGuard.mark(names.volume, mark))) };
@@ -145,7 +145,7 @@ export class StagingVolumeManager {
     for (const volume of await this.#engine.listLocalVolumes({ label: STAGING_LABEL })) {
       if (this.#inUse.has(volume.Name) || this.#idleTimers.has(volume.Name)) continue;
       await this.#adopter.revert(volume, volume.Labels?.[STAGING_LABEL] ?? '');
-      this.#removeInBackground(volume.Name);
+      this.removeInBackground(volume.Name);
     }
   }
 
@@ -160,11 +160,11 @@ export class StagingVolumeManager {
     this.#inUse.add(staging);
     try {
       const result = await work();
-      const cancel = this.#clock.after(limits.staging_idle_ms, () => this.#removeInBackground(staging));
+      const cancel = this.#clock.after(limits.staging_idle_ms, () => this.removeInBackground(staging));
       this.#idleTimers.set(staging, cancel);
       return result;
     } catch (error) {
-      this.#removeInBackground(staging);
+      this.removeInBackground(staging);
       throw error;
     } finally {
       this.#inUse.delete(staging);
@@ -178,7 +178,7 @@ export class StagingVolumeManager {
   }
 
   /** Removing a large volume takes long. After a failure, `removeLeftovers` tries again. */
-  #removeInBackground(name: string): void {
+  removeInBackground(name: string): void {
     this.#cancelIdleTimer(name);
     this.pendingRemovals = this.pendingRemovals
       .then(() => this.#remove(name))
